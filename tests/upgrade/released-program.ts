@@ -39,7 +39,7 @@ export function hasReleased(commit: string): boolean {
 }
 
 /**
- * Puts the program of a released commit into a directory. It runs with today's packages.
+ * Puts the program of a released commit into a directory. It runs with today's packages, among which `zod` is only for it.
  *
  * @param dir - A directory that is made.
  * @returns The file that is run.
