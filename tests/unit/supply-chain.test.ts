@@ -12,17 +12,18 @@ interface Manifest {
 }
 interface Lock {
   readonly packages: Readonly<
-    Record<string, { version?: string; integrity?: string; hasInstallScript?: boolean }>
+    Record<string, { version?: string; integrity?: string; link?: boolean; hasInstallScript?: boolean }>
   >;
 }
 const manifest = JSON.parse(read("package.json")) as Manifest;
 const { packages } = JSON.parse(read("package-lock.json")) as Lock;
-const locked = Object.entries(packages).filter(([at]) => at);
+const locked = Object.entries(packages).filter(([at, { link }]) => at.includes("node_modules/") && !link);
 
 const EXACT = /^\d+\.\d+\.\d+$/;
 
 test("versions are exact where nobody else installs them", () => {
-  const all = { ...manifest.devDependencies, ...manifest.overrides };
+  const lab = JSON.parse(read("lab/package.json")) as Manifest;
+  const all = { ...lab.devDependencies, ...manifest.devDependencies, ...manifest.overrides };
   expect(Object.entries(all).filter(([, version]) => !EXACT.test(version))).toEqual([]);
 });
 
