@@ -3,6 +3,19 @@ import prettier from "eslint-config-prettier";
 import importSort from "eslint-plugin-simple-import-sort";
 import tseslint from "typescript-eslint";
 
+/** The folders of `components/`. Each may import those before it, and nothing else of the repository. */
+const LAYERS = ["common", "network", "ssh", "nodes", "swarm", "stack"];
+const layered = (folder, i) =>
+  ["*.ts", "*/*.ts"].map((files, depth) => {
+    const allowed = LAYERS.slice(0, i);
+    const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.join("|")})/)`;
+    const message = `Outside its own folder, ${folder}/ may import: ${allowed.join(", ") || "nothing"}.`;
+    return {
+      files: [`components/${folder}/${files}`],
+      rules: { "no-restricted-imports": ["error", { patterns: [{ regex, message }] }] },
+    };
+  });
+
 export default tseslint.config(
   {
     ignores: [
@@ -62,6 +75,7 @@ export default tseslint.config(
     files: ["components/**/*.ts", "commands/**/*.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: ["**/lab/*"] }] },
   },
+  ...LAYERS.flatMap(layered),
   {
     files: ["lab/rehearsal/**/*.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: ["**/drivers/*", "**/tests/*"] }] },

@@ -13,7 +13,7 @@ export {
   type VolumeOptions,
   type WorkerPoolOptions,
 } from "./nodes/args";
-export type { Role, SwarmRole } from "./nodes/node";
+export type { Role, NodeSpec } from "./nodes/node";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
 export type { SwarmArgs, SwarmHosts, SwarmSsh } from "./swarm/args";

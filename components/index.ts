@@ -15,6 +15,7 @@ export {
   type SwarmClusterArgs,
   type SwarmNode,
   type SwarmPool,
+  type SwarmRole,
   validate,
   type VpcArgs,
 } from "./released-programs";

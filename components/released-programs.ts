@@ -23,6 +23,7 @@ export type {
   NodeOptions as NodeArgs,
   PoolOptions as PoolArgs,
 } from "./nodes/args";
+export type { NodeSpec as SwarmRole } from "./nodes/node";
 export type { SshOptions as SshArgs } from "./ssh/args";
 
 /** Arguments whose lists may be read-only. */
@@ -120,9 +121,12 @@ export interface SwarmPool {
   readonly nodes: readonly SwarmNode[];
 }
 
-type CommonSwarmArgs = Omit<TodaysSwarmArgs, "nodes" | "options" | "controlAddress"> & {
-  readonly options?: Lenient<SwarmOptions & FormerSwarmOptions>;
-};
+/** `deletedWith`, under this name or its former one. */
+type DeletedWith = Pick<TodaysSwarmArgs, "deletedWith"> | { readonly lifetime: pulumi.Resource };
+type CommonSwarmArgs = Omit<TodaysSwarmArgs, "nodes" | "options" | "controlAddress" | "deletedWith"> &
+  DeletedWith & {
+    readonly options?: Lenient<SwarmOptions & FormerSwarmOptions>;
+  };
 type NodesInPools = CommonSwarmArgs & {
   readonly managers: SwarmPool;
   readonly workers: readonly SwarmPool[];
@@ -143,7 +147,8 @@ export class Swarm extends TodaysSwarm {
    */
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
-    super(name, { ...("nodes" in args ? args : flat(args)), options } as TodaysSwarmArgs, opts);
+    const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
+    super(name, { ...("nodes" in args ? args : flat(args)), options, deletedWith } as TodaysSwarmArgs, opts);
   }
 
   /** The former name of `firstManager`. */
@@ -153,7 +158,11 @@ export class Swarm extends TodaysSwarm {
 }
 
 /** Returns the arguments with all nodes in one list. */
-function flat({ managers, workers, ...args }: NodesInPools): Omit<TodaysSwarmArgs, "options"> {
+function flat({
+  managers,
+  workers,
+  ...args
+}: NodesInPools): Omit<TodaysSwarmArgs, "options" | "deletedWith"> {
   const nodes = [managers, ...workers].flatMap((pool, i) =>
     pool.nodes.map(node => ({ ...node, role: i === 0 ? "manager" : "worker", pool: pool.name }) as const),
   );

@@ -133,7 +133,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           network.reservedIp?.ipAddress ?? firstManager.host.apply(({ publicAddress }) => publicAddress),
         reservedIp: network.reservedIp,
         isNew: network.isNew,
-        lifetime: network.tag,
+        deletedWith: network.tag,
         dockerApi: settings.dockerApi,
         backup: settings.backup,
         settings: swarmSettings,

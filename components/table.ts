@@ -1,8 +1,8 @@
 /**
- * Lists every argument: the kind of its value, and whether it must be a plain value. Those of nodes are in nodes/table.ts.
- * The code that uses an argument checks which values are valid.
+ * Lists every argument: the kind of its value, and whether it must be a plain value. Those of nodes, SSH and the swarm
+ * are in the table.ts of their folders. The code that uses an argument checks which values are valid.
  */
-import type { DockerApiOptions, RolloutOptions, SwarmClusterArgs } from "./args";
+import type { RolloutOptions, SwarmClusterArgs } from "./args";
 import {
   all,
   anything,
@@ -22,10 +22,8 @@ import {
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
 import { type DaemonOptions, type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
 import { POOL, WORKERS } from "./nodes/table";
-import type { SshOptions, SshProxyOptions } from "./ssh/args";
-import type { SwarmArgs, SwarmSsh } from "./swarm/args";
-import type { BackupOptions, RestoreOptions } from "./swarm/backup/args";
-import { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./swarm/options";
+import { SSH } from "./ssh/table";
+import { SWARM } from "./swarm/table";
 
 /** A CIDR range. A single address becomes a range of one. */
 const range: Argument = {
@@ -43,11 +41,6 @@ const RULE = {
   addresses: list(range),
   ...all(list(text), "tags", "loadBalancers"),
 } satisfies Keys<FirewallRule>;
-const PROXY = {
-  host: needed(text, "name its address"),
-  port: now(number),
-  ...all(text, "user", "privateKey", "hostKey"),
-} satisfies Keys<SshProxyOptions>;
 
 /** The arguments of a `SwarmCluster`. */
 export const CLUSTER = {
@@ -70,39 +63,10 @@ export const CLUSTER = {
   ),
   vpc: keys(all(text, "id", "range") satisfies Keys<VpcOptions>),
   controlEndpoint: now(word(ControlEndpoint)),
-  dockerApi: keys({ renewal: now(number) } satisfies Keys<DockerApiOptions>),
-  ssh: keys({
-    ...all(text, "publicKey", "privateKey", "existingKey", "user"),
-    additionalKeys: list(text),
-    port: now(number),
-    proxy: keys(PROXY),
-  } satisfies Keys<SshOptions>),
-  swarm: keys({
-    ...all(now(word(NodeAddress)), "advertise", "dataPath"),
-    listen: now(word(ListenAddress)),
-    ...all(now(number), "listenPort", "dataPathPort", "addressPoolSize", "ingressSize"),
-    addressPools: list(text),
-    externalCas: list(text),
-    ...all(now(number), "workerTokenRotation", "managerTokenRotation", "caRotation", "unlockKeyRotation"),
-    ...all(now(number), "certificateDays", "generation"),
-    ...all(now(truth), "autolock", "allowMissingReplicas"),
-    reconcile: now(text),
-  } satisfies Keys<SwarmOptions>),
-  backup: keys({
-    ...all(
-      needed(text, "see docs/backups.md"),
-      "endpoint",
-      "bucket",
-      "accessKeyId",
-      "secretAccessKey",
-      "recipient",
-    ),
-    ...all(text, "region", "prefix", "schedule"),
-    restore: keys({
-      identity: needed(text, "give the secret key that belongs to `recipient`"),
-      object: text,
-    } satisfies Keys<RestoreOptions>),
-  } satisfies Keys<BackupOptions>),
+  dockerApi: SWARM.dockerApi,
+  ssh: SSH,
+  swarm: SWARM.options,
+  backup: SWARM.backup,
   dockerVersion: { ...slug, form: written => written.toLowerCase().replace(/^v(?=\d)/, "") },
   dockerMirror: { ...text, form: written => written.replace(/\/+$/, "") },
   maintenance: now(text),
@@ -120,17 +84,5 @@ export const CLUSTER = {
   cloudInit: text,
   tags: list(text),
   project: text,
-  timeouts: keys(all(now(number), "ssh", "boot", "join", "drain") satisfies Keys<Timeouts>),
+  timeouts: SWARM.timeouts,
 } satisfies Keys<SwarmClusterArgs>;
-
-/** The arguments of a `Swarm`. */
-export const SWARM = {
-  ...all(anything, "nodes", "controlAddress", "reservedIp", "lifetime"),
-  ssh: keys({
-    ...all(text, "user", "privateKey"),
-    port: now(number),
-    proxy: keys(PROXY),
-  } satisfies Keys<SwarmSsh>),
-  options: CLUSTER.swarm,
-  ...{ dockerApi: CLUSTER.dockerApi, backup: CLUSTER.backup, timeouts: CLUSTER.timeouts },
-} satisfies Keys<SwarmArgs>;

@@ -2,13 +2,14 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
+import { formerly } from "../common/former-urns";
 import { isPlain, map } from "../common/reader";
-import { formerly, vpcOfDroplets } from "../released-states";
 import { ControlEndpoint } from "./args";
 import { type Firewall, inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
 import type { SwarmPorts } from "./ports";
 import type { NetworkSettings } from "./resolve";
 import { type FoundVpc, vpcFor } from "./vpc";
+import { vpcOfDroplets } from "./vpc-of-droplets";
 
 /** Arguments of {@link Network}. */
 export interface NetworkArgs extends NetworkSettings {

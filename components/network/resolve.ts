@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SwarmClusterArgs } from "../args";
 import { map, oneOf, type Reader, type Report } from "../common/reader";
 import { keepOutOfVpc } from "./address-pools";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./args";
@@ -35,7 +34,11 @@ export function resolveNetwork(
     firewall,
     vpc,
     controlEndpoint = ControlEndpoint.ReservedIp,
-  }: Pick<SwarmClusterArgs, "firewall" | "vpc" | "controlEndpoint">,
+  }: {
+    readonly firewall: FirewallOptions;
+    readonly vpc?: VpcOptions;
+    readonly controlEndpoint?: ControlEndpoint;
+  },
   ports: SwarmPorts,
   addressPools: pulumi.Input<readonly string[]>,
 ): NetworkSettings {

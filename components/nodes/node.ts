@@ -7,7 +7,7 @@ import type { DROPLET } from "./table";
 export type Role = "manager" | "worker";
 
 /** The name, role and settings that a host gets in the swarm. */
-export interface SwarmRole {
+export interface NodeSpec {
   /**
    * Name of the node, unique in the swarm and stable. It is part of resource names and messages, and of a droplet's
    * hostname: `manager-0`, `web-1`, or `web-1-r2` in revision `r2`.
@@ -57,7 +57,7 @@ export interface NodeOutput extends HostFacts {
 }
 
 /** A host that is a node of the swarm or will become one. */
-export interface SwarmNode extends SwarmRole {
+export interface SwarmNode extends NodeSpec {
   /** Identifies the host. If the value changes, the new host joins as a new node and the old node leaves. */
   readonly identity: pulumi.Input<string>;
   /**
@@ -77,7 +77,7 @@ export type DropletSettings = Pick<NodeOptions, keyof typeof DROPLET> &
   Required<Pick<NodeOptions, "size" | "image">>;
 
 /** A node of a cluster, with the pool's and its own settings merged. */
-export interface WantedNode extends SwarmRole {
+export interface WantedNode extends NodeSpec {
   /** Its number in the pool. */
   readonly index: number;
   /** Settings that are passed to its droplet unchanged. A truth value that is left out is false. */

@@ -1,4 +1,4 @@
-/** Lists the arguments of nodes and their pools, as ../table.ts does for all others. */
+/** Lists the arguments of nodes and their pools, for ../table.ts. */
 import {
   all,
   type Keys,

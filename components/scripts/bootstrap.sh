@@ -10,7 +10,7 @@
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/pool-overlap.sh
-. shared/stranded.sh
+. shared/expired.sh
 . shared/age.sh
 
 # Exists while the engine initialises a swarm.

@@ -11,7 +11,7 @@
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/port-responder.sh
-. shared/stranded.sh
+. shared/expired.sh
 . shared/api-server.sh
 
 main() {

@@ -12,7 +12,7 @@ const PATIENCE = 45_000;
 const LOOK = 10_000;
 
 /** An SSH server that the program waits for, and who may reach it. */
-export interface Door {
+export interface SshAddress {
   readonly host: string;
   readonly port: number;
   /** Value of `firewall.sshFrom`, if the host is behind that firewall. */
@@ -37,8 +37,8 @@ export class SilenceWatch {
   ) {}
 
   /** Starts to watch a host. Call the function that it returns when the host has answered. */
-  public begin(door: Door): () => void {
-    const timer = setTimeout(() => void this.look(door), this.patience);
+  public begin(sshAddress: SshAddress): () => void {
+    const timer = setTimeout(() => void this.look(sshAddress), this.patience);
     // The timer does not keep the program running.
     timer.unref();
     return () => {
@@ -46,9 +46,9 @@ export class SilenceWatch {
     };
   }
 
-  private async look(door: Door): Promise<void> {
-    if (!this.said && (await this.isSilent(door.host, door.port)))
-      this.warn(adviceOn(door, publicAddresses()));
+  private async look(sshAddress: SshAddress): Promise<void> {
+    if (!this.said && (await this.isSilent(sshAddress.host, sshAddress.port)))
+      this.warn(adviceOn(sshAddress, publicAddresses()));
   }
 
   private warn(message: string): void {
@@ -63,7 +63,7 @@ export class SilenceWatch {
  *
  * @param own - This machine's public addresses. Most machines have none, as they are behind a router.
  */
-export function adviceOn({ host, port, sshFrom }: Door, own: readonly string[]): string {
+export function adviceOn({ host, port, sshFrom }: SshAddress, own: readonly string[]): string {
   const silent = `nobody answers SSH at ${host}:${port}, not even to refuse: the host is off, or a firewall drops what this machine sends`;
   if (!sshFrom) return `${silent}. Let this machine in there`;
   const shut = own.filter(address => !isIn(address, sshFrom));

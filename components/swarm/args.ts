@@ -37,7 +37,7 @@ export interface SwarmHosts {
    * A resource that is deleted only together with all hosts. While it exists, a node that you remove leaves the swarm in good
    * order. When it is deleted, no host is contacted any more.
    */
-  readonly lifetime: pulumi.Resource;
+  readonly deletedWith: pulumi.Resource;
   /** The managers' Docker API over TLS. @default none */
   readonly dockerApi?: {
     /** Change the number to replace the certificate authority and all certificates. */

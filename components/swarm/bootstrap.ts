@@ -55,7 +55,7 @@ export function bootstrap(context: SwarmContext): Initialised {
       firstManager.host,
       hosts,
       settings.addressPools,
-      context.hosts.backup?.restore,
+      context.args.backup?.restore,
       context.software?.wanted ?? NO_SOFTWARE,
     ])
     .apply(([facts, OTHERS, pools, backup, software]) => {
@@ -102,7 +102,7 @@ export function bootstrap(context: SwarmContext): Initialised {
       // The four waits: for the engine to find its swarm, for a leader, for a leader again if this host became the only
       // manager, and for the report.
       seconds:
-        timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.hosts.backup?.restore ? RESTORE_SECONDS : 0),
+        timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.args.backup?.restore ? RESTORE_SECONDS : 0),
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
   );

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { map } from "../common/reader";
 import type { SwarmNode } from "../nodes/node";
 import type { SshSettings } from "../ssh/resolve";
-import { type Door, SilenceWatch } from "../ssh/silence";
+import { SilenceWatch, type SshAddress } from "../ssh/silence";
 import type { SwarmHosts } from "./args";
 import type { BackupSettings } from "./backup/resolve";
 import { type Connection, Connections } from "./connections";
@@ -41,7 +41,7 @@ export interface Run {
    */
   readonly at?: "create" | "update" | "delete";
   /** Whether the script runs when the Command is created, if that depends on an Output. @default as `at` says */
-  readonly atOnce?: pulumi.Output<boolean>;
+  readonly alsoOnCreate?: pulumi.Output<boolean>;
   /** The node, pool or place that the script's messages begin with. */
   readonly about: string;
   /** The host that the script runs on: a node's host, or the one that the control address leads to. */
@@ -72,7 +72,7 @@ export class SwarmContext {
   /** Finds the Commands of the last `up`. */
   public readonly lastOf: FindLast;
   /** Where SSH connections arrive: at the bastion, or else at the SSH port of each host. */
-  private readonly door: pulumi.Output<Omit<Door, "host"> & { readonly host?: string }>;
+  private readonly sshAddress: pulumi.Output<Omit<SshAddress, "host"> & { readonly host?: string }>;
   /** The connection to the control address. It is made once, because every node has Commands that use it. */
   public readonly toControl: pulumi.Output<Connection>;
   private readonly silence: SilenceWatch;
@@ -83,25 +83,25 @@ export class SwarmContext {
 
   public constructor(
     public readonly stem: string,
-    public readonly hosts: ResolvedSwarmArgs,
+    public readonly args: ResolvedSwarmArgs,
     private readonly parent: pulumi.Resource,
   ) {
-    this.settings = hosts.settings;
+    this.settings = args.settings;
     this.lastOf = lastCommands(stem);
     this.silence = new SilenceWatch(parent);
-    const { port, proxy } = hosts.ssh;
-    this.door = pulumi.output(
-      proxy ? { host: proxy.host, port: proxy.port } : { port, sshFrom: hosts.sshFrom },
+    const { port, proxy } = args.ssh;
+    this.sshAddress = pulumi.output(
+      proxy ? { host: proxy.host, port: proxy.port } : { port, sshFrom: args.sshFrom },
     );
-    this.managers = hosts.nodes.filter(({ role }) => role === "manager");
+    this.managers = args.nodes.filter(({ role }) => role === "manager");
     const [first] = this.managers;
     if (!first) throw new pulumi.ResourceError("a swarm needs a manager", parent);
     this.firstManager = first;
-    this.controlAddress = hosts.controlAddress;
-    this.connections = new Connections(hosts.ssh, this.settings.timeouts.ssh);
+    this.controlAddress = args.controlAddress;
+    this.connections = new Connections(args.ssh, this.settings.timeouts.ssh);
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
-    this.software = changeOf(hosts.rollout, first, this);
-    this.copies = new Map(hosts.nodes.map(node => [node, this.copyTo(node)]));
+    this.software = changeOf(args.rollout, first, this);
+    this.copies = new Map(args.nodes.map(node => [node, this.copyTo(node)]));
     const ofManagers = this.managers.map(node => this.copies.get(node) ?? []);
     this.copiesOfManagers = pulumi.all(ofManagers).apply(all => all.flat());
   }
@@ -111,14 +111,14 @@ export class SwarmContext {
     const { at = "create", on } = run;
     const copied = on === "control" ? this.copiesOfManagers : this.copies.get(on);
     const lineOf = at === "delete" ? commandAtDeletion : command;
-    const line = map(this.hosts.ssh.user, user => lineOf(run.script, run.about, run.seconds, user));
+    const line = map(this.args.ssh.user, user => lineOf(run.script, run.about, run.seconds, user));
     const made = new remote.Command(
       `${this.stem}-${run.name}`,
       {
         connection: this.to(on, at),
         [at]: line,
-        ...(run.atOnce
-          ? { create: run.atOnce.apply(wanted => (wanted ? line : undefined)) as pulumi.Output<string> }
+        ...(run.alsoOnCreate
+          ? { create: run.alsoOnCreate.apply(wanted => (wanted ? line : undefined)) as pulumi.Output<string> }
           : {}),
         stdin: run.stdin,
         ...(run.triggers ? { triggers: run.triggers } : {}),
@@ -181,8 +181,8 @@ export class SwarmContext {
   private watch({ host }: SwarmNode, { urn }: pulumi.Resource): void {
     if (pulumi.runtime.isDryRun()) return;
     host.apply(facts =>
-      this.door.apply(door => {
-        const end = this.silence.begin({ host: facts.publicAddress, ...door });
+      this.sshAddress.apply(sshAddress => {
+        const end = this.silence.begin({ host: facts.publicAddress, ...sshAddress });
         urn.apply(end);
       }),
     );

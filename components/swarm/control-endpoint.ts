@@ -1,8 +1,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { formerly } from "../common/former-urns";
 import type { HostFacts } from "../nodes/node";
-import { formerly } from "../released-states";
 
 /** The first manager. */
 interface FirstManager {

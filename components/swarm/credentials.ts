@@ -35,7 +35,7 @@ export function joinTokens(
   const rotation = context.apply({
     name: "rotation",
     script: "rotate",
-    atOnce: isFirst.apply(same => !same),
+    alsoOnCreate: isFirst.apply(same => !same),
     about: "control endpoint",
     on: "control",
     stdin: bootstrapped.clusterId.apply(CLUSTER =>

@@ -6,7 +6,7 @@ import { engineAddresses } from "./addresses";
 import type { Admission } from "./admission";
 import { answerOf } from "./answer";
 import type { SwarmContext } from "./context";
-import type { Known } from "./known-members";
+import type { MembershipOf } from "./known-members";
 import { input, type Inputs, type ServerFiles } from "./script";
 
 /** A node, and the Command that made it a member. */
@@ -21,7 +21,7 @@ export interface Member {
 export interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
   /** Returns what the managers know about the host. */
-  readonly known: Known;
+  readonly known: MembershipOf;
   /** A change of these makes the host join again. */
   readonly asked: pulumi.Output<string[]>;
   /** Certificates and key for a manager's Docker API, which its engine serves before it joins. Secret. */

@@ -9,7 +9,7 @@ import { input, type Inputs } from "./script";
  * Returns what the managers know about a host, as `join.sh` takes it: `ID:ROLE ...`, `nothing`, or an empty text if they were
  * not asked.
  */
-export type Known = (node: SwarmNode) => pulumi.Output<string>;
+export type MembershipOf = (node: SwarmNode) => pulumi.Output<string>;
 
 /** Time for a replaced first manager to boot and to join again. */
 const JOIN_SECONDS = 900;
@@ -18,7 +18,7 @@ const JOIN_SECONDS = 900;
  * Asks the managers which nodes they know, each time the program has a new `generation` or `reconcile`. A host may not know
  * that its node was removed by hand, or that its swarm was given up.
  */
-export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<string>): Known {
+export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<string>): MembershipOf {
   const { generation, reconcile } = context.settings;
   if (generation === 0 && reconcile === "") return () => pulumi.output("");
   const asked = context.apply({

@@ -32,6 +32,6 @@ export function leave(context: SwarmContext, { node, id }: Member, clusterId: pu
       seconds: BOUNDS.LOCK_SECONDS + 2 * drain + 300,
       triggers: [node.identity, id],
     },
-    { deletedWith: context.hosts.lifetime },
+    { deletedWith: context.args.deletedWith },
   );
 }

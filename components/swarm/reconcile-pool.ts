@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { map } from "../common/reader";
 import type { NodeOutput, Role } from "../nodes/node";
-import { sentBefore } from "../released-states";
 import type { SwarmContext } from "./context";
 import type { Member } from "./join";
+import { sentBefore } from "./released-states";
 import type { SwarmSettings } from "./resolve";
 import { rosterOf } from "./roster";
 import { BOUNDS, input, type Inputs, type SwarmWide } from "./script";

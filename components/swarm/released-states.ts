@@ -5,37 +5,11 @@
 import { isDeepStrictEqual } from "node:util";
 
 import { remote } from "@pulumi/command";
-import * as digitalocean from "@pulumi/digitalocean";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
-import { lastOutputs } from "./common/last-state";
-import { SLOW_DELETES } from "./common/slow-deletes";
-import { sayThatItStays, VPC } from "./network/vpc";
-import type { Connection } from "./swarm/connections";
-import type { FindLast, LastCommand } from "./swarm/last-commands";
-import type { Inputs } from "./swarm/script";
-
-/** The range of the VPC that 6a7ebbe made for each cluster, unless `vpc` said otherwise. */
-const FORMER_VPC_RANGE = "10.110.0.0/20";
-
-/**
- * The last types in a resource's URN in a state of 6a7ebbe. There the resource was beside the component that is its
- * parent now.
- */
-const FORMER_TYPES = {
-  reservedIp: "ControlEndpoint$digitalocean:index/reservedIp:ReservedIp",
-  reservedIpAssignment: "ControlEndpoint$digitalocean:index/reservedIpAssignment:ReservedIpAssignment",
-  dockerApi: "DockerApi",
-} as const;
-
-/** Returns the URN that a resource has in a state of 6a7ebbe, for its `aliases`. */
-export function formerly(
-  kind: keyof typeof FORMER_TYPES,
-  name: string,
-  parent: pulumi.Resource,
-): pulumi.Output<pulumi.URN> {
-  return parent.urn.apply(urn => urn.replace(/\w+::[^:]*$/, `${FORMER_TYPES[kind]}::${name}`));
-}
+import type { Connection } from "./connections";
+import type { FindLast, LastCommand } from "./last-commands";
+import type { Inputs } from "./script";
 
 /**
  * Returns the last triggers of all join Commands. A change of `generation` or `reconcile` joins each host again. Joins of
@@ -115,38 +89,4 @@ export function retireRotations(
       if (last && last.update === undefined)
         new remote.Command(`${stem}-${name}`, { connection: toControl }, { parent, protect: false });
     });
-}
-
-/**
- * Returns the id of the VPC for new droplets if `vpc` is left out: the VPC that the cluster's droplets are in. The Output
- * has no value for a new cluster, whose droplets go to the region's default VPC.
- *
- * If 6a7ebbe made that VPC for the cluster, it stays one of the stack's resources: otherwise Pulumi would delete it.
- *
- * @param tag - The cluster's tag.
- */
-export function vpcOfDroplets(
-  name: string,
-  tag: pulumi.Output<string>,
-  isNew: pulumi.Output<boolean>,
-  opts: { parent: pulumi.Resource },
-): pulumi.Output<string> {
-  const found = pulumi.all([tag, isNew]).apply(async ([ownTag, hasNoDroplet]) => {
-    if (hasNoDroplet) return undefined;
-    const filters = [{ key: "tags", values: [ownTag] }];
-    const [droplet] = (await digitalocean.getDroplets({ filters }, opts)).droplets;
-    if (!droplet) return undefined;
-    const { id, region, ipRange, ...vpc } = await digitalocean.getVpc({ id: droplet.vpcUuid }, opts);
-    if (ipRange !== FORMER_VPC_RANGE || !(await lastOutputs(VPC, name))) return id;
-    const stays = vpc.default ? { deletedWith: opts.parent } : {};
-    const made = new digitalocean.Vpc(
-      name,
-      { region, ipRange },
-      { ...opts, customTimeouts: SLOW_DELETES, ...stays },
-    );
-    if (vpc.default) sayThatItStays(made, region);
-    return made.id;
-  });
-  // A droplet treats an Output of `undefined` like a property that is left out, which Pulumi's types do not allow.
-  return found as pulumi.Output<string>;
 }

@@ -53,7 +53,7 @@ export function rollOut(context: SwarmContext, rollout: Rollout): void {
 function giveUp(context: SwarmContext, { clusterId, after }: Rollout): remote.Command {
   return context.run(
     { name: "rollout", at: "delete", ...leading(context, clusterId, [], NO_SOFTWARE) },
-    { dependsOn: [...after], deletedWith: context.hosts.lifetime },
+    { dependsOn: [...after], deletedWith: context.args.deletedWith },
   );
 }
 
@@ -66,7 +66,7 @@ function drain(
 ): remote.Command {
   const [first] = batch;
   const name = first ? `${first.node.name}-rollout` : "rollout-end";
-  return inTurn(context, rollout, after, {
+  return updateCommand(context, rollout, after, {
     name,
     ...leading(context, rollout.clusterId, batch, rollout.change.wanted),
     triggers: [batch.map(({ node }) => node.name).join(" ")],
@@ -106,7 +106,7 @@ function update(
   { node }: Member,
   drained: pulumi.Resource,
 ): remote.Command {
-  return inTurn(context, rollout, [drained], {
+  return updateCommand(context, rollout, [drained], {
     name: `${node.name}-update`,
     script: "update-host",
     about: node.name,
@@ -132,7 +132,7 @@ function unlock(
       BOOT_SECONDS: boot,
     } satisfies Inputs["unlock"]),
   );
-  return inTurn(context, rollout, after, {
+  return updateCommand(context, rollout, after, {
     name: `${node.name}-unlock`,
     script: "unlock",
     about: node.name,
@@ -147,7 +147,7 @@ function unlock(
  * Creates a Command that runs when the program asks for other software. It also runs when it is created, if there are running
  * nodes without that software. The hosts of a new cluster are created with it.
  */
-function inTurn(
+function updateCommand(
   context: SwarmContext,
   { isNew, change }: Rollout,
   after: readonly pulumi.Resource[],
@@ -157,7 +157,7 @@ function inTurn(
     {
       ...run,
       triggers: [change.id, ...run.triggers],
-      atOnce: pulumi.all([isNew, change.isThere]).apply(are => !are.includes(true)),
+      alsoOnCreate: pulumi.all([isNew, change.isThere]).apply(are => !are.includes(true)),
     },
     { dependsOn: [...after] },
   );

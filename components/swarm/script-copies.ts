@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../nodes/node";
-import { hasRunFor } from "../released-states";
 import { PLACE } from "./copied-scripts";
 import type { FindLast } from "./last-commands";
+import { hasRunFor } from "./released-states";
 import type { SwarmSettings } from "./resolve";
 import type { SoftwareChange } from "./software";
 

@@ -5,8 +5,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlain, map } from "../common/reader";
 import type { Daemon } from "../nodes/daemon";
 import type { SwarmNode } from "../nodes/node";
-import { cameWithDaemon } from "../released-states";
 import type { FindLast } from "./last-commands";
+import { cameWithDaemon } from "./released-states";
 import type { Inputs } from "./script";
 
 /** Software settings that running hosts get in place when they change. */

@@ -4,10 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments } from "../common/arguments";
 import { Reader } from "../common/reader";
 import type { HostFacts, NodeOutput } from "../nodes/node";
-import { joinsAgainFor, retireRotations } from "../released-states";
 import { deadAgent } from "../ssh/agent";
 import { resolveSsh } from "../ssh/resolve";
-import { SWARM } from "../table";
 import { admission } from "./admission";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
@@ -21,8 +19,10 @@ import { join, type Member } from "./join";
 import { knownMembers } from "./known-members";
 import { leave } from "./leave";
 import { nodeOutput, type Pool, reconcilePool } from "./reconcile-pool";
+import { joinsAgainFor, retireRotations } from "./released-states";
 import { resolveSwarm, resolveSwarmNodes } from "./resolve";
 import { rollOut } from "./rollout";
+import { SWARM } from "./table";
 
 /**
  * Turns hosts that answer SSH into a Docker Swarm, wherever they come from.
@@ -38,7 +38,7 @@ import { rollOut } from "./rollout";
  *   ],
  *   ssh: { user: "admin", privateKey },
  *   controlAddress: "203.0.113.10",
- *   lifetime: machine,
+ *   deletedWith: machine,
  * });
  */
 export class Swarm extends pulumi.ComponentResource {

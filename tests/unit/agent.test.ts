@@ -69,7 +69,7 @@ test("nothing is made where the agent is gone", async () => {
   expect(() => new SwarmCluster("demo", CLUSTER)).toThrow(said);
   await quiet();
   expect(world.resources).toEqual([]);
-  const lifetime = new pulumi.ComponentResource("test:index:Hosts", "hosts");
+  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
   const args = {
     nodes: [
       {
@@ -86,7 +86,7 @@ test("nothing is made where the agent is gone", async () => {
     ],
     ssh: { user: "root", privateKey: "" },
     controlAddress: "192.0.2.1",
-    lifetime,
+    deletedWith,
   };
   expect(() => new Swarm("demo", args)).toThrow(said);
   await quiet();

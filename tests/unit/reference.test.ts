@@ -23,7 +23,7 @@ test("it has every argument and output, with a sentence", () => {
     "proxy",
     "vpcRange",
     "nodeId",
-    "lifetime",
+    "deletedWith",
   ])
     expect(entries.filter(line => line.startsWith(`- **\`${name}\`**`)).length).toBeGreaterThan(0);
   expect(entries.filter(line => !/^- \*\*`\w+`\*\* \(`.*\): \S/.test(line))).toEqual([]);

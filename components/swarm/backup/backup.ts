@@ -17,7 +17,7 @@ export function backUp(
   change: pulumi.Output<string>,
   after: readonly pulumi.Resource[],
 ): void {
-  const { backup } = context.hosts;
+  const { backup } = context.args;
   for (const node of context.managers) {
     const stdin = backup
       ? pulumi

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { formerly } from "../../common/former-urns";
 import { DOCKER_API_PORT } from "../../network/ports";
 import type { SwarmNode } from "../../nodes/node";
-import { formerly } from "../../released-states";
 import type { SwarmContext } from "../context";
 import { input, type Inputs, type ServerFiles } from "../script";
 import { Authority } from "./certificates";

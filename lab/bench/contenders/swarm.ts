@@ -35,5 +35,5 @@ new Swarm("bench", {
   controlAddress: first.publicAddress,
   nodes: [...nodes("manager"), ...nodes("worker")],
   ssh: { user: "root", privateKey: pulumi.secret(privateKey) },
-  lifetime: new pulumi.ComponentResource("bench:index:Hosts", "hosts"),
+  deletedWith: new pulumi.ComponentResource("bench:index:Hosts", "hosts"),
 });

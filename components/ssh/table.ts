@@ -1,0 +1,15 @@
+/** Lists the arguments of SSH, for ../table.ts. */
+import { all, type Keys, keys, list, needed, now, number, text } from "../common/kinds";
+import type { SshOptions, SshProxyOptions } from "./args";
+
+export const PROXY = {
+  host: needed(text, "name its address"),
+  port: now(number),
+  ...all(text, "user", "privateKey", "hostKey"),
+} satisfies Keys<SshProxyOptions>;
+export const SSH = keys({
+  ...all(text, "publicKey", "privateKey", "existingKey", "user"),
+  additionalKeys: list(text),
+  port: now(number),
+  proxy: keys(PROXY),
+} satisfies Keys<SshOptions>);
