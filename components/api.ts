@@ -14,6 +14,10 @@ export {
   type WorkerPoolOptions,
 } from "./nodes/args";
 export type { Role, NodeSpec } from "./nodes/node";
+export { outputsOf } from "./outputs";
+export type { AccessOutput } from "./ssh/access";
+export type { BastionAccess, ClusterAccess, RegistryLogin, SwarmStackArgs } from "./stack/args";
+export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
 export type { SwarmArgs, SwarmHosts, SwarmSsh } from "./swarm/args";

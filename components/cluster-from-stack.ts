@@ -1,7 +1,8 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "./common/faults";
 import { OUTPUTS, type Presence } from "./outputs";
+import type { AccessOutput } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { SwarmCluster } from "./swarm-cluster";
@@ -12,8 +13,10 @@ import type { SwarmCluster } from "./swarm-cluster";
  */
 export interface ClusterOutputs extends Omit<
   SwarmCluster,
-  keyof pulumi.ComponentResource | "dockerApi" | "sshProxy" | "unlockKey"
+  keyof pulumi.ComponentResource | "access" | "dockerApi" | "sshProxy" | "unlockKey"
 > {
+  /** Address and login for a `SwarmStack`. Secret as a whole. */
+  readonly access: pulumi.Output<pulumi.UnwrappedObject<AccessOutput>>;
   /** Unlocks a manager after its engine was restarted. Secret. `undefined` without `swarm.autolock`. */
   readonly unlockKey: pulumi.Output<string | undefined>;
   /** The bastion that SSH goes through. Secret as a whole. `undefined` without `ssh.proxy`. */
@@ -26,7 +29,7 @@ export interface ClusterOutputs extends Omit<
 }
 
 /** The outputs of every cluster. Its type makes sure that none of {@link ClusterOutputs} is missing. */
-const EVERY: Readonly<Record<keyof ClusterOutputs, Presence>> = OUTPUTS;
+const EVERY: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>> = OUTPUTS;
 
 /**
  * Returns the outputs of a cluster in another stack, with their types. Secrets stay secret.
@@ -44,7 +47,32 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
   const outputs = {};
   for (const [name, there] of Object.entries(EVERY))
     Object.defineProperty(outputs, name, { enumerable: true, get: () => look(reference, name, there) });
-  return outputs as ClusterOutputs;
+  return Object.defineProperty(outputs, "access", { get: () => accessOf(reference) }) as ClusterOutputs;
+}
+
+/** Derives `access`. Earlier templates exported neither user nor port, which are in `dockerHost`, too. */
+function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
+  return pulumi.secret({ stack: reference.name, outputs: reference.outputs }).apply(({ stack, outputs }) => {
+    const all = outputs as Readonly<Record<string, unknown>>;
+    if (Object.keys(all).length === 0)
+      throw new UserError(
+        `stack "${stack}" has no cluster: it was destroyed, or no \`pulumi up\` has succeeded there. Create the cluster first, or remove this stack with \`pulumi destroy\``,
+      );
+    const missing = ["controlEndpoint", "sshPrivateKey", "sshHostKey"].filter(name => !(name in all));
+    if (missing.length > 0)
+      throw new UserError(
+        `stack "${stack}" does not export ${missing.join(", ")}: export these outputs of its \`SwarmCluster\`, and run \`pulumi up\` there`,
+      );
+    const [, user = "root", port = 22] = /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(all.dockerHost)) ?? [];
+    return {
+      host: all.controlEndpoint,
+      port: all.sshPort ?? Number(port),
+      user: all.sshUser ?? user,
+      privateKey: all.sshPrivateKey,
+      hostKey: all.sshHostKey,
+      ...(all.sshProxy ? { proxy: all.sshProxy } : {}),
+    };
+  });
 }
 
 function look(reference: pulumi.StackReference, name: string, there: Presence): pulumi.Output<unknown> {

@@ -12,6 +12,7 @@ import { assignToProject } from "./nodes/project";
 import { MANAGERS } from "./nodes/resolve";
 import { outputsOf } from "./outputs";
 import { resolve } from "./resolve";
+import { type AccessOutput, CLUSTERS_BY_ACCESS } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import { loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
@@ -47,6 +48,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
   public readonly sshHostKey: pulumi.Output<string>;
   /** The bastion that SSH goes through. Only with `ssh.proxy`. */
   public readonly sshProxy?: SshProxyOutput;
+  /** Address and login for a `SwarmStack`. A stack need not export it: `clusterFromStack` derives it from the other outputs. */
+  public readonly access: AccessOutput;
   /**
    * Address of the swarm for `DOCKER_HOST` and `docker context create --docker host=...`, over SSH. It is known once the
    * swarm answers there.
@@ -156,6 +159,18 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.sshPrivateKey = ssh.privateKey;
     this.sshHostKey = managers.hostKey.apply(key => key.trim());
     if (settings.ssh.proxy) this.sshProxy = proxyOutput(settings.ssh.proxy, ssh.privateKey);
+    this.access = {
+      // A preview knows URNs and the reserved IP, so it shows no change of a stack when nodes come and go.
+      host: pulumi
+        .all(swarm.settled.map(({ urn }) => urn))
+        .apply(() => pulumi.output(swarm.context.controlAddress)),
+      port: this.sshPort,
+      user: this.sshUser,
+      privateKey: this.sshPrivateKey,
+      hostKey: this.sshHostKey,
+      ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
+    };
+    CLUSTERS_BY_ACCESS.set(this.access, this);
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;

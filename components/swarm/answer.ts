@@ -13,6 +13,7 @@ const ANSWERS = {
   "report of the swarm": /\{"clusterId".*\}$/gm,
   "join tokens": /\{"worker".*\}$/gm,
   "list of nodes": /\[\{"id".*\}\]$/gm,
+  "list of services": /\[\{"name".*\}\]$/gm,
 } as const;
 type Answer = keyof typeof ANSWERS;
 

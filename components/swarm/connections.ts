@@ -17,6 +17,11 @@ export type Connection = pulumi.Unwrap<types.input.remote.ConnectionArgs>;
 /** The part of a connection that all hosts with the same host key share. */
 type Login = Pick<Connection, "port" | "user" | "privateKey" | "hostKey" | "proxy">;
 
+/** Returns the settings with which a connection is tried for about so many seconds. */
+export function patienceFor(seconds: number): Pick<Connection, "perDialTimeout" | "dialErrorLimit"> {
+  return { perDialTimeout: 5, dialErrorLimit: FIRST_DIALS + Math.ceil(seconds / SECONDS_PER_DIAL) };
+}
+
 /** Makes the connections to a swarm's hosts. */
 export class Connections {
   /** The logins by host key. All nodes of a pool have the same host key, so they share one Output. */
@@ -43,10 +48,7 @@ export class Connections {
     hostKey: SwarmNode["hostKey"],
     seconds = this.seconds,
   ): pulumi.Output<Connection> {
-    const patience = {
-      perDialTimeout: 5,
-      dialErrorLimit: FIRST_DIALS + Math.ceil(seconds / SECONDS_PER_DIAL),
-    };
+    const patience = patienceFor(seconds);
     return pulumi.output(address).apply(host =>
       this.login(hostKey).apply(({ proxy, ...who }) => ({
         host,

@@ -6,7 +6,7 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 /** Folder of the scripts that run on hosts. */
-const SCRIPTS = path.join(__dirname, "..", "scripts");
+export const SCRIPTS = path.join(__dirname, "..", "scripts");
 /** Folder of the scripts on a host, below the home folder of the user who logs in. */
 export const FOLDER = "swarm-steps";
 

@@ -38,9 +38,12 @@ beforeAll(async () => {
   schema = JSON.parse(await provider.getSchema()) as Schema;
 });
 
-test("other languages have SwarmCluster, by the name and version of the package", () => {
+test("other languages have SwarmCluster and SwarmStack, by the name and version of the package", () => {
   expect([schema.name, schema.version]).toEqual(["digitalocean-swarm", version]);
-  expect(Object.keys(schema.resources)).toEqual(["digitalocean-swarm:index:SwarmCluster"]);
+  expect(Object.keys(schema.resources).sort()).toEqual([
+    "digitalocean-swarm:index:SwarmCluster",
+    "digitalocean-swarm:index:SwarmStack",
+  ]);
 });
 
 test("what a program must give is what it must in TypeScript", () => {
@@ -54,8 +57,10 @@ test("what a program must give is what it must in TypeScript", () => {
 // Every field of the class is an output, also one that is private to it: this is all that others are to see.
 test("the outputs are those of the stack, and nothing that is the component's own", () => {
   const { properties = {}, required = [] } = schema.resources["digitalocean-swarm:index:SwarmCluster"] ?? {};
-  expect(required).toEqual(OUTPUTS);
-  expect(Object.keys(properties).sort()).toEqual([...OUTPUTS, "dockerApi", "sshProxy", "unlockKey"].sort());
+  expect(required).toEqual(["access", ...OUTPUTS]);
+  expect(Object.keys(properties).sort()).toEqual(
+    [...OUTPUTS, "access", "dockerApi", "sshProxy", "unlockKey"].sort(),
+  );
 });
 
 test("words that are chosen from are enumerations", () => {

@@ -1,0 +1,91 @@
+"""Finds what keeps this swarm from running a stack, before anything is changed."""
+
+import re
+from collections.abc import Iterator
+
+from shared.engine import Json, ask
+from shared.progress import retry
+from shared.swarm import labels_of, list_nodes
+from stack.objects import OWNER_LABEL, Stack, label
+
+
+def obstacles(stack: Stack, compose: Json, services: dict[str, Json], owner: str) -> list[str]:
+    return retry(
+        stack.who,
+        lambda: [
+            *of_others(services, owner),
+            *unplaced(compose),
+            *missing(compose),
+            *changed_networks(stack, compose),
+        ],
+    )
+
+
+def of_others(services: dict[str, Json], owner: str) -> Iterator[str]:
+    """Names the services of another Pulumi stack: staging must not deploy over production."""
+    for name, service in services.items():
+        other = label(service, OWNER_LABEL)
+        if other and other.split("::")[:2] != owner.split("::")[:2]:
+            yield (
+                f"{name} belongs to {other}; give this stack another name, or free the service with"
+                f" 'docker service update --label-rm {OWNER_LABEL} {name}'"
+            )
+
+
+def unplaced(compose: Json) -> Iterator[str]:
+    nodes = [facts_of(node) for node in list_nodes()]
+    for name, service in compose["services"].items():
+        deploy = service.get("deploy", {})
+        constraints = deploy.get("placement", {}).get("constraints", [])
+        if deploy.get("replicas") != 0 and not any(
+            all(fits(node, one) for one in constraints) for node in nodes
+        ):
+            yield (
+                f"services.{name}.deploy.placement.constraints: no node has {' and '.join(constraints)};"
+                " change them, or the labels of a pool"
+            )
+
+
+def facts_of(node: Json) -> dict[str, str]:
+    described = node.get("Description", {})
+    return {
+        "node.id": node["ID"],
+        "node.role": node["Spec"]["Role"],
+        "node.hostname": described.get("Hostname", ""),
+        "node.platform.arch": described.get("Platform", {}).get("Architecture", ""),
+        **{f"node.labels.{key}": value for key, value in labels_of(node["Spec"]).items()},
+        **{f"engine.labels.{key}": value for key, value in labels_of(described.get("Engine", {})).items()},
+    }
+
+
+def fits(node: dict[str, str], constraint: str) -> bool:
+    """Returns whether a node meets a constraint. Those that are not known here are left to the swarm."""
+    found = re.fullmatch(r"\s*(\S+?)\s*([=!])=\s*(.*?)\s*", constraint)
+    if not found or not (found[1] in node or found[1].startswith(("node.labels.", "engine.labels."))):
+        return True
+    return (node.get(found[1], "").lower() == found[3].lower()) == (found[2] == "=")
+
+
+def missing(compose: Json) -> Iterator[str]:
+    for kind in ("networks", "configs", "secrets"):
+        there = {one.get("Spec", one)["Name"] for one in ask("GET", f"/{kind}") or []}
+        for key, declared in compose[kind].items():
+            name = declared.get("name", key)
+            if declared.get("external") and name not in there:
+                yield f"{kind}.{key}: is external, but the swarm has no {name}; create it first"
+
+
+def changed_networks(stack: Stack, compose: Json) -> Iterator[str]:
+    """Names the networks whose settings were changed. Docker would keep the old ones without a word."""
+    there = {network["Name"]: network for network in stack.list("networks")}
+    for key, declared in compose["networks"].items():
+        network = there.get(declared.get("name", f"{stack.name}_{key}"))
+        if not network or declared.get("external"):
+            continue
+        subnets = [one.get("Subnet") for one in network["IPAM"].get("Config") or []]
+        if (
+            any(declared.get(flag.lower(), False) != network[flag] for flag in ("Internal", "Attachable"))
+            or any(one.get("subnet") not in subnets for one in declared.get("ipam", {}).get("config", []))
+            or not declared.get("driver_opts", {}).items() <= (network.get("Options") or {}).items()
+        ):
+            yield f"networks.{key}: a swarm cannot change a network; give it another name"

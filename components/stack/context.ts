@@ -1,0 +1,29 @@
+import * as pulumi from "@pulumi/pulumi";
+
+import { type Connection, patienceFor } from "../swarm/connections";
+import type { ClusterAccess, SwarmStackArgs } from "./args";
+
+/** How long to try to reach the manager. It has booted long before. */
+const SSH_SECONDS = 60;
+
+/** The values that the resources of a stack share. */
+export interface StackContext {
+  readonly name: string;
+  readonly args: SwarmStackArgs;
+  readonly parent: pulumi.Resource;
+  /** The URN of the `SwarmStack`. Each service has it as a label. */
+  readonly owner: pulumi.Output<string>;
+  /** The cluster, if it is of the same program. */
+  readonly cluster?: pulumi.Resource;
+  readonly connection: pulumi.Output<Connection>;
+  /** `timeoutSeconds`, or its default. */
+  readonly seconds: number;
+}
+
+/** Returns the connection of the stack's Commands. */
+export function connectionTo(access: pulumi.Input<ClusterAccess>): pulumi.Output<Connection> {
+  return pulumi.secret(access).apply(({ proxy, ...login }) => {
+    const common = { ...patienceFor(SSH_SECONDS), privateKey: login.privateKey };
+    return { ...common, ...login, ...(proxy ? { proxy: { ...common, ...proxy } } : {}) };
+  });
+}

@@ -1,0 +1,103 @@
+import { createHmac } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+
+import { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import { SCRIPTS } from "../swarm/copied-scripts";
+import { lastCommands } from "../swarm/last-commands";
+import type { Compose } from "./compose/compose";
+import { mapValues } from "./compose/tree";
+import type { StackContext } from "./context";
+import type { Plan } from "./plan";
+
+/** Returns a short text that changes with a value, and tells nothing about it to those who lack the key for SSH. */
+type VersionOf = (value: unknown) => string;
+
+/**
+ * Creates the Command that deploys the stack. Each change replaces it, and the old one leaves the state first. So after a failure
+ * the next `up` deploys again, even if the change was taken back.
+ *
+ * @param removal - Removes the stack. It is in the state before anything is deployed.
+ */
+export function deploy(
+  context: StackContext,
+  { real, shown }: Plan,
+  removal: pulumi.Resource,
+): remote.Command {
+  const { name, args, parent, connection, seconds } = context;
+  const { registries = [], redeploy = "", prune = true, rollback = true } = args;
+  const settings = { redeploy, prune, rollback, seconds };
+  const stdin = pulumi.jsonStringify({
+    ...settings,
+    owner: context.owner,
+    compose: real.file,
+    contents: real.contents,
+    hidden: real.hidden,
+    registries,
+  });
+  const key = "privateKey" in args.cluster ? args.cluster.privateKey : pulumi.output(args.cluster).privateKey;
+  const versions = pulumi.unsecret(
+    pulumi.output({ key, real, shown, stdin }).apply(known => {
+      const versionOf: VersionOf = value =>
+        createHmac("sha256", known.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
+      return { all: versionOf(known.stdin), parts: hiddenParts(known.real, known.shown, versionOf) };
+    }),
+  );
+  const copied = copyScripts(context, versions.all);
+  return new remote.Command(
+    `${name}-stack-deploy`,
+    {
+      connection,
+      // A deployment and its rollback, after those of an `up` that was interrupted.
+      create: `cd ${folderOf(name)} && timeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${name}`,
+      stdin,
+      // One secret hides all of stdin, so `pulumi preview --diff` shows the changes here.
+      triggers: [shown.file, { versions: versions.parts, ...settings }],
+      logging: remote.Logging.Stderr,
+      addPreviousOutputInEnv: false,
+    },
+    {
+      parent,
+      protect: false,
+      dependsOn: [removal, copied],
+      deleteBeforeReplace: true,
+      replaceOnChanges: ["stdin", "connection", "create"],
+    },
+  );
+}
+
+/** Returns a version for each config and secret, and for each service that has a secret value. */
+function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): object {
+  const services = Object.entries(real.file.services).filter(
+    ([name, service]) => !isDeepStrictEqual(service, shown.file.services[name]),
+  );
+  return mapValues<Record<string, unknown>, object>(
+    { ...real.contents, services: Object.fromEntries(services) },
+    part => mapValues(part, versionOf),
+  );
+}
+
+/** Each stack has its own folder of scripts, as one may be copied while another one runs. */
+const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
+
+/** Copies the scripts before each deployment, also one that is tried again: the address may lead to another manager by now. */
+function copyScripts(
+  { name, parent, cluster, connection }: StackContext,
+  version: pulumi.Output<string>,
+): pulumi.Resource {
+  const lastOf = lastCommands(`${name}-stack`);
+  const tries = pulumi
+    .all([lastOf("scripts", "remote:CopyToRemote"), lastOf("deploy")])
+    .apply(([copied, deployed]) => Number(copied?.triggers?.[1] ?? 0) + (deployed ? 0 : 1));
+  return new remote.CopyToRemote(
+    `${name}-stack-scripts`,
+    {
+      connection,
+      source: new pulumi.asset.FileArchive(`${SCRIPTS}/`),
+      remotePath: folderOf(name),
+      triggers: [version, tries],
+    },
+    { parent, protect: false, dependsOn: cluster, replaceOnChanges: ["connection"] },
+  );
+}

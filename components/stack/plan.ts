@@ -1,0 +1,53 @@
+/** Reads the compose files twice: with all values for the manager, and without the secret ones for `pulumi preview`. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { raise } from "../common/faults";
+import type { SwarmStackArgs } from "./args";
+import { type Compose, readCompose } from "./compose/compose";
+import { mapValues } from "./compose/tree";
+import { HIDDEN } from "./compose/variables";
+import type { StackContext } from "./context";
+
+/** The stack that the program asks for. */
+export interface Plan {
+  /** The stack with all its values. Secret. */
+  readonly real: pulumi.Output<Compose>;
+  /** The same with `HIDDEN` in place of each secret value. */
+  readonly shown: pulumi.Output<Compose>;
+}
+
+/** Returns the plan. Its Outputs fail with an InvalidArgsError that lists every fault of the files. */
+export function planOf(subject: string, { name, args }: StackContext): Plan {
+  const sources = pulumi.output({
+    name,
+    files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
+    profiles: args.profiles ?? [],
+    // JavaScript and YAML may pass numbers.
+    variables: pulumi.unsecret(pulumi.output(args.variables ?? {})).apply(all => mapValues(all, String)),
+    secret: secretNames(args.variables),
+  });
+  const both = sources.apply(({ secret, ...asked }) => {
+    const real = readCompose(asked);
+    raise(subject, real.faults);
+    const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
+    return {
+      real: { ...real, hidden: [...real.hidden, ...secret.flatMap(key => asked.variables[key] ?? [])] },
+      shown: readCompose({ ...asked, variables, hides: true }),
+    };
+  });
+  return { real: pulumi.secret(both.real), shown: both.shown };
+}
+
+/** Returns the names of the secret variables. Of variables that come as one Output, all are secret or none. */
+function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi.Output<string[]> {
+  const all = pulumi.output(variables);
+  return pulumi.unsecret(all).apply(async values => {
+    const isLate = pulumi.Output.isInstance(variables) || variables instanceof Promise;
+    const each = variables as Record<string, pulumi.Input<string>>;
+    const names = Object.keys(values);
+    const secret = await Promise.all(
+      names.map(key => (isLate ? pulumi.isSecret(all) : pulumi.isSecret(pulumi.output(each[key])))),
+    );
+    return names.filter((_, i) => secret[i]);
+  });
+}

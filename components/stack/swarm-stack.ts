@@ -1,0 +1,68 @@
+import * as pulumi from "@pulumi/pulumi";
+
+import { readArguments } from "../common/arguments";
+import { integer, Reader } from "../common/reader";
+import { CLUSTERS_BY_ACCESS } from "../ssh/access";
+import { deadAgent } from "../ssh/agent";
+import { answerOf } from "../swarm/answer";
+import { STACK, type SwarmStackArgs } from "./args";
+import { connectionTo, type StackContext } from "./context";
+import { deploy } from "./deploy";
+import { planOf } from "./plan";
+import { removal } from "./removal";
+
+/** A service of a stack, as the last deployment left it. */
+export interface ServiceOutput {
+  /** Its name in the swarm: `shop_web`. */
+  readonly name: string;
+  /** Its image, with the digest if a registry has it. */
+  readonly image: string;
+  /** The number of its tasks that run. */
+  readonly replicas: number;
+  /** Its published ports: `80/tcp`. */
+  readonly ports: string[];
+}
+
+/**
+ * Deploys a compose file to a swarm. `pulumi up` succeeds only if every service is whole.
+ *
+ * @example
+ * new SwarmStack("shop", { cluster: cluster.access, compose: "compose.yaml", variables: { TAG: "1.4.2" } });
+ */
+export class SwarmStack extends pulumi.ComponentResource {
+  /** The services, known once all of them are whole. */
+  public readonly services: pulumi.Output<ServiceOutput[]>;
+
+  /**
+   * @param name - The stack's name in the swarm: letters, digits, "-" and "_".
+   * @throws InvalidArgsError that lists every fault, before anything runs on the swarm.
+   */
+  public constructor(name: string, args: SwarmStackArgs, opts?: pulumi.ComponentResourceOptions) {
+    const reader = new Reader(`SwarmStack "${name}"`);
+    const ignored: string[] = [];
+    const read = readArguments(reader, args, STACK, path => ignored.push(path));
+    if (!/^[a-z\d][\w-]{0,39}$/i.test(name))
+      reader.fault("name", 'a stack\'s name has letters, digits, "-" and "_", at most 40');
+    integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
+    reader.faults.push(...deadAgent());
+    reader.raise();
+    super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
+    for (const path of ignored) void pulumi.log.warn(`${path} is no argument, and nothing reads it`, this);
+
+    const context: StackContext = {
+      name,
+      args: read,
+      parent: this,
+      // With `this.urn` itself, each child would wait for all others.
+      owner: pulumi.output(new Promise<string>(resolve => this.urn.apply(resolve))),
+      cluster: CLUSTERS_BY_ACCESS.get(args.cluster),
+      connection: connectionTo(read.cluster),
+      seconds: read.timeoutSeconds ?? 600,
+    };
+    const deployed = deploy(context, planOf(reader.subject, context), removal(context));
+    this.services = pulumi
+      .unsecret(answerOf(deployed, "list of services"))
+      .apply(answer => JSON.parse(answer) as ServiceOutput[]);
+    this.registerOutputs({ services: this.services });
+  }
+}

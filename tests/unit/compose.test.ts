@@ -1,0 +1,144 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+
+import { parse } from "yaml";
+
+import { readCompose, type Sources } from "../../components/stack/compose/compose";
+import { SERVICE_KEYS } from "../../components/stack/compose/table";
+import { pageAt } from "../docs/pages";
+
+/** Reads a folder of files. Those whose names begin with "compose" are the stack's. */
+function read(files: Record<string, string | Buffer>, more: Partial<Sources> = {}) {
+  const dir = mkdtempSync(path.join(tmpdir(), "compose-"));
+  mkdirSync(path.join(dir, "sub"));
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(dir, name), text);
+  const sources = Object.keys(files).filter(name => name.startsWith("compose"));
+  const { faults, ...rest } = readCompose({
+    name: "shop",
+    files: sources.map(name => path.join(dir, name)),
+    variables: { A: "a", EMPTY: "" },
+    profiles: [],
+    ...more,
+  });
+  rmSync(dir, { recursive: true });
+  return { ...rest, faults: faults.map(one => `${one.path}: ${one.reason}`.replaceAll(`${dir}/`, "")) };
+}
+const web = (keys: string) => `services: { web: { image: i, ${keys} } }\n`;
+
+test.each([
+  ["restart: unless-stopped", "deploy: {restart_policy: {condition: any}}"],
+  ["restart: no", "deploy: {restart_policy: {condition: none}}"],
+  ["restart: 'on-failure:3'", "deploy: {restart_policy: {condition: on-failure, max_attempts: 3}}"],
+  ["cpus: 0.5, mem_limit: 1g", "deploy: {resources: {limits: {cpus: '0.5', memory: 1g}}}"],
+  ["scale: 2, deploy: {replicas: '3'}", "deploy: {replicas: 3}"],
+  ["platform: linux/amd64", "deploy: {placement: {constraints: [node.platform.arch == x86_64]}}"],
+  ["container_name: site", "networks: {default: {aliases: [site]}}"],
+  ["shm_size: 1kb", "volumes: [{type: tmpfs, target: /dev/shm, tmpfs: {size: 1024}}]"],
+  ["tmpfs: /run", "volumes: [{type: tmpfs, target: /run}]"],
+  ["volumes: ['/a:/b:ro,z']", "volumes: [{type: bind, source: /a, target: /b, read_only: true}]"],
+  ["ports: ['0.0.0.0:22:22/UDP']", "ports: [{published: 22, target: 22, protocol: udp}]"],
+  ["ports: [1-2]", "ports: [{target: 1, protocol: tcp}, {target: 2, protocol: tcp}]"],
+  ["extra_hosts: [a=10.0.0.1]", "extra_hosts: ['a:10.0.0.1']"],
+  ["environment: {V: 1.10, T: true, A: , B: }", "environment: {V: '1.10', T: 'true', A: a}"],
+  ["build: ., expose: [80], privileged: false, x-mine: 1, depends_on: {no: {required: false}}", ""],
+  ["user: '$A ${A}b $$A ${B:-${A}} ${EMPTY:-d}${EMPTY-e} ${A:+f}${B+g} 5$'", "user: a ab $A a d f 5$"],
+])("a swarm gets `%s` as `%s`", (given, wanted) => {
+  const { file, faults } = read({ "compose.yaml": web(given) });
+  expect(faults).toEqual([]);
+  expect(file.services.web).toEqual(parse(`{image: i, ${wanted}}`));
+});
+
+test.each([
+  ["enviroment: {}", "enviroment: is no key that a swarm knows; did you mean environment?"],
+  ["ports: ['127.0.0.1:5432:5432']", "ports[0].host_ip: a swarm publishes a port on all addresses"],
+  ["ports: ['1-3:80']", "ports[0]: takes ports such as"],
+  ["volumes: ['./src:/app']", "volumes[0]: is a path of this machine"],
+  ["volumes: ['data:/data']", "volumes[0]: is not among the `volumes`"],
+  ["networks: [back]", "networks.back: is not among the `networks`"],
+  ["secrets: [key]", "secrets[0]: is not among the `secrets`"],
+  ["depends_on: [db]", "depends_on.db: names no service"],
+  ["stop_grace_period: 10", "stop_grace_period: takes a time with its unit"],
+  ["scale: $N", "scale: the variable N has no value"],
+  ["user: '${EMPTY:?name one}'", "user: the variable EMPTY has no value (name one)"],
+  ["user: '${A'", 'user: has a "${" that begins no variable'],
+  ["env_file: none.env", "env_file: none.env does not exist"],
+  ["extends: web", "extends: names a service that does not exist, or that extends this one"],
+])("`%s` is refused, with its file and path", (given, fault) => {
+  expect(read({ "compose.yaml": web(given) }).faults).toEqual([
+    expect.stringContaining(`compose.yaml: services.web.${fault}`),
+  ]);
+});
+
+test("all faults come at once, each with the file that has it", () => {
+  const { faults } = read({
+    "compose.yaml": "services: { web: { build: ., pid: host, configs: [a] } }\nconfigs: { a: { file: a } }",
+    "compose.prod.yaml": "services: { web: { user: $U$G } }\ninclude: [bad.yaml, compose.prod.yaml]",
+    "bad.yaml": "services:\n\tweb: hunter2",
+  });
+  expect(faults.map(fault => fault.split(": ", 2).join(" "))).toEqual([
+    "compose.prod.yaml services.web.user",
+    "compose.prod.yaml services.web.user",
+    "bad.yaml line 2",
+    "compose.prod.yaml include",
+    "compose.yaml services.web.pid",
+    "compose.prod.yaml services.web.image",
+    "compose.yaml configs.a.file",
+  ]);
+  expect(faults.join()).not.toContain("hunter2");
+});
+
+test("anchors, extends, include, overrides and profiles make one file", () => {
+  const files = {
+    "compose.yaml": `x-base: &base { image: i, dns: 1.1.1.1, cap_add: [A], command: [a], volumes: [./src:/app] }
+include: [sub/db.yaml]
+services:
+  web: { <<: *base, extends: { file: sub/db.yaml, service: db }, environment: [B=1] }
+  debug: { build: ., profiles: [debug] }`,
+    "compose.prod.yaml": web("dns: [9.9.9.9], cap_add: !override [B], command: [b], volumes: !reset []"),
+    "sub/db.yaml": `services: { db: { image: d, env_file: e, secrets: [{ source: s, mode: 0440 }] } }
+secrets: { s: { file: e }, unused: { file: none } }`,
+    "sub/e": "B=0\nC=2",
+  };
+  const { file, contents, faults } = read(files);
+  const secrets = [{ source: "s", mode: 0o440 }];
+  expect(faults).toEqual([]);
+  expect(file.services).toEqual({
+    db: { image: "d", environment: { B: "0", C: "2" }, secrets },
+    web: {
+      image: "i",
+      dns: ["1.1.1.1", "9.9.9.9"],
+      cap_add: ["B"],
+      command: ["b"],
+      environment: { B: "1", C: "2" },
+      secrets,
+    },
+  });
+  expect(contents.secrets).toEqual({ s: btoa(files["sub/e"]) });
+  expect(read(files, { profiles: ["debug", "debgu"] }).faults.join()).toMatch(
+    /"debgu".*debug.image: is missing/,
+  );
+});
+
+test.each(["utf8", "utf16le"] as const)(
+  "files that Windows has saved as %s are read, and hidden in a preview",
+  encoding => {
+    const saved = (text: string) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, encoding);
+    const files = {
+      "compose.yaml": saved(web("user: $A$U, env_file: [e, { path: none, required: false }]")),
+      ".env": saved("A=loses\nU=u\n"),
+      e: saved(`# NO=1\nexport B = b#1 # why\nC='$B'\nD="$B\\n\\$\nend"\nE=\nA\n`),
+    };
+    const environment = { A: "a", B: "b#1", C: "$B", D: "b#1\n$\nend", E: "" };
+    expect(read(files).file.services.web).toEqual({ image: "i", user: "au", environment });
+    expect(read(files, { hides: true }).file.services.web).toMatchObject({
+      user: "a[secret]",
+      environment: { B: "[secret]" },
+    });
+  },
+);
+
+test("docs/services.md says what becomes of each key of a service", () => {
+  const page = pageAt("docs/services.md");
+  expect(Object.keys(SERVICE_KEYS).filter(key => !page.includes(`\`${key}\``))).toEqual([]);
+});

@@ -1,0 +1,71 @@
+import * as pulumi from "@pulumi/pulumi";
+
+import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
+import { CLUSTER } from "./cluster";
+import { consume } from "./consume-stack";
+import { isSecret, quiet, startRecording, valueOf } from "./mocks";
+
+const compose = "services:\n  web: { image: 'web:${TAG}', environment: ['URL=db://me:${PASSWORD}@db'] }\n";
+const cluster = { host: "192.0.2.1", privateKey: "KEY" };
+
+async function preview(args: () => Partial<SwarmStackArgs>) {
+  const world = await startRecording({ preview: true });
+  new SwarmStack("shop", { cluster, compose, variables: { TAG: "1", PASSWORD: "" }, ...args() });
+  await quiet();
+  return world;
+}
+
+test("a preview shows a service without its secret values, and that one of them has changed", async () => {
+  const shown = async (password: string) => {
+    const world = await preview(() => ({ variables: { TAG: "1", PASSWORD: pulumi.secret(password) } }));
+    const { inputs, secrets } = world.get("shop-stack-deploy");
+    expect([...secrets].sort()).toEqual(["connection", "stdin"]);
+    expect(inputs.stdin).toContain(password);
+    return JSON.stringify(inputs.triggers);
+  };
+  const first = await shown("hunter2");
+  expect(first).toContain('"web":{"environment":{"URL":"db://me:[secret]@db"},"image":"web:1"}');
+  expect(await shown("hunter2")).toBe(first);
+  expect(await shown("hunter3")).not.toBe(first);
+});
+
+test.each([
+  ["all variables", () => ({ variables: pulumi.secret({ TAG: "1", PASSWORD: "hunter2" }) })],
+  ["a promise", () => ({ variables: Promise.resolve({ TAG: "1", PASSWORD: pulumi.secret("hunter2") }) })],
+  ["the compose file", () => ({ compose: pulumi.secret(compose.replace("//me", "//hunter2")) })],
+  ["a login", () => ({ registries: [{ server: "ghcr.io", username: "me", password: "hunter2" }] })],
+])("a secret in %s is in no plain input", async (_, args) => {
+  const places = (await preview(args)).resources.flatMap(({ inputs, secrets }) =>
+    Object.keys(inputs)
+      .filter(key => JSON.stringify(inputs[key]).includes("hunter2"))
+      .map(key => secrets.some(path => path.startsWith(key))),
+  );
+  expect(new Set(places)).toEqual(new Set([true]));
+});
+
+test("a stack waits for all of a cluster of its own program, and is deleted with it", async () => {
+  const world = await preview(() => ({ cluster: new SwarmCluster("demo", CLUSTER).access }));
+  expect(world.get("shop-stack-remove").deletedWith).toBe("SwarmCluster demo");
+  expect(world.get("shop-stack-scripts").dependencies).toContain("Command demo-web-0-join");
+  expect(world.get("shop-stack-deploy").dependencies).toContain("Command shop-stack-remove");
+});
+
+test("faults in the arguments are named at once", () => {
+  const args = { cluster, compose, varaibles: {}, timeoutSeconds: 0 };
+  expect(() => new SwarmStack("my shop", args)).toThrow(
+    /did you mean variables[^]*name: [^]*timeoutSeconds: /,
+  );
+});
+
+test("`access` is derived from the few outputs that an earlier template has", async () => {
+  const outputs = {
+    controlEndpoint: "192.0.2.1",
+    dockerHost: "ssh://ops@192.0.2.1:2222",
+    sshPrivateKey: "KEY",
+    sshHostKey: "HOST",
+  };
+  const stored = Object.entries(outputs).map(([name, value]) => [name, { value, secret: false }] as const);
+  const { access } = await consume("me/cluster/dev", Object.fromEntries(stored));
+  expect(await valueOf(access)).toEqual({ ...cluster, user: "ops", port: 2222, hostKey: "HOST" });
+  expect(await isSecret(access)).toBe(true);
+});
