@@ -37,7 +37,14 @@ export async function checkAccount(api: Api, wanted: Wanted): Promise<Check[]> {
       : []),
     ...rights,
     ...places,
-    ...(account ? await checkRoom(api, account, wanted) : []),
+    ...(account
+      ? await checkRoom(api, account, wanted)
+      : [
+          {
+            what: `DigitalOcean did not show the account (status ${status}), so its limits were not checked`,
+            todo: "Give the token the scope `account:read`",
+          },
+        ]),
     ...(await checkKeys(api, wanted)),
   ];
 }

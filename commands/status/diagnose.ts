@@ -2,7 +2,16 @@
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, Share, SwarmView } from "../look/look";
-import { backupOf, hostnameOf, ingressOf, latestTasks, percentUsed, span, tasksToRun } from "./facts";
+import {
+  backupOf,
+  hostnameOf,
+  ingressOf,
+  latestTasks,
+  percentUsed,
+  span,
+  stackOf,
+  tasksToRun,
+} from "./facts";
 
 /** Something that is wrong. */
 export interface Finding {
@@ -203,6 +212,7 @@ function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
 function ofServices(swarm: SwarmView): Finding[] {
   return swarm.services.flatMap(service => {
     const { Name: name } = service.Spec;
+    const stack = stackOf(service);
     const [running, wanted] = [service.ServiceStatus?.RunningTasks ?? 0, tasksToRun(service, swarm)];
     if (running >= wanted) return [];
     const why = latestTasks(service, swarm)
@@ -211,7 +221,7 @@ function ofServices(swarm: SwarmView): Finding[] {
       .at(0);
     return {
       about: name,
-      what: `the service ${name} runs ${running} of ${wanted} tasks${why ? `: ${why}` : ""}`,
+      what: `the service ${name}${stack ? ` of the stack ${stack}` : ""} runs ${running} of ${wanted} tasks${why ? `: ${why}` : ""}`,
       todo: `\`docker service ps --no-trunc ${name}\` on a manager says more`,
     };
   });

@@ -32,6 +32,11 @@ export function tasksToRun(service: EngineService, swarm: SwarmView): number {
   return ServiceStatus.DesiredTasks - (Condition === "any" ? 0 : done.length);
 }
 
+/** Returns the name of the stack that a service belongs to, if there is one. */
+export function stackOf({ Spec }: EngineService): string | undefined {
+  return Spec.Labels?.["com.docker.stack.namespace"];
+}
+
 /** Returns the newest task of each replica of a service, or of each node if the service is global. */
 export function latestTasks({ ID }: EngineService, { tasks, ended }: SwarmView): EngineTask[] {
   const latest = new Map<unknown, EngineTask>();

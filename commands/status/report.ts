@@ -4,7 +4,7 @@ import type { Cluster } from "../cluster";
 import type { Look, SwarmView } from "../look/look";
 import { table } from "../table";
 import { diagnose, type Finding } from "./diagnose";
-import { backupOf, percentUsed, type Raft, raftOf, span } from "./facts";
+import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksToRun } from "./facts";
 
 /** A node as the program wants it, and as it was found. A field is missing if its value could not be found out. */
 export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {
@@ -26,6 +26,15 @@ export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | 
   readonly certificateEnds?: string;
 }
 
+/** A service, with the number of its tasks that run and that are to run. */
+export interface ServiceStatus {
+  readonly name: string;
+  /** Missing if it belongs to no stack. */
+  readonly stack?: string;
+  readonly running: number;
+  readonly desired: number;
+}
+
 /** The report of `status`, which `--json` prints. */
 export interface StatusReport {
   /** Whether nothing is wrong. */
@@ -33,6 +42,7 @@ export interface StatusReport {
   /** Whether at least one host answered. */
   readonly looked: boolean;
   readonly nodes: readonly NodeStatus[];
+  readonly services: readonly ServiceStatus[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
@@ -47,9 +57,21 @@ export function reportOn(cluster: Cluster, look: Look, now = new Date()): Status
     healthy: findings.length === 0,
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
+    services: swarm ? servicesOf(swarm) : [],
     ...(swarm ? { raft: raftOf(swarm), backup: backupOf(swarm)?.toISOString() } : {}),
     findings,
   };
+}
+
+function servicesOf(swarm: SwarmView): ServiceStatus[] {
+  return swarm.services
+    .map(one => ({
+      name: one.Spec.Name,
+      stack: stackOf(one),
+      running: one.ServiceStatus?.RunningTasks ?? 0,
+      desired: tasksToRun(one, swarm),
+    }))
+    .sort((one, other) => one.name.localeCompare(other.name));
 }
 
 function statusOf(
@@ -76,7 +98,7 @@ function statusOf(
   };
 }
 
-/** Formats the report as text: a summary, a table of the nodes, and each problem with what helps. */
+/** Formats the report as text: a summary, tables of the nodes and the services, and each problem with what helps. */
 export function textOf(report: StatusReport, now = new Date()): string {
   const { nodes, findings } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
@@ -91,12 +113,18 @@ export function textOf(report: StatusReport, now = new Date()): string {
     node.memory ?? "",
     node.certificateEnds ? span(Date.parse(node.certificateEnds) - now.getTime()) : "",
   ]);
+  const services = report.services.map(({ name, stack = "", running, desired }) => [
+    name,
+    stack,
+    `${running}/${desired}`,
+  ]);
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
     headOf(report, now),
     "",
     table(head, rows),
     "",
+    ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
     ...(engines.length > 1 ? [`The nodes run different engines: ${engines.join(", ")}.`, ""] : []),
     ...(runtimes.size > 1
       ? [

@@ -30,8 +30,8 @@ function subgraph({ name, nodes }: PoolPicture, i: number): string[] {
   ];
 }
 
-function serviceLabel({ name, running, desired }: ServicePicture): string {
-  return `(${quoted(`${name}<br/>${running} of ${desired}`)})`;
+function serviceLabel({ name, stack, running, desired }: ServicePicture): string {
+  return `(${quoted(`${name}<br/>${stack ? `stack ${stack}<br/>` : ""}${running} of ${desired}`)})`;
 }
 
 function nodeLabel({ name, role, state }: NodePicture): string {

@@ -2,7 +2,7 @@
 import type { Cluster } from "../cluster";
 import type { EngineNode, EnginePort, EngineService, EngineTask } from "../look/engine-objects";
 import type { SwarmView } from "../look/look";
-import { hostnameOf, tasksToRun } from "../status/facts";
+import { hostnameOf, stackOf, tasksToRun } from "../status/facts";
 
 /** The content of a picture of a cluster. */
 export interface Topology {
@@ -12,6 +12,8 @@ export interface Topology {
 
 export interface ServicePicture {
   readonly name: string;
+  /** Missing if it belongs to no stack. */
+  readonly stack?: string;
   /** The image without its registry and its digest: `shop/web:2.14`. */
   readonly image: string;
   readonly running: number;
@@ -93,6 +95,7 @@ function serviceOf(service: EngineService, swarm: SwarmView): ServicePicture {
   const { Spec, Endpoint, ServiceStatus } = service;
   return {
     name: Spec.Name,
+    stack: stackOf(service),
     image: imageName(Spec.TaskTemplate?.ContainerSpec?.Image ?? ""),
     running: ServiceStatus?.RunningTasks ?? 0,
     desired: tasksToRun(service, swarm),

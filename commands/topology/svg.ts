@@ -81,7 +81,7 @@ function heading(title: string, note: string): Block {
 }
 
 function serviceCard(
-  { name, image, running, desired, ports }: ServicePicture,
+  { name, stack, image, running, desired, ports }: ServicePicture,
   width: number,
   colour: string,
 ): Block {
@@ -108,7 +108,11 @@ function serviceCard(
         text([right, 46], count, {
           attributes: `text-anchor="end" class="strong"${running < desired ? ` style="fill: ${WRONG}"` : ""}`,
         }),
-        text([24, 63], image, { size: 12, width: right - 16, attributes: 'class="muted"' }),
+        text([24, 63], stack ? `stack ${stack} · ${image}` : image, {
+          size: 12,
+          width: right - 16,
+          attributes: 'class="muted"',
+        }),
       ].join("");
     },
   };
