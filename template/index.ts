@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { SwarmCluster } from "digitalocean-swarm";
+import { outputsOf, SwarmCluster } from "digitalocean-swarm";
 
 const config = new pulumi.Config();
 
@@ -13,13 +13,5 @@ const cluster = new SwarmCluster("swarm", {
   },
 });
 
-export const managers = cluster.managers;
-export const workers = cluster.workers;
-/** Stays the same when managers are replaced. */
-export const controlEndpoint = cluster.controlEndpoint;
-/** For `DOCKER_HOST`. `npx digitalocean-swarm context swarm` makes a Docker context. */
-export const dockerHost = cluster.dockerHost;
-/** Secret: `pulumi stack output --show-secrets sshPrivateKey`. */
-export const sshPrivateKey = cluster.sshPrivateKey;
-/** A line of `known_hosts`, without its address. */
-export const sshHostKey = cluster.sshHostKey;
+// The commands of `npx digitalocean-swarm` read these outputs, and so does `clusterFromStack` in other projects.
+export = outputsOf(cluster);

@@ -4,4 +4,6 @@ main: index.ts
 runtime:
   name: nodejs
   options:
-    packagemanager: npm
+    # These two let it run from the clone. A project that has installed the package needs neither.
+    typescript: false
+    nodeargs: --require ts-node/register/transpile-only --conditions=digitalocean-swarm-source

@@ -23,5 +23,4 @@ networks:
     attachable: true
 
 secrets:
-  database-password:
-    external: true
+  database-password: { environment: PASSWORD }

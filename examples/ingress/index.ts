@@ -1,10 +1,6 @@
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
-
-import { remote } from "@pulumi/command";
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
-import { SwarmCluster } from "digitalocean-swarm";
+import { outputsOf, SwarmCluster, SwarmStack } from "digitalocean-swarm";
 
 const config = new pulumi.Config();
 const region = config.get("region") ?? "fra1";
@@ -60,23 +56,10 @@ const cluster = new SwarmCluster("swarm", {
   },
 });
 
-// There is no `delete`: the services go with the cluster.
-new remote.Command("services", {
-  connection: {
-    host: cluster.controlEndpoint,
-    port: cluster.sshPort,
-    user: cluster.sshUser,
-    privateKey: cluster.sshPrivateKey,
-    hostKey: cluster.sshHostKey,
-  },
-  stdin: readFileSync(path.join(__dirname, "compose.yaml"), "utf8").replaceAll("${DOMAIN}", domain),
-  create: "timeout 600 docker stack deploy --detach=false --compose-file - ingress",
-  addPreviousOutputInEnv: false,
+new SwarmStack("ingress", {
+  cluster: cluster.access,
+  compose: "compose.yaml",
+  variables: { DOMAIN: domain },
 });
 
-export const url = `https://hello.${domain}`;
-export const address = balancer.ip;
-export const dockerHost = cluster.dockerHost;
-export const controlEndpoint = cluster.controlEndpoint;
-export const sshPrivateKey = cluster.sshPrivateKey;
-export const sshHostKey = cluster.sshHostKey;
+export = { ...outputsOf(cluster), url: `https://hello.${domain}`, address: balancer.ip };

@@ -33,12 +33,8 @@ services:
     deploy: { mode: global }
 
 configs:
-  prometheus:
-    name: ${STACK}-prometheus-${VERSION}
-    file: prometheus.yaml
-  dashboard:
-    name: ${STACK}-dashboard-${VERSION}
-    file: swarm.html
+  prometheus: { file: prometheus.yaml }
+  dashboard: { file: swarm.html }
 
 networks:
   metrics:

@@ -13,9 +13,29 @@ swarm = digitalocean_swarm.SwarmCluster(
     firewall={"ssh_from": [config.require("sshFrom")], "publish": ["80/tcp"]},
 )
 
+hello = digitalocean_swarm.SwarmStack(
+    "hello",
+    cluster=swarm.access,
+    compose="../hello/compose.yaml",
+    variables={"GREETING": "Hello from Python"},
+)
+
+pulumi.export("services", hello.services)
+pulumi.export("clusterId", swarm.cluster_id)
 pulumi.export("managers", swarm.managers)
 pulumi.export("workers", swarm.workers)
 pulumi.export("controlEndpoint", swarm.control_endpoint)
-pulumi.export("dockerHost", swarm.docker_host)
+pulumi.export("workerToken", swarm.worker_token)
+pulumi.export("managerToken", swarm.manager_token)
+pulumi.export("sshUser", swarm.ssh_user)
+pulumi.export("sshPort", swarm.ssh_port)
 pulumi.export("sshPrivateKey", swarm.ssh_private_key)
 pulumi.export("sshHostKey", swarm.ssh_host_key)
+pulumi.export("dockerHost", swarm.docker_host)
+pulumi.export("tag", swarm.tag)
+pulumi.export("firewallId", swarm.firewall_id)
+pulumi.export("vpcId", swarm.vpc_id)
+pulumi.export("vpcRange", swarm.vpc_range)
+pulumi.export("sshProxy", swarm.ssh_proxy)
+pulumi.export("unlockKey", swarm.unlock_key)
+pulumi.export("dockerApi", swarm.docker_api)

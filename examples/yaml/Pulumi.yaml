@@ -25,10 +25,30 @@ resources:
           - ${sshFrom}
         publish:
           - 80/tcp
+  hello:
+    type: digitalocean-swarm:SwarmStack
+    properties:
+      cluster: ${swarm.access}
+      compose: ../hello/compose.yaml
+      variables:
+        GREETING: Hello from YAML
 outputs:
+  services: ${hello.services}
+  clusterId: ${swarm.clusterId}
   managers: ${swarm.managers}
   workers: ${swarm.workers}
   controlEndpoint: ${swarm.controlEndpoint}
-  dockerHost: ${swarm.dockerHost}
+  workerToken: ${swarm.workerToken}
+  managerToken: ${swarm.managerToken}
+  sshUser: ${swarm.sshUser}
+  sshPort: ${swarm.sshPort}
   sshPrivateKey: ${swarm.sshPrivateKey}
   sshHostKey: ${swarm.sshHostKey}
+  dockerHost: ${swarm.dockerHost}
+  tag: ${swarm.tag}
+  firewallId: ${swarm.firewallId}
+  vpcId: ${swarm.vpcId}
+  vpcRange: ${swarm.vpcRange}
+  sshProxy: ${swarm.sshProxy}
+  unlockKey: ${swarm.unlockKey}
+  dockerApi: ${swarm.dockerApi}

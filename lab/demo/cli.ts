@@ -1,4 +1,4 @@
-/** `npm run demo` brings up a swarm on the lab with the unchanged program; `npm run demo -- down` removes all of it. */
+/** `npm run demo` brings up a swarm with a page on the lab; `npm run demo -- down` removes all of it. */
 import "../broken-pipe";
 
 import { existsSync } from "node:fs";
@@ -26,7 +26,7 @@ interface OutputNode {
 }
 
 const cli = new Command("demo").description(
-  "A Docker Swarm on this machine, made by the program that runs on DigitalOcean",
+  "A Docker Swarm on this machine, made by the components that run on DigitalOcean",
 );
 
 cli
@@ -61,7 +61,7 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
     const kind = wanted ?? kindOfState();
     const missing =
       kind === "rehearsal" ? undefined : await findPulumiCli({ say: text => progress.step(text) });
-    const driver = await chooseDriver(STATE, "lab", kind);
+    const driver = await chooseDriver(STATE, "lab", kind, path.join(__dirname, "program.ts"));
     const why = missing === undefined ? "" : ` (no Pulumi CLI on PATH, and none was fetched: ${missing})`;
     progress.step(driver.kind === "cli" ? "pulumi up" : `rehearsal${why}`);
     const result = await driver.up(await labConfig(lab.endpoint), {
@@ -119,4 +119,8 @@ async function show({ outputs, changes }: UpResult, lab: Lab, seconds: number): 
   );
   say(`The API           ${lab.endpoint} (token: ${lab.token})`);
   say("Take it down      npm run demo -- down");
+  const url = `http://${host}/`;
+  const page = await fetch(url, { signal: AbortSignal.timeout(30_000) });
+  if (!page.ok) throw new Error(`${url} answers with the status ${page.status}`);
+  say(`\n${url} answers: ${await page.text()}`);
 }

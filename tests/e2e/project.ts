@@ -1,12 +1,11 @@
 import * as assert from "node:assert/strict";
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
 import execa from "execa";
 
-import { packed } from "./packed";
 import { consoleBlock } from "./readme";
 import type { World } from "./world";
 
@@ -30,7 +29,7 @@ export class UserProject {
     act: (project: UserProject) => Promise<void>,
   ): Promise<void> {
     await UserProject.within(world, name, act, async ({ dir, pulumi }) => {
-      await cp(path.join(ROOT, "examples", name), dir, { recursive: true, filter: isOurs });
+      await cp(path.join(ROOT, "examples"), path.dirname(dir), { recursive: true, filter: isOurs });
       await pulumi("package", "add", ROOT);
     });
   }
@@ -65,7 +64,7 @@ export class UserProject {
   }
 
   /**
-   * Does something with a project of `examples/` in Node.js, with the package as it is in the repository now.
+   * Does something with a project of `examples/` in Node.js, in a folder that is like a clone.
    * @param backend - Directory of the state: that of another project, whose stack it refers to. @default one of its own
    */
   public static async nodejs(
@@ -77,13 +76,10 @@ export class UserProject {
     const make = async ({ dir }: UserProject) => {
       // All of them: one may use what is in another's folder.
       await cp(path.join(ROOT, "examples"), path.dirname(dir), { recursive: true, filter: isOurs });
-      const { file } = await packed(world);
-      const manifest = path.join(dir, "package.json");
-      const text = await readFile(manifest, "utf8");
-      await writeFile(
-        manifest,
-        text.replace(/("digitalocean-swarm"): "[^"]+"/, (_all, key) => `${key}: "file:${file}"`),
-      );
+      for (const file of ["package.json", "tsconfig.json"])
+        await cp(path.join(ROOT, file), path.join(dir, "..", file));
+      for (const folder of ["node_modules", "components", "commands"])
+        await symlink(path.join(ROOT, folder), path.join(dir, "..", folder));
     };
     await UserProject.within(world, name, act, make, backend);
   }

@@ -223,7 +223,7 @@ export class World {
 }
 
 /** All that a run said which is to fail. */
-async function failing(what: string, run: Promise<unknown>): Promise<string> {
+export async function failing(what: string, run: Promise<unknown>): Promise<string> {
   try {
     await run;
   } catch (error) {

@@ -1,5 +1,3 @@
-# Any compose file that `docker stack deploy` takes. VERSION changes whenever another file of this folder does: configs and
-# secrets of a swarm cannot be changed, so they need another name.
 services:
   web:
     image: ${IMAGE:-busybox:1.37}
@@ -22,11 +20,7 @@ services:
       update_config: { order: stop-first, delay: 5s, monitor: 10s, failure_action: rollback }
 
 configs:
-  page:
-    name: ${STACK}-page-${VERSION}
-    file: index.html
+  page: { file: index.html }
 
 secrets:
-  passwords:
-    name: ${STACK}-passwords-${VERSION}
-    file: httpd.conf
+  passwords: { file: httpd.conf }

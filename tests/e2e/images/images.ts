@@ -64,8 +64,21 @@ export async function provide(world: World, name: ImageName, tag: string): Promi
   onEachDroplet(world, hostname => load(world, hostname, archive));
 }
 
+/** Gives the lab's busybox the name that it has on Docker Hub, on each droplet until the scenario ends. */
+export function provideBusybox(world: World): void {
+  onEachDroplet(world, async hostname => {
+    const { code, stderr } = await world.lab.exec(hostname, [
+      "docker",
+      "tag",
+      "lab/workload:1",
+      "busybox:1.37",
+    ]);
+    if (code !== 0) throw new Error(stderr);
+  });
+}
+
 /** Does something on each droplet as soon as it succeeds there, until the scenario ends. */
-export function onEachDroplet(world: World, act: (hostname: string) => Promise<void>): void {
+function onEachDroplet(world: World, act: (hostname: string) => Promise<void>): void {
   const done = new Set<string>();
   world.pollers.push(
     poll(500, async () => {

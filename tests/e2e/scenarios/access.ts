@@ -7,6 +7,7 @@ import { generatePrivateKey } from "sshpk";
 import { ssh, type SshTarget } from "../../../lab/ssh";
 import { ask } from "../account-api";
 import type { Scenario } from "../scenario";
+import { AppStack, sleeper } from "../app-stack";
 import { gone, wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
@@ -151,6 +152,7 @@ export const ACCESS: readonly Scenario[] = [
       // The agent of DigitalOcean's web console reads this file alone.
       assert.equal(await world.onControl("grep ^Port /etc/ssh/sshd_config"), "Port 2222");
       await world.unchanged(config);
+      await deploysAndRemoves(world);
       // One more joins, and leaves again.
       await world.up({ ...config, workers: workers(2) });
       await world.up(config);
@@ -176,6 +178,7 @@ export const ACCESS: readonly Scenario[] = [
       world.bastion = bastion.target;
       await wellFormed(world);
       await world.unchanged(config);
+      await deploysAndRemoves(world);
       await world.up({ ...config, workers: workers(0) });
       await wellFormed(world);
       await world.destroy();
@@ -184,6 +187,13 @@ export const ACCESS: readonly Scenario[] = [
     },
   },
 ];
+
+/** Asserts that a stack of another project gets in the same way. */
+async function deploysAndRemoves(world: World): Promise<void> {
+  const app = new AppStack(world);
+  await app.up({ services: { one: sleeper() } });
+  await app.destroy();
+}
 
 /** Makes a droplet that others go through, with a key of its own. */
 async function makeBastion(

@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import { ask } from "../account-api";
 import { startingApp, THIS_CLUSTER, withApp } from "../example-app";
-import { onEachDroplet, provide } from "../images/images";
+import { provide, provideBusybox } from "../images/images";
 import { createDroplet } from "../plain-droplet";
 import { BalancedClient, poll } from "../poller";
 import { inside, removeDroplets } from "../prepared-droplet";
@@ -90,7 +90,10 @@ export const EXAMPLES: readonly Scenario[] = [
         assert.deepEqual(await images(world), second);
 
         const broken = `pulumi config set --path variables.IMAGE ${registry}/web:broken && pulumi up`;
-        await assert.rejects(app.shell(broken), /stack app: error: an update failed \(rollback_completed\)/);
+        await assert.rejects(
+          app.shell(broken),
+          /app_web failed in its update: [^]*The stack was rolled back/,
+        );
         assert.deepEqual(await images(world), second);
 
         // An edit of a config, which a swarm cannot change.
@@ -112,10 +115,7 @@ export const EXAMPLES: readonly Scenario[] = [
       await world.destroy();
       const before = await world.lab.leftovers();
       await provide(world, "traefik", "v3.6");
-      onEachDroplet(world, async hostname => {
-        const { code, stderr } = await inside(world, hostname, "docker tag lab/workload:1 busybox:1.37");
-        assert.equal(code, 0, stderr);
-      });
+      provideBusybox(world);
       await ask(world, "POST", "domains", { name: DOMAIN });
       await UserProject.nodejs(world, "ingress", async project => {
         const root = path.join(world.dir, "certificate.pem");

@@ -51,7 +51,9 @@ export const FORMS: readonly Scenario[] = [
     async run(world) {
       await world.up();
       await startingApp(world, async app => {
-        assert.equal((await app.outputs()).services, "app_web 2/2 (max 1 per node)");
+        assert.deepEqual((await app.outputs()).services, [
+          { name: "app_web", image: "busybox:1.37", replicas: 2, ports: ["80/tcp"] },
+        ]);
         await app.shell("pulumi up --expect-no-changes");
         await app.follow("Remove it");
       });

@@ -33,6 +33,7 @@ import { DOCKER_API } from "./security-docker-api";
 import { LIFETIME } from "./security-lifetime";
 import { PLANES } from "./security-planes";
 import { SECRETS } from "./security-secrets";
+import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
 import { STOCK_CLUSTERS } from "./stock-clusters";
 import { UPGRADE } from "./upgrade";
@@ -55,6 +56,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   CHANGES,
   WORSE_OFF,
   FAULTS,
+  STACKS,
   ...inParts(SURVIVED, 4),
   ...inParts(STRUCK, 4),
   WALKS,

@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
+import { provideBusybox } from "../images/images";
 import { UserProject } from "../project";
 import { type Scenario, Skipped } from "../scenario";
 import type { OutputNode, World } from "../world";
@@ -9,7 +10,7 @@ import type { OutputNode, World } from "../world";
 /** "A component that people build on": projects of people's own, outside the repository. */
 export const PROJECTS: readonly Scenario[] = [
   ...["yaml", "python"].map((language): Scenario => ({
-    name: `a project in ${{ yaml: "YAML", python: "Python" }[language]} adds the component and brings up a cluster`,
+    name: `a project in ${{ yaml: "YAML", python: "Python" }[language]} adds the component and brings up a cluster with a page`,
     run: world =>
       UserProject.example(world, language, project => comesAndGoes(world, project, `swarm-${language}`)),
   })),
@@ -46,6 +47,7 @@ function needs(...programs: readonly string[]): void {
 async function comesAndGoes(world: World, project: UserProject, name: string): Promise<void> {
   const before = await world.lab.leftovers();
   const config = { [`${name}:sshFrom`]: "198.18.0.0/15" };
+  provideBusybox(world);
   const { values, secrets } = await project.up(config);
   const roles = { managers: "manager", workers: "worker" } as const;
   const nodes = (["managers", "workers"] as const).flatMap(key =>
@@ -66,7 +68,10 @@ async function comesAndGoes(world: World, project: UserProject, name: string): P
     stdout.trim().split("\n").sort(),
     nodes.map(({ nodeId, hostname, role }) => `${nodeId} ${hostname} ${role} ready`).sort(),
   );
-  assert.deepEqual(secrets, ["sshPrivateKey"]);
+  for (const { publicAddress } of nodes)
+    assert.match(await (await fetch(`http://${publicAddress}/`)).text(), /^Hello from /);
+  assert.deepEqual([values.sshUser, values.sshPort], ["root", 22]);
+  assert.deepEqual([...secrets].sort(), ["managerToken", "sshPrivateKey", "workerToken"]);
   assert.match(values.sshPrivateKey as string, /^-----BEGIN OPENSSH PRIVATE KEY-----\n/);
 
   const { changes } = await project.up(config);

@@ -1,0 +1,18 @@
+/** The demo's program: the cluster of the stack's configuration, and a page on it. */
+import "../../components/stack-traces";
+
+import * as path from "node:path";
+
+import { outputsOf, SwarmCluster, SwarmStack } from "../../components";
+import { readConfig } from "../../components/config";
+
+const { name, args } = readConfig();
+const cluster = new SwarmCluster(name, args);
+const { services } = new SwarmStack("hello", {
+  cluster: cluster.access,
+  compose: path.join(__dirname, "../../examples/hello/compose.yaml"),
+  // The lab reaches no registry, and each droplet has this busybox.
+  variables: { IMAGE: "lab/workload:1" },
+});
+
+export = { ...outputsOf(cluster), services };
