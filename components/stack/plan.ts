@@ -30,10 +30,15 @@ export function planOf(subject: string, { name, args }: StackContext): Plan {
     const real = readCompose(asked);
     raise(subject, real.faults);
     const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
-    return {
-      real: { ...real, hidden: [...real.hidden, ...secret.flatMap(key => asked.variables[key] ?? [])] },
-      shown: readCompose({ ...asked, variables, hides: true }),
-    };
+    const shown = readCompose({ ...asked, variables, hides: true });
+    // With `POSTGRES_USER=postgres`, messages are still to name the image `postgres`.
+    const names = Object.entries(shown.file.services).map(
+      ([key, { image }]) => `${name}_${key} ${String(image)}`,
+    );
+    const hidden = [...real.hidden, ...secret.flatMap(key => asked.variables[key] ?? [])].filter(
+      value => !names.some(one => one.includes(value)),
+    );
+    return { real: { ...real, hidden }, shown };
   });
   return { real: pulumi.secret(both.real), shown: both.shown };
 }

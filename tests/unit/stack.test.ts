@@ -43,6 +43,14 @@ test.each([
   expect(new Set(places)).toEqual(new Set([true]));
 });
 
+test.each([
+  ["hunter2", '["hunter2"]'],
+  ["shop", "[]"],
+])("with the secret value %s, messages hide %s", async (password, hidden) => {
+  const world = await preview(() => ({ variables: { TAG: "1", PASSWORD: pulumi.secret(password) } }));
+  expect(world.get("shop-stack-deploy").inputs.stdin).toContain(`"hidden":${hidden}`);
+});
+
 test("a stack waits for all of a cluster of its own program, and is deleted with it", async () => {
   const world = await preview(() => ({ cluster: new SwarmCluster("demo", CLUSTER).access }));
   expect(world.get("shop-stack-remove").deletedWith).toBe("SwarmCluster demo");
