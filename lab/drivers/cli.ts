@@ -66,6 +66,7 @@ export class CliDriver implements Driver {
   public readonly kind = "cli";
   /** The processes of plugins that killed runs have left behind. */
   private readonly left: number[] = [];
+  private isSelected = false;
 
   /**
    * @param dir - The directory of the project file, the configuration and the state. It is created if it is missing.
@@ -154,7 +155,10 @@ export class CliDriver implements Driver {
       secretsProvider: "passphrase",
       projectSettings: { ...this.project, runtime: this.project.runtime ?? (await runtime()) },
     });
+    // Each start of the CLI costs a third of a second.
+    if (this.isSelected) workspace.selectStack = () => Promise.resolve();
     const stack = await Stack.createOrSelect(this.stack, workspace);
+    this.isSelected = true;
     // After each run the Automation API reads the run's entry in the history. Nobody here needs it.
     stack.info = () => Promise.resolve(undefined);
     // The settings that exist are kept, because the salt of the passphrase is in the same file.
@@ -217,7 +221,7 @@ export class CliDriver implements Driver {
   }
 
   /**
-   * Removes a file that a kill may have cut short, as docs/broken.md says: the attributes beside the state. They are
+   * Removes a file that a kill may have cut short, as docs/troubleshooting.md says: the attributes beside the state. They are
    * not needed.
    */
   private async mendState(): Promise<void> {

@@ -6,6 +6,7 @@ import * as path from "node:path";
 import { ask } from "../account-api";
 import { startingApp, THIS_CLUSTER, withApp } from "../example-app";
 import { provide, provideBusybox } from "../images/images";
+import { say } from "../make-world";
 import { createDroplet } from "../plain-droplet";
 import { BalancedClient, poll } from "../poller";
 import { inside, removeDroplets } from "../prepared-droplet";
@@ -133,7 +134,12 @@ export const EXAMPLES: readonly Scenario[] = [
 
         const ca = await readFile(root);
         // As browsers do, and none asks a second time.
-        const requests = poll(200, () => page({ host: address, servername: `hello.${DOMAIN}`, ca }));
+        const count = { asked: 0, answered: 0 };
+        const requests = poll(200, async () => {
+          count.asked++;
+          await page({ host: address, servername: `hello.${DOMAIN}`, ca });
+          count.answered++;
+        });
         world.pollers.push(requests);
         for (const [what, edit] of [
           ["updated", 's/region,$/region, maintenance: "spring",/'],
@@ -144,7 +150,11 @@ export const EXAMPLES: readonly Scenario[] = [
           await project.shell(`sed -i '/new SwarmCluster/,$ ${edit}' index.ts && pulumi up`);
           world.report(`nodes were ${what}`);
         }
-        assert.deepEqual(await requests.stop(), [], "requests to the service failed");
+        const outages = await requests.stop();
+        say(
+          `     through the load balancer ${count.asked - count.answered} of ${count.asked} requests failed`,
+        );
+        assert.deepEqual(outages, []);
         await project.follow("Remove it");
       });
       await ask(world, "DELETE", `domains/${DOMAIN}`);
