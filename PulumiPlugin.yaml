@@ -3,7 +3,6 @@ runtime:
   name: nodejs
   options:
     packagemanager: npm
-    # As in Pulumi.yaml: docs/decisions/0007-a-quick-start.md.
+    # components/plugin.js loads TypeScript itself.
     typescript: false
-    nodeargs: --require ts-node/register/transpile-only
 requiredPulumiVersion: ">=3.208.0"

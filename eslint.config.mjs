@@ -29,6 +29,7 @@ export default tseslint.config(
       "coverage",
       "dist",
       "template",
+      "components/plugin.js",
     ],
   },
   eslint.configs.recommended,

@@ -84,6 +84,11 @@ export class UserProject {
     await UserProject.within(world, name, act, make, backend);
   }
 
+  /** Does something in an empty folder. */
+  public static empty(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
+    return UserProject.within(world, "mine", act, () => Promise.resolve());
+  }
+
   private static async within(
     world: World,
     name: string,

@@ -46,7 +46,13 @@ export async function install({ file }: Pick<Packed, "file">, into: string, mani
   await mkdir(into, { recursive: true });
   await writeFile(path.join(into, "package.json"), JSON.stringify(manifest));
   // What was fetched for the project itself is not fetched again.
-  const flags = ["--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error"];
+  const flags = [
+    "--prefer-offline",
+    "--no-audit",
+    "--no-fund",
+    "--loglevel=error",
+    `--ignore-scripts=${!file.startsWith("git+")}`,
+  ];
   await execa("npm", ["install", ...flags, file], { cwd: into });
 }
 

@@ -8,7 +8,7 @@ import execa from "execa";
 import { parse } from "yaml";
 
 import { version } from "../../package.json";
-import { makeCluster } from "../unit/cluster";
+import { CLUSTER, makeCluster } from "../unit/cluster";
 import { DROPLET } from "../unit/mocks";
 import { unwrap } from "../unit/unwrap";
 import { install, pack, type Packed, runGraph } from "./consumer";
@@ -52,6 +52,7 @@ describe("the package", () => {
       /^(package\.json|README\.md|LICENSE|CHANGELOG\.md)$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
+      /^components\/plugin\.js$/,
       /^components\/([\w-]+\/)*[\w-]+\.ts$/,
     ];
     expect(packed.files.filter(file => !allowed.some(pattern => pattern.test(file)))).toEqual([]);
@@ -59,7 +60,7 @@ describe("the package", () => {
   });
 
   test("has everything that is in components/, and each declaration leads to its source", () => {
-    const sources = packed.files.filter(file => file.startsWith("components/"));
+    const sources = packed.files.filter(file => /^components\/.*ts$/.test(file));
     expect(sources.length).toBeGreaterThan(20);
     for (const source of sources) {
       const stem = source.replace(/^(.*)\.ts$/, "dist/$1");
@@ -110,6 +111,19 @@ describe.each(Object.entries(PROJECTS))("a program in %s", (title, project) => {
     });
   });
 });
+
+test("the last commit can be installed from git, and makes a cluster", async () => {
+  const place = await mkdtemp(path.join(tmpdir(), "from-git-"));
+  try {
+    await install({ file: `git+file://${path.dirname(template)}` }, place, {});
+    const program = `new (require("digitalocean-swarm").SwarmCluster)("demo", ${JSON.stringify(CLUSTER)});`;
+    await writeFile(path.join(place, "index.js"), program);
+    const { resources } = await runGraph(place, path.join(place, "index.js"));
+    expect(resources).toHaveLength((await makeCluster()).resources.length);
+  } finally {
+    await rm(place, { recursive: true, force: true });
+  }
+}, 600_000);
 
 describe("the template", () => {
   test("becomes a project that works with the package", async () => {

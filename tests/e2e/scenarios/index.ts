@@ -15,6 +15,7 @@ import { GENERATION } from "./generation";
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { HOSTS } from "./hosts";
 import { STRUCK } from "./injected";
+import { INSTALLED } from "./installed";
 import { INTERRUPTED_BOOTS } from "./interrupted-boots";
 import { KILLS } from "./kills";
 import { LOAD_BALANCERS } from "./load-balancers";
@@ -63,6 +64,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ACCOUNT,
   ACCESS,
   PROJECTS,
+  INSTALLED,
   ...inParts(ROLLOUTS, 1),
   RECONCILE,
   KILLS,

@@ -1,0 +1,33 @@
+# Publishes the version of a tag such as v0.1.0, with provenance. To turn it on, give the repository the secret NPM_TOKEN, and the
+# variable PUBLISH with the value "true".
+name: publish
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: read
+  id-token: write
+jobs:
+  publish:
+    if: vars.PUBLISH == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - name: The tag must be the package's version
+        run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
+      - run: npm ci && npm run check && npm run test:unit -- tests/package
+      - name: Provenance needs the repository's address in the package
+        run: |
+          home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
+          npm pkg set repository.type=git "repository.url=git+$home.git" "homepage=$home#readme" "bugs=$home/issues"
+      - name: Publish
+        run: |
+          registry=$(npm config get registry)
+          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" >>~/.npmrc
+          npm publish --provenance --access public --ignore-scripts=false
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}

@@ -1,0 +1,54 @@
+import * as assert from "node:assert/strict";
+import { mkdir } from "node:fs/promises";
+import * as path from "node:path";
+
+import { pack } from "../../package/consumer";
+import { UserProject } from "../project";
+import type { Scenario } from "../scenario";
+import type { World } from "../world";
+
+const ROOT = path.resolve(__dirname, "../../..");
+
+/** The ways to install the package. The one from git has the last commit. */
+const SOURCES: Readonly<Record<string, (world: World) => Promise<string>>> = {
+  "the packed file": async ({ dir }) => {
+    await mkdir(dir, { recursive: true });
+    return (await pack(dir)).file;
+  },
+  "the address of git": () => Promise.resolve(`--ignore-scripts=false git+file://${ROOT}`),
+};
+const IN_JAVASCRIPT = `const { SwarmCluster } = require("@pulumi/digitalocean-swarm");
+const args = { region: "fra1", managers: { count: 1 }, firewall: { sshFrom: ["198.18.0.0/15"] } };
+exports.clusterId = new SwarmCluster("swarm", args).clusterId;`;
+
+/** "Installed anywhere": empty projects outside the clone. */
+export const INSTALLED: readonly Scenario[] = [
+  ...Object.entries(SOURCES).map(([source, find]): Scenario => ({
+    name: `installed: the template makes a cluster with the package from ${source}`,
+    run: world =>
+      UserProject.empty(world, async project => {
+        await project.shell(
+          `pulumi new ${ROOT}/template --generate-only --yes && npm install ${await find(world)}`,
+        );
+        await project.shell("sed -i 's/count: ./count: 1/' index.ts");
+        await project.follow("Create the cluster", { "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" });
+        assert.match(
+          await project.shell("npx digitalocean-swarm status"),
+          /^1 manager and 1 worker[^]*Nothing is wrong/,
+        );
+        await project.shell("pulumi destroy --skip-preview");
+      }),
+  })),
+  {
+    name: "installed: `pulumi package add` works in a JavaScript project without a tsconfig.json",
+    run: world =>
+      UserProject.empty(world, async project => {
+        await project.shell(`printf 'name: mine\\nruntime: nodejs\\n' >Pulumi.yaml
+          echo '${IN_JAVASCRIPT}' >index.js
+          npm init --yes && npm install @pulumi/pulumi@3.248.0
+          npm_config_ignore_scripts=false pulumi package add ${ROOT}`);
+        assert.match(String((await project.up({})).values.clusterId), /^\w{25}$/);
+        await project.destroy();
+      }),
+  },
+];
