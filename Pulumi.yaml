@@ -7,7 +7,7 @@ runtime:
   name: nodejs
   options:
     packagemanager: npm
-    # Types are checked by `npm run check`, not by every `pulumi up`: docs/decisions/0007-a-quick-start.md.
+    # Types are checked by `npm run check`, not by every `pulumi up`: docs/architecture.md.
     typescript: false
-    # The condition has `import "digitalocean-swarm"` mean components/, which nobody has to build: docs/decisions/0011-one-package.md.
+    # The condition has `import "digitalocean-swarm"` mean components/, which nobody has to build: docs/architecture.md.
     nodeargs: --require ts-node/register/transpile-only --conditions=digitalocean-swarm-source

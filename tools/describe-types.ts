@@ -80,22 +80,23 @@ class Page {
     const parents = this.linked(heritageOf(declaration));
     if (parents.length > 0) lines.push(`It has what ${parents.map(link).join(" and ")} has, and:`, "");
     const named = new Set(parents);
-    for (const node of membersOf(declaration)) {
+    const isOutput = ts.isClassDeclaration(declaration) || /(Outputs?|Fault)$/.test(name);
+    const head = [
+      "name",
+      "type",
+      ...(isOutput ? ["meaning"] : ["default", "meaning, and what a change does"]),
+    ];
+    const members = membersOf(declaration);
+    if (members.length > 0) lines.push(row(head), row(head.map(() => "---")));
+    for (const node of members) {
       const property = this.checker.getSymbolAtLocation(node.name);
       if (!property) continue;
       const type = this.typeText(node);
       const { text: words, byDefault } = this.docOf(property);
       const more = this.linked(type);
-      // Further paragraphs are indented, because they belong to the list too.
-      const inList = words.replaceAll("\n\n", "\n\n  ");
-      const facts = [`\`${type}\``];
-      if (byDefault) facts.push(`default ${byDefault}`);
-      else if (node.questionToken) facts.push("optional");
-      const said = [inList, more.length > 0 ? `See ${more.map(link).join(", ")}.` : ""].filter(Boolean);
-      const line = `- **\`${property.name}\`** (${facts.join(", ")})`;
-      lines.push(
-        [line, ...said].join(said.length > 0 ? ": " : "").replace(/: See/, words ? " See" : ": see"),
-      );
+      const meaning = [words, more.length > 0 ? `See ${more.map(link).join(", ")}.` : ""].join(" ").trim();
+      const orElse = byDefault ?? (node.questionToken ? "none" : "**required**");
+      lines.push(row([`\`${property.name}\``, `\`${type}\``, ...(isOutput ? [] : [orElse]), meaning]));
       for (const word of more) named.add(word);
     }
     this.sections.push(`${lines.join("\n").trimEnd()}\n`);
@@ -191,6 +192,10 @@ function plain(text: string): string {
 /** Puts a value in backticks, and leaves words as they are. */
 function quoted(text: string): string {
   return text.replace(/^("[^"]*"|\[[^\]]*\]|\{[^}]*\}|\d+|true|false)(?=\s|$)/, "`$1`");
+}
+
+function row(cells: readonly string[]): string {
+  return `| ${cells.map(cell => cell.replaceAll("|", "\\|").replaceAll("\n\n", "<br><br>")).join(" | ")} |`;
 }
 
 function link(type: string): string {

@@ -60,7 +60,7 @@ export interface NodeOptions {
    */
   readonly availability?: pulumi.Input<Availability>;
   /**
-   * A word of up to 12 letters, digits and hyphens. Change it to replace the node by one with the present `size`, `image`
+   * A word of up to 12 lower case letters, digits and hyphens. Change it to replace the node by one with the present `size`, `image`
    * and other settings. The new node joins before the old one leaves, or after that if the node has volumes. The
    * `revision` of a pool replaces all of its nodes in one update. @default none
    */

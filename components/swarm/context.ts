@@ -145,7 +145,7 @@ export class SwarmContext {
    * triggers. Pulumi then deletes the old Command first, which runs nothing, and creates the new one, which runs the script.
    *
    * Pulumi's state has only Commands that succeeded. If one fails, the next `up` creates it again and so runs it, even if you
-   * took the change back: a host may have a part of the change. See docs/decisions/0015-changes-that-failed.md.
+   * took the change back: a host may have a part of the change. See "Changes that failed" in docs/architecture.md.
    */
   public apply(run: Omit<Run, "at">, opts: pulumi.CustomResourceOptions = {}): remote.Command {
     const kept = ["connection", "create", "update"];
@@ -161,7 +161,7 @@ export class SwarmContext {
   /**
    * Records settings in a Command that runs nothing, before other Commands apply them, and returns its id. Each change of the
    * settings gives a new id, even a change that takes back an earlier one. Commands that have the id in their triggers or stdin
-   * then run again. See docs/decisions/0015-changes-that-failed.md.
+   * then run again. See "Changes that failed" in docs/architecture.md.
    */
   public note(name: string, settings: readonly unknown[]): pulumi.Output<string> {
     const opts = { parent: this.parent, protect: false };

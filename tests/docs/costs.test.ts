@@ -34,7 +34,7 @@ const hourly = [managers, ...workers].reduce(
 );
 
 /** Cells of all rows of the page's tables. */
-const ROWS = pageAt("docs/costs.md")
+const ROWS = pageAt("docs/requirements.md")
   .split("\n")
   .filter(line => line.startsWith("|"))
   .map(line =>
@@ -57,9 +57,8 @@ test("the default cluster costs what the pages say", () => {
       `$${count * sizeOf(size).price_monthly}`,
     ]);
   expect(pageAt("README.md").replaceAll("\n", " ")).toContain(
-    `costs about ${monthly} US dollars a month](docs/costs.md), or ${Math.round(hourly * 100)} cents an hour`,
+    `costs about ${monthly} US dollars a month](docs/requirements.md#costs), or ${Math.round(hourly * 100)} cents an hour`,
   );
-  expect(pageAt("docs/start.md")).toContain(`costs ${monthly} US dollars a month`);
 });
 
 test("the page has every size of the catalogue, with its price", () => {

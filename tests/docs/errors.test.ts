@@ -6,7 +6,7 @@ import { pageAt, ROOT } from "./pages";
 
 /**
  * Errors that need no page: they say all that there is to say. By the first of their fixed words; whoever adds an error to a
- * script adds it here, or to docs/broken.md.
+ * script adds it here, or to docs/troubleshooting.md.
  */
 const CLEAR = ["the engine's swarm state is ...", "could not be set to ", "no leader", "swarm.... is "];
 
@@ -35,7 +35,7 @@ const ERRORS: readonly (readonly string[])[] = [
 ];
 
 /** What the page quotes, as `"is off"` or `"no manager of swarm ... answered"`: its parts. Blocks of code quote nothing. */
-const PROSE = pageAt("docs/broken.md").replaceAll(/```[^]*?```/g, "");
+const PROSE = pageAt("docs/troubleshooting.md").replaceAll(/```[^]*?```/g, "");
 const QUOTED = [...PROSE.matchAll(/"([^"\n]+(?:\\"[^"\n]+)*)"/g)].map(([, text = ""]) =>
   text.replaceAll('\\"', '"').split(" ... "),
 );
@@ -44,7 +44,7 @@ function isExplained(error: readonly string[]): boolean {
   return QUOTED.some(quoted => quoted.every(part => error.some(words => words.includes(part))));
 }
 
-test("every error that a script on a node can end with is in docs/broken.md, or clear by itself", () => {
+test("every error that a script on a node can end with is in docs/troubleshooting.md, or clear by itself", () => {
   expect(ERRORS.length).toBeGreaterThan(50);
   const forgotten = ERRORS.filter(error => !isExplained(error)).map(error => error.join("..."));
   expect(forgotten.filter(error => !CLEAR.some(start => error.startsWith(start)))).toEqual([]);

@@ -3,8 +3,10 @@ import * as path from "node:path";
 
 import { parse } from "yaml";
 
+import type { Argument } from "../../components/common/kinds";
 import { readConfig } from "../../components/config";
 import { resolve } from "../../components/resolve";
+import { CLUSTER } from "../../components/table";
 import { fencesOf } from "../../tools/markdown";
 import { configure, GOOD, setPath } from "../unit/stack-config";
 import { PAGES, ROOT } from "./pages";
@@ -13,8 +15,11 @@ import { examplesIn, keysOf, PREFIX } from "./yaml-examples";
 /** Each example in YAML that has keys of the program, by its place. */
 const EXAMPLES = [...PAGES].flatMap(([page, text]) => examplesIn(page, text));
 
-test("there are examples", () => {
-  expect(EXAMPLES.length).toBeGreaterThan(3);
+test("the first example of docs/configure.md has every key", () => {
+  const below = ({ keys = {}, each }: Partial<Argument>): string[] =>
+    each ? below(each) : Object.entries(keys).flatMap(([key, argument]) => [key, ...below(argument)]);
+  const words = EXAMPLES.find(({ place }) => place.startsWith("docs/configure.md"))?.text.split(/\W+/);
+  expect(below({ keys: CLUSTER }).filter(key => !words?.includes(key))).toEqual([]);
 });
 
 test.each(EXAMPLES)("$place is a configuration that the program accepts", async ({ text }) => {

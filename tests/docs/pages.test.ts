@@ -23,9 +23,9 @@ test.each([...PAGES.keys()])("%s: its links lead to files and headings that exis
   expect(broken).toEqual([]);
 });
 
-test("docs/README.md has every page of docs/", () => {
-  const listed = linksOf(pageAt("docs/README.md")).map(link => inside("docs/README.md", link)?.file);
-  const pages = [...PAGES.keys()].filter(page => /^docs\/[^/]+\.md$/.test(page) && page !== "docs/README.md");
+test("README.md has every page of docs/", () => {
+  const listed = linksOf(pageAt("README.md")).map(link => inside("README.md", link)?.file);
+  const pages = [...PAGES.keys()].filter(page => /^docs\/[^/]+\.md$/.test(page));
   expect(pages.filter(page => !listed.includes(page))).toEqual([]);
 });
 
@@ -42,6 +42,11 @@ test("every `console` block says how it is tested: `run`, or `not run: REASON`",
   expect(COMMANDS.length).toBeGreaterThan(10);
   const silent = COMMANDS.filter(({ info }) => !/^(run$|not run: \S)/.test(info));
   expect(silent.map(({ place }) => place)).toEqual([]);
+});
+
+test("the tests that a block names exist", () => {
+  const named = COMMANDS.flatMap(({ info }) => info.match(/\S*tests\/\S+\w/g) ?? []);
+  expect(named.filter(file => !existsSync(path.join(ROOT, file)))).toEqual([]);
 });
 
 test("no command is made of what Pulumi prints: without a terminal it asks for no passphrase, and prints nothing", () => {

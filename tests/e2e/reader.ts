@@ -50,11 +50,11 @@ export class Reader {
    * Pastes the commands of each `console run` of a page into the terminal.
    * @param prepare - Sees to what they need and the lab has not.
    */
-  public async follow(page: string, prepare?: (commands: string) => Promise<void>): Promise<void> {
+  public async follow(page: string, prepare?: (commands: string) => void): Promise<void> {
     for (const { info, text, line } of fencesOf(await readFile(path.join(ROOT, page), "utf8"))) {
       if (info !== "run") continue;
       this.world.report(`\n${page}:${line}\n`);
-      await prepare?.(text);
+      prepare?.(text);
       // docs/commands.md says so of clones.
       const commands = text.replaceAll("npx digitalocean-swarm", "npm run --silent swarm --");
       try {

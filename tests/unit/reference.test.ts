@@ -14,7 +14,7 @@ test("docs/reference.md is what the docstrings say: `npm run reference` makes it
 });
 
 test("it has every argument and output, with a sentence", () => {
-  const entries = page.split("\n").filter(line => line.startsWith("- **`"));
+  const entries = page.split("\n").filter(line => line.startsWith("| `"));
   for (const name of [
     "region",
     "sshFrom",
@@ -25,8 +25,8 @@ test("it has every argument and output, with a sentence", () => {
     "nodeId",
     "deletedWith",
   ])
-    expect(entries.filter(line => line.startsWith(`- **\`${name}\`**`)).length).toBeGreaterThan(0);
-  expect(entries.filter(line => !/^- \*\*`\w+`\*\* \(`.*\): \S/.test(line))).toEqual([]);
+    expect(entries.filter(line => line.startsWith(`| \`${name}\` |`)).length).toBeGreaterThan(0);
+  expect(entries.filter(line => line.endsWith("|  |"))).toEqual([]);
 });
 
 test("its links lead to its own headings", () => {
@@ -38,9 +38,7 @@ test("its links lead to its own headings", () => {
 });
 
 test("choices and defaults are spelt out, and what is an Output is named", () => {
-  expect(page).toContain(
-    '- **`availability`** (`Input<"active" | "pause" | "drain">`, default `"active"`): ',
-  );
-  expect(page).toContain("- **`sshFrom`** (`Input<string[]>`): CIDR ranges");
+  expect(page).toContain('| `availability` | `Input<"active" \\| "pause" \\| "drain">` | `"active"` | ');
+  expect(page).toContain("| `sshFrom` | `Input<string[]>` | **required** | CIDR ranges");
   expect(page).toContain("It has what [PoolOptions](#pooloptions) has, and:");
 });

@@ -17,7 +17,7 @@ interface Way {
   readonly replace: readonly string[];
 }
 
-/** What docs/broken.md says to do about the troubles of a cluster. */
+/** What docs/troubleshooting.md says to do about the troubles of a cluster. */
 export function wayOut(model: Model): Way {
   const { troubles, unfinished, drained, standing } = model;
   const isInterrupted = unfinished.length > 0;

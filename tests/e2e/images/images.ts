@@ -78,7 +78,7 @@ export function provideBusybox(world: World): void {
 }
 
 /** Does something on each droplet as soon as it succeeds there, until the scenario ends. */
-function onEachDroplet(world: World, act: (hostname: string) => Promise<void>): void {
+export function onEachDroplet(world: World, act: (hostname: string) => Promise<void>): void {
   const done = new Set<string>();
   world.pollers.push(
     poll(500, async () => {

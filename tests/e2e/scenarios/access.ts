@@ -35,7 +35,7 @@ export const ACCESS: readonly Scenario[] = [
         name: "me@laptop",
         public_key: publicKey,
       });
-      // DigitalOcean's own words, which docs/broken.md explains.
+      // DigitalOcean's own words, which docs/troubleshooting.md explains.
       const again = await world.upFails({ ...SMALL, ssh: { publicKey, privateKey } });
       assert.match(again, /SSH Key is already in use on your account/);
       const unknown = await world.upFails({ ...SMALL, ssh: { existingKey: 1, privateKey } });

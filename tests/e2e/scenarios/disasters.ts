@@ -9,7 +9,7 @@ import { serves } from "../service";
 import { settled } from "../swarm";
 import { BASE, workers } from "./configs";
 
-/** In the order of docs/disasters.md. */
+/** In the order of docs/troubleshooting.md. */
 export const DISASTERS: readonly Disaster[] = [...LOST_MANAGERS, ...CERTIFICATES];
 
 /** A disaster strikes a cluster in which people keep things. The documented way leads back, and what is lost is known. */

@@ -229,7 +229,7 @@ async function locked(world: World, { middle }: Versions): Promise<void> {
   }
 }
 
-/** As docs/broken.md says, with another version and another patience. */
+/** As docs/troubleshooting.md says, with another version and another patience. */
 async function runByHand(
   world: World,
   version: string,
