@@ -12,7 +12,7 @@ export default {
   // For what hangs: how long a test takes is the machine's business.
   testTimeout: 120_000,
   moduleNameMapper: {
-    // As in tsconfig.json.
+    // tsconfig.json has the same path.
     "^digitalocean-swarm$": "<rootDir>/components/index.ts",
     ...(sdk ? { "^@pulumi/pulumi$": sdk, "^@pulumi/pulumi/(.*)$": `${sdk}/$1` } : {}),
   },

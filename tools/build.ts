@@ -20,6 +20,6 @@ for (const source of ["components", "commands"])
     if (path.basename(folder) === "scripts")
       cpSync(path.join(ROOT, source, folder), path.join(DIST, source, folder), {
         recursive: true,
-        // What Python leaves behind where its files were tested.
+        // Python leaves this folder behind when its files are tested.
         filter: file => path.basename(file) !== "__pycache__",
       });

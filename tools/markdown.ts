@@ -4,7 +4,7 @@
 export interface Fence {
   /** Its first word, such as `yaml`. */
   readonly language: string;
-  /** What follows that word. */
+  /** The rest of its first line. */
   readonly info: string;
   readonly text: string;
   /** Line of the page on which it begins, from 1 on. */
@@ -27,7 +27,7 @@ function proseOf(page: string): string {
   return page.replaceAll(/^( *)```[^]*?^\1```$/gm, "");
 }
 
-/** Where a heading is found: `#` and this. As GitHub makes it. */
+/** Returns the anchor of a heading, as GitHub makes it. */
 export function anchorOf(heading: string): string {
   return heading
     .trim()

@@ -1,8 +1,8 @@
 /** The result of one check. */
 export interface Check {
-  /** What was found, as a part of a sentence. */
+  /** The finding, as a part of a sentence. */
   readonly what: string;
-  /** What helps, as a sentence. Missing if all is well. */
+  /** The remedy, as a sentence. Missing if all is well. */
   readonly todo?: string;
 }
 

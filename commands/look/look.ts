@@ -41,7 +41,7 @@ export interface HostView {
   readonly disk: Share;
   /** The size of the memory, and the part that programs can still use. */
   readonly memory: Share;
-  /** What is missing on the host, as the end of a sentence about it. Empty if nothing is. */
+  /** The host's fault, as the end of a sentence about it. Empty if it is whole. */
   readonly lacking: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
   readonly certificate?: { readonly from: Date; readonly to: Date };

@@ -19,7 +19,7 @@ export interface Finding {
   readonly about: string;
   /** The problem, as a sentence. */
   readonly what: string;
-  /** What helps, as a sentence. */
+  /** The remedy, as a sentence. */
   readonly todo: string;
 }
 

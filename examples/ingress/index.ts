@@ -6,7 +6,7 @@ const config = new pulumi.Config();
 const region = config.get("region") ?? "fra1";
 const domain = config.require("domain");
 
-/** Where the services are found. */
+/** The services' domain names. */
 const names = ["hello"].map(name => `${name}.${domain}`);
 const certificate = new digitalocean.Certificate("ingress", { type: "lets_encrypt", domains: names });
 

@@ -13,7 +13,7 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** The time between two calls of `probe`, in ms; 100 by default. */
   readonly intervalMs?: number;
-  /** What is known, or what a person can do, if it does not happen. It becomes part of the error. */
+  /** A finding or a remedy, for the error if the time runs out. */
   readonly advice?: string | (() => string | Promise<string>);
 }
 

@@ -10,7 +10,7 @@ export interface Build {
   readonly command: readonly [string, ...string[]];
   readonly environment: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
-  /** What is built, for the error. */
+  /** The name of the thing that is built, for the error. */
   readonly what: string;
   /** Gets each line `I: ...ing ...` of the script's. */
   readonly report: Report;

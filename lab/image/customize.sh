@@ -6,7 +6,7 @@ set -eu
 root=$1
 here=$(cd -- "$(dirname -- "$0")" && pwd)
 
-# What only costs boot time in a container, or fights with what the lab does from outside:
+# These units only cost boot time in a container, or undo the lab's own settings:
 # nftables.service would flush the cloud firewall at boot.
 for unit in \
   apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer \

@@ -1,4 +1,4 @@
-/** What a droplet's image is made of, by DigitalOcean's slug or a snapshot's name. */
+/** Describes each image of droplets, by DigitalOcean's slug or a snapshot's name. */
 
 /** Debian releases that a droplet can be. */
 export type Release = "bookworm" | "trixie";
@@ -9,7 +9,7 @@ export interface Kind {
   readonly name: string;
   readonly release: Release;
   /**
-   * Where the image's engine comes from: `none`: it has none, as DigitalOcean's own images; `distribution`: the
+   * The source of the image's engine. `none`: it has none, as DigitalOcean's own images; `distribution`: the
    * release's package `docker.io`; else the start of a version, from the lab's package repository. A load balancer has
    * HAProxy in its place.
    */
@@ -39,7 +39,7 @@ export function isFromRepository(engine: Kind["engine"]): engine is `${number}.$
   return /^\d/.test(engine);
 }
 
-/** What stands in for an image; for all that are not named here, the fast one: trixie with its own engine. */
+/** Returns the kind of an image. Images that are not named here are fast ones: trixie with its own engine. */
 export function kindOf(image: string): Kind {
   return KINDS[image] ?? FAST;
 }

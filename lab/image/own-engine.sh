@@ -11,7 +11,7 @@ for program in "$2"/*; do
   for directory in /usr/bin /usr/sbin; do
     [ ! -e "$root$directory/$name" ] || place=$directory/$name
   done
-  # What was there may be a link to another program.
+  # The old file may be a link to another program.
   rm -f "$root$place"
   install -m 0755 "$program" "$root$place"
 done

@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import { recipeHash } from "./recipe";
 
-/** What an engine consists of at least; what else the directory has comes along. */
+/** The programs that an engine needs. The directory's other files are copied, too. */
 const PROGRAMS = ["dockerd", "docker", "containerd", "containerd-shim-runc-v2", "runc"];
 
 /** A directory of engine programs. */

@@ -1,4 +1,4 @@
-/** What a build's result depends on, as a short hash. */
+/** Makes a short hash of all that a build depends on. */
 import { createHash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { Entry, Handler, Props } from "./entry";
 
-/** What a run does with one resource, and the changed inputs that are the reason. */
+/** The step that a run takes for one resource, and the changed inputs that cause it. */
 export interface Decision {
   readonly op: "create" | "same" | "update" | "replace";
   readonly changed: readonly string[];

@@ -16,12 +16,15 @@ test.each([
     ["status"],
     /^error: `pulumi stack output --json --show-secrets` failed; run this in the directory .*\nno stack\n$/,
   ],
-])("what cannot be done has status 2 and is no stack trace: %j", async (args, message) => {
-  fake = new FakePrograms({ pulumi: "echo no stack >&2; exit 1" });
-  const { code, stdout, stderr } = await fake.start(...args).end;
-  expect([code, stdout]).toEqual([2, ""]);
-  expect(stderr).toMatch(message);
-});
+])(
+  "a command that cannot do its work ends with status 2, and without a stack trace: %j",
+  async (args, message) => {
+    fake = new FakePrograms({ pulumi: "echo no stack >&2; exit 1" });
+    const { code, stdout, stderr } = await fake.start(...args).end;
+    expect([code, stdout]).toEqual([2, ""]);
+    expect(stderr).toMatch(message);
+  },
+);
 
 test("without the passphrase of the stack's secrets, no Docker context is made, and the error says how to give it", async () => {
   const said = "error: passphrase must be set with PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE";
@@ -50,7 +53,7 @@ test("without an output that leads to the cluster no Docker context is made, and
   expect([fake.calls(), existsSync(fake.at(".ssh"))]).toEqual([[], false]);
 });
 
-test("where no host answers, status blames the way there, not the cluster", async () => {
+test("if no host answers, status blames the way there, not the cluster", async () => {
   fake = new FakePrograms({});
   // A port that nobody listens on.
   const server = createServer().listen(0, "127.0.0.1");

@@ -18,7 +18,7 @@ test("the outputs of this package's own program have all that is needed", () => 
   });
 });
 
-test("what people call otherwise is found by its shape, also deeper down and in Python's spelling", () => {
+test("an output with another name is found by its shape, also deeper down and in Python's spelling", () => {
   const python = (node: object) =>
     Object.fromEntries(
       Object.entries(node).map(([key, value]) => [
@@ -67,7 +67,7 @@ test("a node is found by its name or its hostname", () => {
   );
 });
 
-test("what a program exports beside its cluster may be secret", () => {
+test("a program's other outputs may be secret", () => {
   const { sshPrivateKey, workerToken, managerToken, unlockKey } = OUTPUTS;
   const found = secretsIn({
     ...OUTPUTS,

@@ -42,7 +42,7 @@ test("a context over SSH leads to the control endpoint, is made once, and leaves
   expect(fake.read(".ssh/config")).toBe(MINE);
 });
 
-test("where docker fails no key stays, and an earlier one can be removed", async () => {
+test("if docker fails no key stays, and an earlier one can be removed", async () => {
   await makeSshContext(CLUSTER, "prod", fake.dir);
   const own = (name: string) => existsSync(fake.at(`.ssh/digitalocean-swarm/${name}`));
   fake.write("docker", "#!/bin/bash\nexit 1\n");

@@ -76,7 +76,7 @@ test("the configuration is read as this package's program and its template have 
     region: "ams3",
     sshFrom: ["192.0.2.7/32"],
   });
-  // Whoever may log in is in the program, or nobody has said it yet.
+  // `sshFrom` is in the program, or is not set yet.
   expect(wantedOf({ "my-swarm:region": plain("ams3") }, {}).sshFrom).toBeUndefined();
   expect(wantedOf({ "digitalocean-swarm:managers": plain({ count: 1 }) }, {}).sshFrom).toEqual([]);
 });

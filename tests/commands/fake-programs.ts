@@ -57,7 +57,7 @@ export class FakePrograms {
     return { child, end };
   }
 
-  /** How the programs were called since the last look. */
+  /** Returns the calls of the programs since the last look. */
   public calls(): string[] {
     const calls = this.read("calls").trim();
     this.write("calls", "");

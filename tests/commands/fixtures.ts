@@ -83,7 +83,7 @@ export const HOST: HostView = {
   certificate: { from: new Date("2026-05-01T00:00:00Z"), to: new Date("2026-07-30T00:00:00Z") },
 };
 
-/** What is found where all is well, with some of it changed. */
+/** Returns the view of a healthy cluster, with some changes. */
 export function found(
   swarm: Partial<SwarmView> = {},
   hosts: Readonly<Record<string, HostView | string>> = {},

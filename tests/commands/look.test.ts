@@ -22,7 +22,7 @@ exec bash -c "$*"`,
 path="\${!#}"
 path="\${path#http://docker/}"
 cat "$DIR/$HOST/\${path%%\\?*}"`,
-  // As it answers in Berlin.
+  // This is its answer in Berlin's time zone.
   "systemd-analyze": `
 cat <<TURNS
 Normalized form: Mon..Fri *-*-* 03:30:00 UTC
@@ -99,7 +99,7 @@ test("a host without a certificate answers like any other", async () => {
   expect((await status()).nodes.at(-1)).toMatchObject({ name: "web-1", answers: true });
 });
 
-test("where the control endpoint leads to no manager, the next one is asked", async () => {
+test("if the control endpoint leads to no manager, the next one is asked", async () => {
   cluster({ nodes: { message: "rpc error: The swarm does not have a leader." }, services: [], tasks: [] });
   for (const [path, answer] of Object.entries(SWARM)) fake.write(`manager-2/${path}`, JSON.stringify(answer));
   const { findings, raft } = await status();

@@ -37,11 +37,11 @@ test.each([
   ["a URL's password", "postgres://shop:hunter2@db:5432/x", `postgres://shop:${REDACTED}@db:5432/x`],
   ["a variable", "POSTGRES_PASSWORD=hunter22 docker run", `POSTGRES_PASSWORD=${REDACTED} docker run`],
   ["a quoted variable", '"apiKey": "hunter22"', `"apiKey": "${REDACTED}"`],
-])("what nobody knew of is taken out by its shape: %s", (_, text, shown) => {
+])("an unknown secret is taken out by its shape: %s", (_, text, shown) => {
   expect(redact(text)).toBe(shown);
 });
 
-test("what is no secret stays", () => {
+test("text that is no secret stays", () => {
   const text = "web-1 ready 28.5.2 203.0.113.61 ssh-ed25519 AAAA https://example.com:8080/a@b token: ok";
   expect(redact(text)).toBe(text);
   expect(redactor(["lab", ""])("the lab is up")).toBe("the lab is up");

@@ -62,20 +62,20 @@ test("it stops at the first that fails, and goes on there when it is run again",
   await expect(run("web")).rejects.toThrow(/replacement of manager was begun/);
 
   fake.write("broken", "");
-  // What was interrupted is finished before anything else goes.
+  // The interrupted batch is finished first.
   const rest = [UP, ...[1, 2].map(i => `${UP} --replace urn:pulumi:dev::manager-${i}`)];
   expect(await run("manager")).toEqual(rest);
   expect(existsSync(PLAN_FILE)).toBe(false);
 });
 
-test("what is not there is named before anything is replaced", async () => {
+test("an unknown node or pool is named before anything is replaced", async () => {
   await expect(run("db")).rejects.toThrow(/no pool and no node "db"; there are manager, web, manager-0/);
   fake.write("urn:pulumi:dev::web-0", "other");
   await expect(run("web-0")).rejects.toThrow(/no droplet of web-0: run `pulumi up --refresh`/);
   expect([ups(), existsSync(PLAN_FILE)]).toEqual([[], false]);
 });
 
-test("what was begun in one stack is not finished in another", async () => {
+test("a replacement that began in one stack is not finished in another", async () => {
   fake.write("broken", `urn:pulumi:dev::manager-0`);
   await expect(run("manager")).rejects.toThrow(/replacement of manager-0 failed/);
   for (const { name } of CLUSTER.nodes) rmSync(fake.at(`urn:pulumi:dev::${name}`));

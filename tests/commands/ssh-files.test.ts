@@ -10,7 +10,7 @@ let dir = "";
 beforeEach(() => (dir = mkdtempSync(path.join(tmpdir(), "ssh files "))));
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** How the system's own `ssh` understands the configuration. It connects to nobody. */
+/** Returns the configuration as the system's own `ssh` understands it. It opens no connection. */
 function understood(config: string, host: string): Record<string, string> {
   const text = execFileSync("ssh", ["-G", "-F", config, host], { encoding: "utf8" });
   return Object.fromEntries(

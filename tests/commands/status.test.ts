@@ -168,7 +168,7 @@ test("a service that has done its work is nothing wrong; one that failed last, o
     const { Spec, ...rest } = service("migration", 0, 1);
     const once = { ...rest, Spec: { ...Spec, TaskTemplate: { RestartPolicy: { Condition } } } };
     const look = found({ services: [once], ended });
-    // What is no fault is not drawn as one.
+    // The picture shows no fault either.
     const [drawn] = "view" in look.swarm ? topologyOf(CLUSTER, look.swarm.view).services : [];
     const findings = diagnose(CLUSTER, look, NOW);
     expect(drawn?.desired).toBe(findings.length);
@@ -187,7 +187,7 @@ test("a service that has done its work is nothing wrong; one that failed last, o
   ]);
 });
 
-test("a swarm without a leader is named with those who are down; where nothing answers, nobody looked", () => {
+test("a swarm without a leader is named with those who are down; if nothing answers, nobody looked", () => {
   const swarm = { fault: "the swarm has no leader" };
   const names = CLUSTER.nodes.map(({ name }) => name);
   const two = { "manager-1": "No route to host", "manager-2": "No route to host" };

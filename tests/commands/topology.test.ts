@@ -58,7 +58,7 @@ test("Mermaid has the pools, the ports, and who runs what", () => {
 `);
 });
 
-/** The boxes of an SVG, where its groups put them. Throws where its elements do not nest. */
+/** Returns the boxes of an SVG at the places that its groups give them. Throws if its elements do not nest. */
 function boxes(picture: string): { x: number; y: number; width: number; height: number }[] {
   const found = [];
   const places = [{ x: 0, y: 0 }];

@@ -7,7 +7,7 @@ import ast
 import json
 import sys
 
-# What ends a script with an error, and the place of the error's text among the arguments.
+# The calls that end a script with an error, and the place of the error's text among their arguments.
 ENDS = {"fail": 1, "exit": 0, "EngineError": 1}
 
 

@@ -34,7 +34,7 @@ const ERRORS: readonly (readonly string[])[] = [
   ),
 ];
 
-/** What the page quotes, as `"is off"` or `"no manager of swarm ... answered"`: its parts. Blocks of code quote nothing. */
+/** The page without its code. It quotes errors as `"is off"` or `"no manager of swarm ... answered"`. */
 const PROSE = pageAt("docs/troubleshooting.md").replaceAll(/```[^]*?```/g, "");
 const QUOTED = [...PROSE.matchAll(/"([^"\n]+(?:\\"[^"\n]+)*)"/g)].map(([, text = ""]) =>
   text.replaceAll('\\"', '"').split(" ... "),
@@ -50,7 +50,7 @@ test("every error that a script on a node can end with is in docs/troubleshootin
   expect(forgotten.filter(error => !CLEAR.some(start => error.startsWith(start)))).toEqual([]);
 });
 
-test("what is listed as clear exists, and has no explanation", () => {
+test("each error that is listed as clear exists, and has no explanation", () => {
   const unneeded = CLEAR.filter(
     start => !ERRORS.some(error => error.join("...").startsWith(start) && !isExplained(error)),
   );

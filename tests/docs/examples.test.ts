@@ -67,7 +67,7 @@ test.each(CHANGES)(
       setPath(values, key, value.replace(/^"\$\(curl .*\)\/32"$/, "203.0.113.7/32"));
     await configure(values);
     const { name, args } = readConfig();
-    // What stands for the keys and the place of somebody's backups is none.
+    // The pages have only placeholders for the keys and the bucket of backups.
     expect(() => resolve(name, { ...args, backup: undefined })).not.toThrow();
   },
 );

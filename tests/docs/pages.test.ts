@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { anchorsOf, fencesOf, linksOf } from "../../tools/markdown";
 import { pageAt, PAGES, ROOT } from "./pages";
 
-/** Where a link of a page leads, as a path of the repository and an anchor. Links to other places lead nowhere here. */
+/** Returns a link's target as a path of the repository and an anchor; nothing if it leads outside. */
 function inside(from: string, link: string): { file: string; anchor: string } | undefined {
   if (/^[a-z]+:/.test(link)) return undefined;
   const [target = "", anchor = ""] = link.split("#");

@@ -52,7 +52,7 @@ export function askedNodes(config: StackConfig): AskedNode[] {
 }
 
 /**
- * Asserts, where a cluster stands, that it is what the last `up` that succeeded was asked for, as its managers see it:
+ * Asserts, if a cluster stands, that it is what the last `up` that succeeded was asked for, as its managers see it:
  * every node with its role, availability and labels, Ready, its ID the one in the outputs, and no other node.
  */
 export async function asAsked(world: World): Promise<void> {

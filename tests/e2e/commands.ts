@@ -8,14 +8,14 @@ import type { World } from "./world";
 const CLI = path.resolve(__dirname, "../../commands/cli.ts");
 const LONGEST_MS = 300_000;
 
-/** What a command came to. */
+/** The exit code and the output of a command. */
 export interface CommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** How a command is run. */
+/** Options for running a command. */
 export interface CommandOptions {
   /** Changes to the stack's outputs, which the command gets. */
   readonly outputs?: Readonly<Record<string, unknown>>;

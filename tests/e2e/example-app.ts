@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { UserProject } from "./project";
 import type { World } from "./world";
 
-/** What a reader puts in the place of the cluster's stack. */
+/** The name that a reader puts in place of the cluster's stack. */
 export const THIS_CLUSTER = { "digitalocean-swarm/dev": "digitalocean-swarm/lab" };
 
 /** Does something with examples/app, which can refer to the cluster that is up. */
@@ -13,7 +13,7 @@ export function withApp(world: World, act: (project: UserProject) => Promise<voi
 
 /** Starts examples/app on the cluster that is up, as its README says, and does something with it. */
 export async function startingApp(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
-  // The image that it has where nothing is set: busybox, as the lab's own.
+  // The example's default image is busybox, like the lab's own.
   for (const node of world.nodes) await world.inside(node, "docker tag lab/workload:1 busybox:1.37");
   await withApp(world, async app => {
     await app.follow("Start it", THIS_CLUSTER);

@@ -11,7 +11,7 @@ const ROOT = path.resolve(__dirname, "..", "..");
 /** Shows a line to whoever runs the tests. */
 export const say = (line: string) => void process.stderr.write(`${line}\n`);
 
-/** What a world is to be like. */
+/** Options of a world. */
 export interface WorldChoices {
   readonly driver?: Driver["kind"];
   /** Whether the account has nothing, in place of what others have in it, too. */

@@ -1,4 +1,4 @@
-/** What a long run comes to. Where it is kept in a file, a run that was interrupted goes on with what it does not have yet. */
+/** Collects the outcomes of a run. If they are kept in a file, an interrupted run goes on with the rest. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -6,7 +6,7 @@ import execa from "execa";
 
 import type { Driver } from "../../lab/drivers";
 
-/** What a scenario or a walk came to. */
+/** The outcome of a scenario or a walk. */
 export interface Outcome {
   readonly name: string;
   readonly seconds: number;
@@ -20,7 +20,7 @@ export interface Outcome {
 /** A run as it is in its file. */
 interface Kept {
   readonly driver: Driver["kind"];
-  /** What is tested: see {@link idOf}. */
+  /** The ID of the tested code: see {@link idOf}. */
   readonly program: string;
   /** How long it has taken so far, without the time between its parts. */
   readonly seconds: number;
@@ -73,7 +73,7 @@ export class Run {
     if (this.file === undefined) return;
     const outcomes = this.outcomes.filter(({ result }) => result !== "failed");
     const kept: Kept = { ...this.before, seconds: this.seconds, outcomes };
-    // As a whole or not at all: the run may be ended at any moment.
+    // The file is replaced in one step, as the run may be ended at any moment.
     mkdirSync(path.dirname(this.file), { recursive: true });
     writeFileSync(`${this.file}.new`, JSON.stringify(kept, undefined, 2));
     renameSync(`${this.file}.new`, this.file);

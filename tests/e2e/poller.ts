@@ -76,7 +76,7 @@ export class BalancedClient {
   }
 }
 
-/** As DigitalOcean's load balancers wait for a node before they call it ill, unless they are told otherwise. */
+/** The time that DigitalOcean's load balancers wait for a node by default. */
 const ANSWER_SECONDS = 5;
 
 function get(host: string, port: number): Promise<void> {

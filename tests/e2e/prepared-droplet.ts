@@ -14,7 +14,7 @@ import { ensureRepository, packageVersions, whyNoPackages } from "../../lab/pack
 import { Skipped } from "./scenario";
 import type { World } from "./world";
 
-/** Where the preparation leaves its outcome, and its log. */
+/** The files with the preparation's outcome and its log. */
 export const MARKER = "/var/lib/digitalocean-swarm/prepared";
 export const LOG = "/var/log/digitalocean-swarm-prepare.log";
 const PREPARED_SECONDS = 300;
@@ -26,7 +26,7 @@ export interface Versions {
   readonly oldest: string;
 }
 
-/** @throws Skipped where stock droplets can have no packages, with the reason. */
+/** @throws Skipped if stock droplets can have no packages, with the reason. */
 export async function versions(world: World): Promise<Versions> {
   const why = await whyNoPackages(world.report);
   if (why !== undefined) throw new Skipped(`stock droplets need Debian's packages: ${why}`);
@@ -79,7 +79,7 @@ export async function imageKey(world: World, image: string): Promise<string> {
   return String(found.id);
 }
 
-/** A request to the lab's API: a POST where there is a body. */
+/** A request to the lab's API: a POST if there is a body. */
 async function api({ lab }: World, what: string, body?: object): Promise<unknown> {
   const response = await fetch(`${lab.endpoint}/v2/${what}`, {
     method: body ? "POST" : "GET",

@@ -10,7 +10,7 @@ import { consoleBlock } from "./readme";
 import type { World } from "./world";
 
 const ROOT = path.resolve(__dirname, "../..");
-/** Whatever a README has one do takes no longer than this. */
+/** The time limit for a README's commands. */
 const LONGEST_MS = 20 * 60_000;
 
 /** A user's own Pulumi project on the lab, in a folder outside the repository. Only with the Pulumi CLI. */
@@ -195,7 +195,7 @@ export class UserProject {
       PULUMI_CONFIG_PASSPHRASE: "lab",
       PULUMI_SKIP_UPDATE_CHECK: "true",
       PULUMI_SKIP_CONFIRMATIONS: "true",
-      // What was fetched for the project itself is not fetched again.
+      // npm takes the packages from its cache.
       npm_config_prefer_offline: "true",
       npm_config_ignore_scripts: "true",
       // A dead agent's socket would be an error, and none is needed.
@@ -209,7 +209,7 @@ function isOurs(file: string): boolean {
   return !["node_modules", "sdks", "venv"].includes(path.basename(file));
 }
 
-/** What an `up` of a user's project came to. */
+/** The result of an `up` in a user's project. */
 export interface UserOutputs {
   readonly values: Readonly<Record<string, unknown>>;
   readonly secrets: readonly string[];

@@ -9,7 +9,7 @@ import { Terminal } from "./terminal";
 import type { World } from "./world";
 
 const ROOT = path.resolve(__dirname, "../..");
-/** What `pulumi config set` changes, and what says where that is. */
+/** The files that are copied, not linked: `pulumi config set` writes beside the project's file. */
 const OWN_FILES = ["Pulumi.yaml", "Pulumi.dev.yaml"];
 /** Protects the secrets in the reader's state. */
 const PASSPHRASE = "correct horse";
@@ -103,7 +103,7 @@ export class Reader {
       HOME: path.join(this.dir, "home"),
       PATH: [path.join(this.dir, "bin"), process.env.PATH].join(path.delimiter),
       TERM: "xterm",
-      // What makes DigitalOcean of the lab, and keeps the CLI from the internet.
+      // These lead the provider to the lab, and keep the CLI from the internet.
       DIGITALOCEAN_API_URL: this.world.lab.endpoint,
       PULUMI_SKIP_UPDATE_CHECK: "true",
     };

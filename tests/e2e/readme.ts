@@ -1,6 +1,6 @@
 import * as assert from "node:assert/strict";
 
-/** What is in the console block under a heading of a README. */
+/** Returns the commands in the console block under a heading of a README. */
 export function consoleBlock(readme: string, heading: string): string {
   const section = readme.split(/^## /m).find(text => text.startsWith(`${heading}\n`));
   const block = /^```console\n([^]*?)^```$/m.exec(section ?? "")?.[1];

@@ -128,7 +128,7 @@ async function runOne(scenario: Scenario, world: World): Promise<Outcome> {
   } catch (error) {
     if (error instanceof Skipped) return outcome("skipped", `     ${error.message}`);
     const failed = outcome("failed", world.explain(error));
-    // What comes next is not to fail for this.
+    // The next scenario must not fail because of this one.
     await world
       .clear()
       .catch((left: unknown) => say(`     could not be cleared after it\n${world.explain(left)}`));
@@ -152,7 +152,7 @@ async function inItsAccount({ account, run }: Scenario, world: World): Promise<v
     await world.lab.emptyAccount();
   }
   await run(world);
-  // Whatever a scenario looks at itself, a green `up` has told the truth.
+  // Every scenario also checks that a green `up` has told the truth.
   await asAsked(world);
   if (account === "new") await world.lab.emptyAccount();
   else assert.deepEqual(await world.lab.seedTouched(), [], "what others have in the account was touched");

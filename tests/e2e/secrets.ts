@@ -5,10 +5,10 @@ import type { World } from "./world";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;
 
-/** Where a secret was found. */
+/** A secret's name, and the place that has it. */
 export type Finding = string;
 
-/** What people do on a node leaves traces here; cloud-init's own directory holds the user data. */
+/** Commands that print the traces of all work on a node. cloud-init's own directory holds the user data. */
 const LOOK = [
   "ps -ef ww",
   "tr '\\0' '\\n' </proc/self/environ; cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n'",

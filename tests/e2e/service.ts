@@ -9,7 +9,7 @@ const IMAGE = "lab/workload:1";
 const PORT = 80;
 /**
  * The longest time without a leader. A manager stands for election 10 to 20 s after it last heard from the leader (swarmkit,
- * manager/state/raft), and again where nobody got enough votes.
+ * manager/state/raft), and again if nobody got enough votes.
  */
 const ELECTION_SECONDS = 60;
 
@@ -27,7 +27,7 @@ const MODES: Readonly<Record<Mode, { readonly options: string; readonly command:
  * Deploys a service that answers on the nodes' own port 80, and keeps asking it, and the managers for quorum, until
  * `check` is called. Ports are published by host: the routing mesh needs IPVS, which the lab's kernel may lack.
  *
- * @param elections - How many times the managers may be without a leader, where the leader is lost without notice.
+ * @param elections - How many times the managers may be without a leader, if the leader is lost without notice.
  */
 export async function underLoad(
   world: World,

@@ -18,7 +18,7 @@ import type { World } from "./world";
 const SERVER = "rclone-bin==1.75.2";
 const PROGRAM = path.join(labHome(), "_storage", SERVER, "bin", "rclone");
 const PORT = 9443;
-/** Where rclone listens, without TLS. */
+/** The port of rclone, without TLS. */
 const RCLONE_PORT = 9444;
 const BUCKET = "backups";
 const PREFIX = "of-the-lab";
@@ -51,7 +51,7 @@ export class Storage {
     public readonly key: AgeKey,
   ) {}
 
-  /** Readies one, whose files and keys stay as long as the lab. @throws Skipped where its server cannot be installed. */
+  /** Readies one, whose files and keys stay as long as the lab. @throws Skipped if its server cannot be installed. */
   public static async ready(world: World): Promise<Storage> {
     const directory = path.join(world.dir, "storage");
     await mkdir(path.join(directory, "data", BUCKET), { recursive: true });
@@ -83,7 +83,7 @@ export class Storage {
     return new Storage(directory, host, certificate, await ageKey());
   }
 
-  /** What lets nodes believe its certificate. */
+  /** Returns the cloud-config that makes nodes trust the storage's certificate. */
   public get cloudInit(): string {
     const file = { path: "/usr/local/share/ca-certificates/storage.crt", content: this.certificate };
     return `#cloud-config\n${JSON.stringify({ write_files: [file], runcmd: ["update-ca-certificates"] })}`;
@@ -146,7 +146,7 @@ export class Storage {
     return (await exists(directory)) ? (await readdir(directory)).sort() : [];
   }
 
-  /** Where a backup lies on this machine. */
+  /** Returns the path of a backup on this machine. */
   public file(name: string): string {
     return path.join(this.directory, "data", BUCKET, PREFIX, name);
   }

@@ -4,12 +4,12 @@ import * as path from "node:path";
 
 import { waitFor } from "../../lab/engine/wait";
 
-/** What is typed, and sent by the return key, when the terminal shows something. */
+/** Prompts, each with the line that is typed when the terminal shows it. */
 export type Answers = readonly (readonly [shown: RegExp, answer: string])[];
 
-/** How a terminal is opened. */
+/** Options of a terminal. */
 export interface TerminalOptions {
-  /** Where its shell begins. */
+  /** The folder in which its shell begins. */
   readonly cwd: string;
   /** All that is set there. */
   readonly env: Readonly<Record<string, string>>;
@@ -23,7 +23,7 @@ export interface TerminalOptions {
 
 /** Programs ask where the cursor is, and wait for some seconds if no terminal tells them. */
 const CURSOR = ["\u001b[6n", "\u001b[1;1R"] as const;
-/** What the shell shows when it has taken the commands: all that comes after it is theirs. */
+/** The shell prints this when it has taken the commands. All later output is theirs. */
 const TAKEN = "\u001b[?2004l";
 
 /** A terminal with a shell, into which somebody pastes commands. */

@@ -27,13 +27,13 @@ export interface OutputNode {
   readonly privateAddress: string;
 }
 
-/** What a scenario acts on: one stack on one lab, and the means to get inside. */
+/** One stack on one lab, for a scenario to act on, with the means to get inside. */
 export class World {
   private last?: UpResult;
-  /** What the last `up` that succeeded was asked for; nothing when no cluster stands. */
+  /** The configuration of the last `up` that succeeded; nothing if there is no cluster. */
   public askedFor?: StackConfig;
   private log = "";
-  /** Where nodes are reached through another host. */
+  /** The host through which nodes are reached, if there is one. */
   public bastion?: SshTarget;
   /** Ended after each scenario. */
   public readonly pollers: Poller[] = [];
@@ -44,9 +44,9 @@ export class World {
     public readonly driver: Driver,
     public readonly lab: Lab,
     private readonly base: StackConfig,
-    /** Shows progress, where that is wanted. */
+    /** Shows progress, if that is wanted. */
     public readonly report: (text: string) => void,
-    /** Where the driver keeps its files. */
+    /** The folder of the driver's files. */
     public readonly dir: string,
     /** How many labs share this machine: whatever is waited for may take so many times as long. */
     public readonly labs: number,
@@ -116,7 +116,7 @@ export class World {
       assert.deepEqual(await this.lab.droplets(), []),
     );
     await this.destroy({ refresh: true });
-    // What the scenario itself put into the account, as somebody else.
+    // The scenario itself may have put things into the account.
     await this.eventually(60, "the account to be empty", () => this.lab.removeLeftovers());
   }
 

@@ -12,7 +12,7 @@ const ROOT = path.resolve(__dirname, "../..");
 export interface Packed {
   /** Path of the tarball. */
   readonly file: string;
-  /** What npm calls the package's size: bytes of the tarball. */
+  /** The bytes of the tarball. */
   readonly size: number;
   /** Paths in the package, sorted. */
   readonly files: readonly string[];
@@ -45,7 +45,7 @@ async function makePackage(into: string): Promise<Packed> {
 export async function install({ file }: Pick<Packed, "file">, into: string, manifest: object): Promise<void> {
   await mkdir(into, { recursive: true });
   await writeFile(path.join(into, "package.json"), JSON.stringify(manifest));
-  // What was fetched for the project itself is not fetched again.
+  // npm takes the packages from its cache.
   const flags = [
     "--prefer-offline",
     "--no-audit",
@@ -57,7 +57,7 @@ export async function install({ file }: Pick<Packed, "file">, into: string, mani
 }
 
 /**
- * Runs a program under mocks in a folder where the package is installed. What runs it is compiled into that folder, so
+ * Runs a program under mocks in a folder where the package is installed. The runner is compiled into that folder, so
  * that it has the same SDK.
  * @param config - The stack's configuration, with keys such as `digitalocean-swarm:region`.
  */

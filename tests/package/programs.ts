@@ -35,7 +35,7 @@ export interface Project {
 }
 
 const { ModuleKind, ModuleResolutionKind } = ts;
-/** What people write their programs in. */
+/** The kinds of project that people write. */
 export const PROJECTS: Readonly<Record<string, Project>> = {
   "JavaScript, CommonJS": {
     type: "commonjs",

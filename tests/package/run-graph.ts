@@ -18,7 +18,7 @@ export interface Asked {
   readonly inputs: unknown;
 }
 
-/** What a program came to. */
+/** The resources and outputs of a program. */
 export interface Graph {
   readonly resources: Asked[];
   readonly outputs: Record<string, unknown>;

@@ -30,7 +30,7 @@ interface Schema {
   >;
 }
 
-/** What `pulumi package get-schema` shows: Pulumi's SDK makes it of the types in `components/`, or refuses one of them. */
+/** The output of `pulumi package get-schema`. Pulumi's SDK makes it from the types in `components/`. */
 let schema: Schema;
 beforeAll(async () => {
   const dirname = path.join(__dirname, "../..");
@@ -46,7 +46,7 @@ test("other languages have SwarmCluster and SwarmStack, by the name and version 
   ]);
 });
 
-test("what a program must give is what it must in TypeScript", () => {
+test("the same arguments are required as in TypeScript", () => {
   const cluster = schema.resources["digitalocean-swarm:index:SwarmCluster"];
   expect(cluster?.requiredInputs).toEqual(["firewall", "managers", "region"]);
   expect(Object.keys(cluster?.inputProperties ?? {})).toEqual(

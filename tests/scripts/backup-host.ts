@@ -4,7 +4,7 @@ import type { Inputs } from "../../components/swarm/script";
 import { FakeHost, type Outcome, where } from "./fake-host";
 import { FakeStorage } from "./fake-storage";
 
-/** What stands for age: it says whom it encrypts to, and decrypts for nobody else. */
+/** A fake of age. It says whom it encrypts to, and decrypts for nobody else. */
 const AGE = `#!/bin/bash
 case $1 in
   --recipient) { echo "for $2"; cat; } >"$4" ;;
@@ -21,14 +21,14 @@ echo "${tool}: $(grep State "/proc/$(<"$FAKE/engine-pid")/status")" >>"$FAKE/cal
 exec ${where(tool)} "$@"
 `;
 
-/** Stands for the managers' port, where the engine's own socket is not meant. What it is sent is noted. */
+/** A fake of curl that notes the requests to the managers' port. */
 const CURL = `#!/bin/bash
 [[ $* == *RaftMembership/Join ]] || exec "$FAKE/bin/real-curl" "$@"
 while [[ $1 != --key ]]; do shift; done
 { echo "key $(tr '\\n' ' ' <"$2")"; echo "join $(tail -c +8)"; } >>"$FAKE/calls"
 printf 'HTTP/2 200 \\r\\n\\r\\ngrpc-status: %s\\r\\n' "$(cat "$FAKE/grpc-status" 2>/dev/null || echo 0)"
 `;
-/** Where the engine keeps its certificate's key, with lines that only it knows. */
+/** The file of the engine's key, which has lines that only the engine knows. */
 export const KEY_FILE = "root/swarm/certificates/swarm-node.key";
 export const KEY =
   "-----BEGIN PRIVATE KEY-----\nkek-version: 0\nraft-dek: x==\n\nMIGH\n-----END PRIVATE KEY-----\n";
@@ -81,7 +81,7 @@ export function take(host: FakeHost, storage: FakeStorage): Promise<Outcome> {
   return host.run("take-backup", words, { node: "manager-1", env: { ASIDE: host.path("aside") } });
 }
 
-/** What restore-backup.py gets, for a key that fits. */
+/** Returns the input of restore-backup.py, with a key that fits. */
 export const restoring = (storage: FakeStorage): Inputs["restore-backup"] => ({
   ADVERTISE: "10.110.0.10:2377",
   LISTEN: "0.0.0.0:2377",

@@ -45,7 +45,7 @@ test("the timer's time is since when its schedule holds", async () => {
   expect(changed()).toBeGreaterThan(1000);
 });
 
-test("turned off, nothing of them is left; where there were none, nothing is done", async () => {
+test("turned off, nothing of them is left; if there were none, nothing is done", async () => {
   const here = host();
   await run(here);
   expect(await run(here, OFF)).toMatchObject({ code: 0 });

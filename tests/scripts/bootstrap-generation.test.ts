@@ -27,7 +27,7 @@ describe("a later generation, on a host that is in no swarm", () => {
     expect(host.read("membership")).toBe("2\n");
   });
 
-  test("is a new swarm where nobody answers at the other managers' addresses", async () => {
+  test("is a new swarm if nobody answers at the other managers' addresses", async () => {
     const host = new FakeHost();
     const OTHERS = `manager-1 ${await nobody()}\nmanager-2 ${await nobody()}`;
     expect(await bootstrap(host, { OTHERS })).toMatchObject({ code: 0 });
@@ -79,7 +79,7 @@ describe("a later generation is refused while another manager is only off", () =
   });
 });
 
-/** What a host does to have a new swarm. */
+/** The steps by which a host makes a new swarm. */
 const NEW_SWARM = ["init --advertise-addr", "remove ingress", "network create", "update swarm"];
 
 describe("a later generation, on a host whose join to the lost swarm did not end", () => {
@@ -186,7 +186,7 @@ describe("a later generation, on a manager", () => {
     expect(host.engine.changes).toEqual([FORCED]);
   });
 
-  test("whose certificate ran out goes on, too, where an earlier run was cut when the engine had forgotten", async () => {
+  test("whose certificate ran out goes on, too, if an earlier run was cut when the engine had forgotten", async () => {
     const host = broken(EXPIRED);
     host.is({ state: "inactive", error: "" }).write(`${STATE}.forgotten`, "{}");
     const { code, stdout } = await bootstrap(host);

@@ -1,6 +1,6 @@
 import { input, type Inputs } from "../../components/swarm/script";
 
-/** What report-swarm.py gets. */
+/** The input of report-swarm.py. */
 export const REPORT: Inputs["report-swarm"] = {
   HOST: "manager-0-a",
   ADVERTISE: "10.110.0.10:2377",
@@ -11,7 +11,7 @@ export const REPORT: Inputs["report-swarm"] = {
   DAEMON: "",
   MAINTENANCE: "spring",
 };
-/** What bootstrap.sh gets; a test changes what it is about. */
+/** The input of bootstrap.sh. Each test changes the values that it is about. */
 export const BOOTSTRAP: Inputs["bootstrap"] = {
   ADVERTISE: REPORT.ADVERTISE,
   LISTEN: "0.0.0.0:2377",
@@ -26,7 +26,7 @@ export const BOOTSTRAP: Inputs["bootstrap"] = {
   RESTORE: "",
   REPORT: input(REPORT),
 };
-/** What a swarm keeps that was initialised with these. */
+/** The labels of a swarm that was initialised with this input. */
 export const LABELS = {
   "digitalocean-swarm.worker-token": "3",
   "digitalocean-swarm.manager-token": "0",

@@ -35,7 +35,7 @@ test("initialises a swarm anew if an earlier run was cut while it did so", async
   const host = new FakeHost();
   host.engine.when(/^docker swarm init/, times => times === 1 && refuse("the power is gone"));
   expect((await host.run("bootstrap", VARIABLES)).code).not.toBe(0);
-  // What an engine has then.
+  // This is the engine's state after such a cut.
   host.manager("half-a-swarm");
   expect(await host.run("bootstrap", VARIABLES)).toMatchObject({
     code: 0,
@@ -129,7 +129,7 @@ describe("never initialises", () => {
       /error: the address pool 10\.64\.0\.0\/12 overlaps 10\.70\.0\.0\/20, which this host/,
     );
     expect(inits(host)).toEqual([]);
-    // What is there already stays: pools are decided once.
+    // An existing swarm stays, as its pools cannot change.
     expect((await host.manager().run("bootstrap", VARIABLES)).code).toBe(0);
   });
 

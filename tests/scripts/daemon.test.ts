@@ -41,13 +41,13 @@ test("a host without a file gets one, which root alone can read", async () => {
   expect(statSync(target).mode & 0o777).toBe(0o600);
 });
 
-test("what is there as it is to be is not written again", async () => {
+test("a file that is right already is not written again", async () => {
   const there = JSON.stringify({ ...DEFAULTS, labels: ["a=b"] });
   const { exitCode, stdout, target } = await merge({ labels: ["a=b"] }, there);
   expect([exitCode, stdout, readFileSync(target, "utf8")]).toEqual([0, "", there]);
 });
 
-test("what the image's file has stays, but for what the program wants", async () => {
+test("the keys of the image's file stay, unless the program sets them", async () => {
   const { stdout, result } = await merge(
     { "log-driver": "local", "log-opts": {} },
     '{"log-driver": "journald", "log-opts": {"tag": "x"}, "data-root": "/data"}',

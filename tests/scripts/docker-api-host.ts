@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { FakeHost, type Outcome } from "./fake-host";
 
 const PEM = { CA: "the CA\n", CERTIFICATE: "the certificate\n", KEY: "the key\n" };
-/** What docker.service says without the API. */
+/** The text of docker.service without the API. */
 export const UNIT = [
   "# /lib/systemd/system/docker.service",
   "[Service]",
@@ -33,7 +33,7 @@ export function manager(unit = UNIT): FakeHost {
   return host.install("systemctl", "systemctl").install("journalctl").write("unit", unit);
 }
 
-/** What is wanted of the host's API, and with what. */
+/** The wanted state of the host's API, and its certificates. */
 type Wanted = Partial<Record<keyof typeof PEM | "UNLOCK_KEY", string>> & { readonly WANTED?: "on" | "off" };
 
 /** Runs the script as the provider does; the API's port is one of this test's. */
@@ -50,7 +50,7 @@ export function serve(
     env: places(host),
   });
 }
-/** Where the script finds what it changes, as variables of its environment. */
+/** Returns the variables that lead the script to the fake's files. */
 export const places = (host: FakeHost) => ({
   API_PORT: port,
   API_DIR: host.path("api"),

@@ -56,12 +56,12 @@ test.each<[string, Others, string]>([
   expect([dropIn(host), host.read("api/key.pem")]).toEqual(["", ""]);
 });
 
-test("who wants to be a manager and is none does not count", async () => {
+test("a node whose promotion has not ended does not count", async () => {
   const host = among(healthy).node("joining", { Role: "manager", Hostname: "new" });
   expect((await serve(host)).code).toBe(0);
 });
 
-test("who comes back in time is waited for", async () => {
+test("a manager that comes back in time is waited for", async () => {
   const host = among(oneDead);
   host.engine.when(/^docker node inspect/, times => {
     if (times === 3) host.node("b", { Role: "manager", Hostname: "host-of-b", Reachability: "reachable" });
@@ -97,7 +97,7 @@ test("it is looked for before the API is turned off, too", async () => {
   expect([dropIn(host) !== "", host.read("api/key.pem")]).toEqual([true, "the key\n"]);
 });
 
-test("it is not looked for where nothing is restarted", async () => {
+test("it is not looked for if nothing is restarted", async () => {
   const host = among(healthy);
   await serve(host);
   host.node("b", { Role: "manager", Hostname: "host-of-b", Reachability: "unreachable" });

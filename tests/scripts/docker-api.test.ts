@@ -35,7 +35,7 @@ test.each(["CA", "CERTIFICATE", "KEY"])(
   },
 );
 
-test("where docker.service has another command line by now, it is served with that", async () => {
+test("if docker.service has another command line by now, it is served with that", async () => {
   const host = manager();
   await serve(host);
   host.write("unit", UNIT.replace("$DOCKER_OPTS", "--debug"));
@@ -61,7 +61,7 @@ describe("a run that was cut before the engine had started again", () => {
     expect(restarts(host)).toBe(before + 1);
   });
 
-  test("is made up for also where the next one wants what was served before", async () => {
+  test("is made up for also if the next one wants what was served before", async () => {
     const host = manager();
     await serve(host);
     await cut(host, { CERTIFICATE: "renewed" });

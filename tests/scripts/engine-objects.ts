@@ -1,4 +1,4 @@
-/** What the fake engine has, and what it answers where it refuses. */
+/** The fake engine's objects and refusals. */
 /** A node, as the engine shows it. */
 export interface EngineNode {
   readonly ID: string;
@@ -9,7 +9,7 @@ export interface EngineNode {
   Status: { State: "ready" | "down" | "unknown"; Message?: string; Addr: string };
   ManagerStatus?: { Reachability: string; Addr: string };
 }
-/** What a node is to be. */
+/** The wanted state of a node. */
 export interface NodeSpec {
   Name?: string;
   Role: "manager" | "worker";
@@ -40,7 +40,7 @@ export class Refusal extends Error {
 export const refuse = (message: string, status?: number) => new Refusal(message, status);
 /** The engine closes the connection. */
 export const CUT = refuse("", 0);
-/** What the leader's loss looks like. */
+/** The engine's answer if the leader is lost. */
 export const NO_LEADER = refuse("rpc error: The swarm does not have a leader.", 503);
 
 export const OUT_OF_SEQUENCE = refuse("rpc error: code = Unknown desc = update out of sequence");
@@ -68,7 +68,7 @@ export const newSwarm = () => ({
   TLSInfo: { CertIssuerPublicKey: "old" },
 });
 
-/** What a test says of a node; for the rest it is a worker that is ready. */
+/** The fields of a node that a test sets. By default it is a worker that is ready. */
 export interface NodeState {
   readonly Name?: string;
   readonly Hostname?: string;
@@ -76,7 +76,7 @@ export interface NodeState {
   readonly Role?: EngineNode["Spec"]["Role"];
   readonly Availability?: EngineNode["Spec"]["Availability"];
   readonly Message?: string;
-  /** Where the leader saw the node, on the loopback: there its ports answer. A manager's address is this one, too. */
+  /** The node's address, also as a manager. It is on the loopback, so its ports answer. */
   readonly Address?: string;
   /** Of a member of the managers' raft. */
   readonly Reachability?: string;

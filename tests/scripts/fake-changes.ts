@@ -1,4 +1,4 @@
-/** How the fake engine changes its swarm and its nodes. */
+/** Changes the swarm and the nodes of the fake engine. */
 import {
   differences,
   type EngineNode,

@@ -4,7 +4,7 @@ import type { FakeEngine } from "./fake-engine";
 /** Something that the fake does not know. */
 export class UnknownCall extends Error {}
 
-/** What `docker` prints. Where it fails the refusal is thrown. */
+/** Returns the output of `docker`. Throws the refusal if it fails. */
 export function docker(engine: FakeEngine, args: readonly string[], input: string): string {
   const line = args.join(" ");
   if (line === "version --format {{.Server.Version}}") return `${engine.version}\n`;
@@ -67,7 +67,7 @@ function info(engine: FakeEngine, view: string): string {
 function init(engine: FakeEngine, line: string): string {
   engine.changed(line.replace("swarm ", ""));
   const isForced = line.includes("--force-new-cluster");
-  // What it goes on with is the manager's own; an engine whose swarm does not run takes itself for none.
+  // The new cluster has the manager's own state. An engine whose swarm does not run counts as no manager.
   if (isForced && (!engine.swarm.ID || engine.state === "error"))
     throw refuse("This node is not a swarm manager.");
   engine.state = "active";

@@ -16,7 +16,7 @@ import { remove, updateNode, updateSwarm } from "./fake-changes";
 import { docker, UnknownCall } from "./fake-docker";
 import { isLocked } from "./machine";
 
-/** What happens when a request comes. What it gives, if it is a refusal, is the answer. `times` counts from 1. */
+/** Runs when a request comes. If it returns a refusal, that is the answer. `times` counts from 1. */
 type Rule = (times: number) => unknown;
 
 /**
@@ -31,13 +31,13 @@ export class FakeEngine {
   public state: "inactive" | "pending" | "active" | "locked" | "error" = "inactive";
   public error = "";
   public nodeId = "";
-  /** What the engine's own view of the swarm lacks, when it is no manager. */
+  /** Whether the engine is a manager. If not, its view of the swarm lacks some fields. */
   public manager = false;
   public hasLeader = true;
   public unlockKey = "SWMKEY-first";
-  /** Who becomes a manager is reachable at once. */
+  /** Whether a promoted node is reachable at once. */
   public promotesAtOnce = true;
-  /** Who is demoted is out of the managers at once. */
+  /** Whether a demoted node leaves the managers at once. */
   public demotesAtOnce = true;
   public joinAnswer = refuse("", 200);
   public readonly joins: string[] = [];
@@ -51,15 +51,15 @@ export class FakeEngine {
   public readonly modes: Record<string, "Global" | "ReplicatedJob"> = {};
   /** By service. */
   public readonly mounts: Record<string, readonly object[]> = {};
-  /** By service, where a test says them. */
+  /** The tasks of each service, if a test sets them. */
   public readonly serviceTasks: Record<string, readonly object[]> = {};
-  /** By node: states of its tasks, each with its service where that matters. */
+  /** By node: states of its tasks, each with its service if that matters. */
   public tasks: Record<string, string[]> = {};
-  /** What was asked: `GET /swarm`, `docker info --format ...`. */
+  /** All requests: `GET /swarm`, `docker info --format ...`. */
   public readonly asked: string[] = [];
-  /** What was changed, `locked` where the membership lock was held. */
+  /** All changes. One that was made under the membership lock has the word `locked`. */
   public readonly changes: string[] = [];
-  /** What the fake does not know, which makes its test say nothing. */
+  /** Requests that the fake does not know. With one of them, a test proves nothing. */
   public readonly unknown: string[] = [];
   private readonly rules: { readonly when: RegExp; readonly rule: Rule; times: number }[] = [];
   private readonly server: Server;
@@ -216,7 +216,7 @@ export class FakeEngine {
     };
   }
 
-  /** What it goes on with is what lies in its directory. */
+  /** Forces a new cluster from the state in the engine's directory. */
   private goOn(body: string): unknown {
     this.changed(`init ${body}`);
     Object.assign(this, { state: "active", manager: true, nodeId: "kept-node" });

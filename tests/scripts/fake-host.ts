@@ -26,7 +26,7 @@ const TOOLS =
 /** The scripts, as they are copied to hosts. */
 export const SCRIPTS = path.join(__dirname, "../../components/scripts");
 /**
- * What bash reads before a script: time passes by the script's own waiting alone, a second with each sleep. So how often it tries
+ * Bash reads this before a script. Time passes by the script's own waiting alone, a second with each sleep. So how often it tries
  * within its limits does not depend on the machine.
  */
 export const CLOCK = "unset SECONDS; SECONDS=0; sleep() { SECONDS=$((SECONDS + 1)); }\n";
@@ -131,7 +131,7 @@ export class FakeHost {
     return this.is({ state: "active", manager: true, nodeId: id }, cluster);
   }
 
-  /** What its engine takes itself for. */
+  /** Sets the state of the host's engine. */
   public is(engine: Partial<FakeEngine>, cluster = this.engine.swarm.ID): this {
     Object.assign(this.engine, engine);
     this.engine.swarm.ID = cluster;
@@ -242,7 +242,7 @@ export class FakeHost {
   }
 }
 
-/** Where this machine has a program. */
+/** Returns the path of a program on this machine. */
 export function where(tool: string): string {
   const directory = ["/usr/local/bin", "/usr/bin", "/bin"].find(one => existsSync(path.join(one, tool)));
   if (!directory) throw new Error(`these tests need ${tool}`);

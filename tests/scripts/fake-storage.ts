@@ -11,7 +11,7 @@ export class FakeStorage {
   public readonly objects = new Map<string, Buffer>();
   /** Method and path of every request. */
   public readonly asked: string[] = [];
-  /** The answer to everything, where there is one. */
+  /** If set, it is the answer to every request. */
   public refusal?: string;
   private readonly server = createServer((request, response) => {
     void this.answer(request).then(([status, body]) => response.writeHead(status).end(body));
@@ -24,7 +24,7 @@ export class FakeStorage {
     return storage;
   }
 
-  /** As the scripts take it. */
+  /** Returns the storage's settings as the scripts take them. */
   public get words(): string {
     const { port } = this.server.address() as AddressInfo;
     const place = { endpoint: `http://127.0.0.1:${port}`, region: "fra1", bucket: "the-bucket" };

@@ -13,7 +13,7 @@ export const bootstrap = (host: FakeHost, more: Partial<typeof BOOTSTRAP> = {}, 
     { bounds: { WAIT_SECONDS }, node: "manager-0" },
   );
 export const clusterIn = (stdout: string) => (JSON.parse(stdout) as { clusterId: string }).clusterId;
-/** What was changed, in few words. */
+/** Returns the changes, each in few words. */
 export const steps = (host: FakeHost) =>
   host.engine.changes.map(change => change.split(" ").slice(0, 2).join(" "));
 

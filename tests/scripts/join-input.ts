@@ -1,7 +1,7 @@
 import type { Inputs } from "../../components/swarm/script";
 
 export const TOKEN = "SWMTKN-1-very-secret";
-/** What join.sh gets; a test changes what it is about. */
+/** The input of join.sh. Each test changes the values that it is about. */
 export const JOIN: Inputs["join"] = {
   CLUSTER: "the-cluster",
   ROLE: "worker",

@@ -22,7 +22,7 @@ async function join(host: FakeHost, asked: Asked = {}, WAIT_SECONDS = 60) {
 }
 const left = (host: FakeHost) => host.engine.changes.filter(change => change === "leave").length;
 
-describe("what a host takes itself for", () => {
+describe("a host's own view of its membership", () => {
   test.each<[string, () => FakeHost, string]>([
     ["a worker, where nobody was asked", worker, ""],
     ["a manager, where nobody was asked", manager, ""],
@@ -83,7 +83,7 @@ describe("a host whose certificate ran out", () => {
   const expired = () =>
     new FakeHost().is({ state: "error", error: "certificate (1 - me) not valid after Thu, 01 Jan 2026" });
 
-  test("joins again, where the managers were asked", async () => {
+  test("joins again, if the managers were asked", async () => {
     const host = expired();
     const { code, stderr } = await join(host, { KNOWN: "me:worker" });
     expect(code).toBe(0);
@@ -91,7 +91,7 @@ describe("a host whose certificate ran out", () => {
     expect(left(host)).toBe(1);
   });
 
-  test.each(["", "manager"])("stays as it is where they were not, and says what to do: %j", async KNOWN => {
+  test.each(["", "manager"])("stays as it is if they were not, and says what to do: %j", async KNOWN => {
     const host = expired();
     const { code, stderr } = await join(host, { KNOWN });
     expect(code).toBe(1);
@@ -108,7 +108,7 @@ describe("a host whose engine looks for its swarm", () => {
     expect(left(host)).toBe(0);
   });
 
-  test("and does not find it leaves, where the managers do not know it as a manager", async () => {
+  test("and does not find it leaves, if the managers do not know it as a manager", async () => {
     for (const KNOWN of ["nothing", "me:worker"]) {
       const host = pending();
       const { code, stderr } = await join(host, { KNOWN, JOIN_SECONDS: 15 }, 1);
@@ -120,7 +120,7 @@ describe("a host whose engine looks for its swarm", () => {
     }
   });
 
-  test("and does not find it stays where it is a known manager, or the first one: it has the swarm's state", async () => {
+  test("and does not find it stays if it is a known manager, or the first one: it has the swarm's state", async () => {
     for (const KNOWN of ["me:manager", "manager"]) {
       const host = pending();
       const { code, stderr } = await join(host, { KNOWN }, 1);

@@ -42,7 +42,7 @@ describe("an inactive host", () => {
     expect(host.calls().filter(call => call.startsWith("docker info"))).toHaveLength(1);
   });
 
-  test("joins where the engine is too old to tell its state when pinged", async () => {
+  test("joins if the engine is too old to tell its state when pinged", async () => {
     const host = new FakeHost().is({ old: true });
     const peer = await listen();
     const { code, stdout } = await host.run("join", { ...VARIABLES, MANAGERS: managers(peer.address) });
@@ -93,7 +93,7 @@ describe("an inactive host", () => {
     );
   });
 
-  test("names the clocks where a certificate is not valid yet, and does not ask every manager for one", async () => {
+  test("names the clocks if a certificate is not valid yet, and does not ask every manager for one", async () => {
     const joinAnswer = refuse(
       "certificate (1 - id) not valid before Thu: x509: has expired or is not yet valid: ",
       503,
@@ -153,7 +153,7 @@ describe("an inactive host", () => {
     expect(joined(host)).toHaveLength(1);
   });
 
-  test("is left as it is where it is a member whose swarm does not run", async () => {
+  test("is left as it is if it is a member whose swarm does not run", async () => {
     const host = new FakeHost().is({ state: "error", error: "no space left on device" });
     host.write("root/swarm/docker-state.json", `{"LocalAddr":"10.0.0.2","JoinInProgress":false}`);
     const { code, stderr } = await host.run("join", VARIABLES);
@@ -164,7 +164,7 @@ describe("an inactive host", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("is a member where its engine calls its swarm an error, without a reason", async () => {
+  test("is a member if its engine calls its swarm an error, without a reason", async () => {
     const host = new FakeHost().is({ state: "error", nodeId: "a-node" });
     expect(await host.run("join", VARIABLES)).toMatchObject({ code: 0, stdout: "a-node\n" });
     expect(host.engine.changes).toEqual([]);

@@ -27,7 +27,7 @@ describe.each(["worker", "manager"] as const)("the availability of a %s", role =
   }
   const asked = role === "manager" ? role : undefined;
 
-  test("that was set by hand stays, also where something else about the node changes", async () => {
+  test("that was set by hand stays, also if something else about the node changes", async () => {
     const host = await drained();
     const before = [...host.engine.changes];
     await bring(host, "active", "", asked);
@@ -50,7 +50,7 @@ describe.each(["worker", "manager"] as const)("the availability of a %s", role =
     expect(now(host)).toBe("active");
   });
 
-  test("that was set by hand is undone where `reconcile` is taken out again", async () => {
+  test("that was set by hand is undone if `reconcile` is taken out again", async () => {
     const host = await drained("1");
     await bring(host, "active", "", asked);
     expect(now(host)).toBe("active");
@@ -64,7 +64,7 @@ describe.each(["worker", "manager"] as const)("the availability of a %s", role =
     expect(now(host)).toBe("active");
   });
 
-  test("is remembered where the node has it already", async () => {
+  test("is remembered if the node has it already", async () => {
     const host = new FakeHost().manager().node("n", { Role: role, Availability: "drain" });
     if (role === "manager") host.node("n", { Role: role, Availability: "drain", Reachability: "reachable" });
     await bring(host, "drain", "", asked);

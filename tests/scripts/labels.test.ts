@@ -5,7 +5,7 @@ import { roster, variables } from "./pool-input";
 type Labels = Record<string, string>;
 
 describe("labels and availability", () => {
-  /** What every node gets: its name, and the availability that the program gave it. */
+  /** The labels of every node: its name, and the availability that the program gave it. */
   const OWN = ["digitalocean-swarm.availability=active", "digitalocean-swarm.node=node-0"];
 
   /** Reconciles one worker that has `before`, and gives its labels afterwards but for those, sorted. */

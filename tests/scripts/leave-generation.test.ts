@@ -5,7 +5,7 @@ const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAI
 const SAID = "web-0: swarm the-cluster was given up for another: there is nothing to leave\n";
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
 
-describe("where the control host is of a later generation, a node that leaves", () => {
+describe("if the control host is of a later generation, a node that leaves", () => {
   const later = (cluster?: string) =>
     new FakeHost().manager(cluster).node("gone").write("membership", "1 again\n");
 
@@ -31,7 +31,7 @@ describe("where the control host is of a later generation, a node that leaves", 
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
   });
 
-  test("fails where no leader says which swarm it is", async () => {
+  test("fails if no leader says which swarm it is", async () => {
     const host = later().is({ hasLeader: false });
     const { code, stderr } = await host.run("leave", VARIABLES);
     expect(code).toBe(1);
@@ -46,7 +46,7 @@ test.each<[string, string, number]>([
   ["of the same generation", "0 again\n", 0],
   ["of the same later generation", "2\n", 2],
   ["of an earlier generation", "1\n", 2],
-])("where the control host is %s, another swarm is a fault", async (_, mark, GENERATION) => {
+])("if the control host is %s, another swarm is a fault", async (_, mark, GENERATION) => {
   const host = new FakeHost().manager("another").node("gone");
   if (mark) host.write("membership", mark);
   const { code, stderr } = await host.run("leave", { ...VARIABLES, GENERATION });

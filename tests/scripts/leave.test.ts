@@ -39,7 +39,7 @@ describe("a node that leaves", () => {
   test.each([
     [/^GET \/services/, "could not be drained: the swarm does not answer"],
     [/^GET \/nodes\/gone/, "the swarm has no leader: more than half"],
-  ])("waits where the swarm does not answer to %s, and says so when it gives up", async (asked, why) => {
+  ])("waits if the swarm does not answer to %s, and says so when it gives up", async (asked, why) => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(asked, times => (times === 1 ? NO_LEADER : undefined));
     expect(await host.run("leave", VARIABLES)).toMatchObject({ code: 0 });
@@ -201,7 +201,7 @@ describe("a node that leaves", () => {
     expect(host.engine.changes).toHaveLength(4);
   });
 
-  test("waits for the nodes to report to the leader, where it was a manager, and not for ever", async () => {
+  test("waits for the nodes to report to the leader, if it was a manager, and not for ever", async () => {
     const host = new FakeHost().manager().node("gone", MANAGER).node("other", { State: "unknown" });
     expect(await host.run("leave", VARIABLES)).toMatchObject({
       code: 0,

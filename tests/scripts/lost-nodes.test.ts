@@ -10,7 +10,7 @@ const member = (name: string, address: string, state: NodeState = {}): NodeState
   labels: { "digitalocean-swarm.node": name, "digitalocean-swarm.availability": "active" },
   ...state,
 });
-/** As it just joined: a worker without a name yet, at `address`. */
+/** Returns a node that has just joined: a worker without a name, at `address`. */
 const joined = (address: string): NodeState => ({ Hostname: "swarm-node-1-new", Address: address });
 const DEAD = { State: "down", Reachability: "unreachable" } as const;
 
@@ -116,13 +116,13 @@ describe("nothing is promoted", () => {
     return stderr;
   };
 
-  test("where the demotion is refused", async () => {
+  test("if the demotion is refused", async () => {
     const host = replaced(member("node-1", "127.0.0.11", DEAD));
     host.engine.when(/^POST \/nodes\/old/, () => refuse("it would lose quorum"));
     expect(await refused(host)).toMatch(/node-1: error: could not be demoted: .*it would lose quorum/);
   });
 
-  test("where another change holds the lock", async () => {
+  test("if another change holds the lock", async () => {
     const host = await replaced(member("node-1", "127.0.0.11", DEAD)).heldLock();
     expect(await refused(host)).toMatch(/node-1: error: other membership changes have held/);
   });

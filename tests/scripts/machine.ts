@@ -20,7 +20,7 @@ export async function nobody(): Promise<string> {
   return address;
 }
 
-/** Where nodes of tests are. */
+/** The addresses of the tests' nodes. */
 const ADDRESSES = ["127.0.0.9", "127.0.0.10", "127.0.0.11", "127.0.0.12"];
 let port: Promise<string> | undefined;
 /** A port on which these addresses answer as new nodes do, by TCP and UDP. */

@@ -110,7 +110,7 @@ describe("a node that a failed join left", () => {
     expect(host.engine.changes).toEqual(GOES);
   });
 
-  test("is left alone where it lives, and that is said", async () => {
+  test("is left alone if it lives, and that is said", async () => {
     const host = cluster({ left: { Hostname: OWN } });
     const { code, stderr } = await reconcile(host);
     expect(code).toBe(0);
@@ -151,7 +151,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("is no reason to wait where it came while the pool was reconciled", async () => {
+  test("is no reason to wait if it came while the pool was reconciled", async () => {
     const host = cluster({});
     host.engine.when(/^GET \/nodes$/, times => {
       if (times === 3) host.node("joining", UNHEARD);
@@ -159,7 +159,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
-  test("cannot be judged where the swarm does not answer: it stays", async () => {
+  test("cannot be judged if the swarm does not answer: it stays", async () => {
     const host = cluster({ left: UNHEARD });
     host.engine.when(/^GET \/nodes$/, times => (times > 3 ? NO_LEADER : undefined));
     expect((await reconcile(host)).code).toBe(1);

@@ -48,7 +48,7 @@ test("a new node whose ports are reached is passed; itself and those with a name
   expect(await look(new FakeHost(), gossip, await udp())).toEqual({ code: 0, stdout: "", stderr: "" });
 });
 
-describe("what is closed is a fault that names node and port", () => {
+describe("a closed port is a fault that names node and port", () => {
   const refused = async (gossip: number, dataPath: number) => {
     const host = new FakeHost();
     const { code, stderr } = await look(host, gossip, dataPath);
@@ -84,7 +84,7 @@ describe("what is closed is a fault that names node and port", () => {
   });
 });
 
-test("where containers' traffic has its own plane, its port is not asked", async () => {
+test("if containers' traffic has its own plane, its port is not asked", async () => {
   const gossip = await tcp();
   await udp(gossip);
   expect(await look(new FakeHost(), gossip, 0)).toMatchObject({ code: 0 });

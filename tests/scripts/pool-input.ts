@@ -2,7 +2,7 @@ import type { Availability } from "../../components";
 import { rosterOf } from "../../components/swarm/roster";
 import type { Inputs } from "../../components/swarm/script";
 
-/** What reconcile-pool.py gets for so many nodes, which are named in their order. */
+/** Returns the roster of reconcile-pool.py for so many nodes, which are named in their order. */
 export const roster = (
   ...nodes: { nodeId: string; labels?: Record<string, string>; availability?: Availability }[]
 ) =>
@@ -15,7 +15,7 @@ export const roster = (
     })),
   );
 
-/** What it gets beside them. */
+/** Returns the script's other values. */
 export const variables = (role: "manager" | "worker", nodes = roster()): Inputs["reconcile-pool"] => ({
   CLUSTER: "the-cluster",
   ROLE: role,

@@ -7,7 +7,7 @@ import { FakeHost, SCRIPTS } from "./fake-host";
 
 const SCRIPT = `cd ${SCRIPTS} && . shared/pool-overlap.sh`;
 
-/** What is said of pools on a host with these routes. */
+/** Returns the script's message about these pools, on a host with these routes. */
 async function say(pools: string, routes: Readonly<Record<string, string>>): Promise<string> {
   const host = new FakeHost().routes(routes);
   const { code, stdout, stderr } = await host.bash(
@@ -42,7 +42,7 @@ describe("address pools", () => {
     );
   });
 
-  test("pass where all private addresses lead to peered VPCs, but for those of a VPC itself", async () => {
+  test("pass if all private addresses lead to peered VPCs, but for those of a VPC itself", async () => {
     const routes = {
       eth1: "10.114.0.0/20",
       "eth1:1": "10.0.0.0/8",
@@ -60,7 +60,7 @@ describe("address pools", () => {
   });
 });
 
-test("ranges overlap exactly where the program says so", () => {
+test("ranges overlap exactly if the program says so", () => {
   const dotted = (address: number) => [24, 16, 8, 0].map(shift => (address >>> shift) & 255).join(".");
   // Close to each other, so that many do.
   const range = fc

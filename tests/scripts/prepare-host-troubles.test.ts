@@ -4,8 +4,8 @@ import * as path from "node:path";
 import { BOOTSTRAP } from "./bootstrap-input";
 import { calls, prepare, stockHost } from "./prepared-host";
 
-// As apt 2.0 to 3.0, dpkg 1.19 to 1.22, debconf, unattended-upgrades 2.9 to 2.13, and curl say it.
-describe("what passes is waited for", () => {
+// These are the words of apt 2.0 to 3.0, dpkg 1.19 to 1.22, debconf, unattended-upgrades 2.9 to 2.13, and curl.
+describe("a passing trouble is waited for", () => {
   test.each([
     "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 119 (python3)\nE: Unable to lock directory /var/lib/apt/lists/",
     "E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 7 (apt-get)",
@@ -50,7 +50,7 @@ describe("what passes is waited for", () => {
       expect(host.read("marker")).toMatch(/^while adding Docker's package repository: .*curl: \(\d+\)/);
   });
 
-  test("and what is being done, or waited for, is left where the first Command finds it", async () => {
+  test("and the present step is noted for the first Command", async () => {
     const host = stockHost();
     host.write(
       "bin/curl",

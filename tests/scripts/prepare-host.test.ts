@@ -41,7 +41,7 @@ describe("an engine that is there", () => {
     expect(host.calls()).toContain("dpkg-query --show --showformat \\$\\{db:Status-Status\\} docker.io");
   });
 
-  test("of another version is replaced, and restarted where the other one still runs", async () => {
+  test("of another version is replaced, and restarted if the other one still runs", async () => {
     const host = withEngine(stockHost(), "28.5.10");
     expect((await prepare(host, "28.5.1")).code).toBe(0);
     expect(calls(host)).toEqual([...REPOSITORY, "apt update", pinned("28.5.1"), HOLD, ...START, RESTART]);
@@ -73,7 +73,7 @@ describe("an engine that is there", () => {
   test.each([
     ["the distribution's", "", "docker-cli"],
     ["Docker's", "installed", "docker-ce-cli=installed"],
-  ])("gets a client where it has none: %s", async (_, status, client) => {
+  ])("gets a client if it has none: %s", async (_, status, client) => {
     const host = withEngine(stockHost(), "27.0.0").uninstall("docker").write("out-dpkg-query", status);
     expect((await prepare(host, "any")).code).toBe(0);
     expect(calls(host).slice(0, 2)).toEqual(["apt update", `apt install ${client}`]);
@@ -92,7 +92,7 @@ describe("security updates", () => {
     expect(made.read(file)).toBe("");
   });
 
-  test("are turned on, and what does them is installed where it is missing", async () => {
+  test("are turned on, and their package is installed if it is missing", async () => {
     const made = host();
     expect((await prepare(made, "any", { SECURITY_UPDATES: "on" })).code).toBe(0);
     expect(made.read(file)).toBe(settings(1));
@@ -149,7 +149,7 @@ describe("a program of the user's", () => {
   });
 });
 
-describe("what cloud-init failed to do", () => {
+describe("a part of cloud-init that failed", () => {
   const AGAIN = "cloud-init single --name package_update_upgrade_install --frequency always";
   const failed = () =>
     withEngine(stockHost(), "27.0.0")
@@ -204,7 +204,7 @@ describe("daemon.json", () => {
     expect(calls(host).filter(call => call === RESTART)).toHaveLength(1);
   });
 
-  test("is what an engine is restarted for, also where the first run failed in between", async () => {
+  test("is what an engine is restarted for, also if the first run failed in between", async () => {
     const host = withEngine(stockHost(), "27.0.0").write(file, "{}").write("fail-systemctl", "no\n");
     expect((await prepare(host, "any")).code).not.toBe(0);
     rmSync(path.join(host.directory, "fail-systemctl"));
@@ -268,13 +268,13 @@ describe("Docker's repository that a host has already keeps no engine away", () 
 });
 
 describe("a stock host gets", () => {
-  test("its package lists once, where it has what fetches the repository's key", async () => {
+  test("its package lists once, if it has what fetches the repository's key", async () => {
     const host = stockHost().write("out-dpkg-query", "installed");
     expect((await prepare(host, "28.5.1")).code).toBe(0);
     expect(calls(host).filter(call => call.startsWith("apt "))).toEqual(["apt update", pinned("28.5.1")]);
   });
 
-  test("the newest engine, held where it is", async () => {
+  test("the newest engine, held at its version", async () => {
     const host = stockHost().write("out-docker", "28.5.10\n");
     expect((await prepare(host, "any")).code).toBe(0);
     expect(host.read("marker")).toBe("ok\n");
@@ -312,7 +312,7 @@ describe("a stock host gets", () => {
     },
   );
 
-  test("the distribution's engine, with the client where that is a package of its own", async () => {
+  test("the distribution's engine, with the client if that is a package of its own", async () => {
     const installs = (host: FakeHost) => calls(host).filter(call => call.startsWith("apt install docker"));
     const debian = stockHost().write("packages/docker-cli", "");
     debian.write("out-apt-cache", "docker-cli:\n  Installed: (none)\n  Candidate: 26.1.5\n");
@@ -323,7 +323,7 @@ describe("a stock host gets", () => {
     expect(installs(ubuntu)).toEqual(["apt install docker.io"]);
   });
 
-  test("what later steps need, also when the engine fits", async () => {
+  test("the programs that later steps need, also if the engine fits", async () => {
     const host = withEngine(stockHost(), "28.5.1").uninstall("curl").uninstall("iptables").uninstall("nft");
     expect((await prepare(host, "any")).code).toBe(0);
     expect(calls(host).slice(0, 2)).toEqual(["apt update", "apt install curl iptables nftables"]);

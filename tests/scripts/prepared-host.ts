@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { FakeHost, type Outcome, SCRIPTS } from "./fake-host";
 
 const read = (script: string) => readFileSync(path.join(SCRIPTS, script), "utf8");
-/** What daemon.json is to have. */
+/** The wanted keys of daemon.json. */
 export const WANTED = { labels: ["zone=a"] };
 export const MIRROR = "https://mirror.example";
 
@@ -75,7 +75,7 @@ export function prepare(host: FakeHost, version: string, env: Record<string, str
 
 const CHANGES_NOTHING =
   /^(dpkg|dpkg-query|dockerd|docker version|apt-cache|apt-mark showhold|systemctl reset-failed)\b/;
-/** What changed something, in short. */
+/** Returns the calls that changed something, in short. */
 export function calls(host: FakeHost): string[] {
   return host
     .calls()

@@ -14,7 +14,7 @@ function python(program: string, input: string): string {
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   return stdout;
 }
-/** No newer syntax than that of Debian 11's Python; fails where there is one. */
+/** Fails on syntax that Debian 11's Python does not know. */
 const PARSE = "import ast, sys; tree = ast.parse(sys.stdin.read(), feature_version=(3, 9))";
 
 test("there are some", () => {

@@ -97,7 +97,7 @@ describe("an ID that is another node's", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("is refused where the other pool was faster by a moment", async () => {
+  test("is refused if the other pool was faster by a moment", async () => {
     const host = new FakeHost().manager().node("a");
     const node = host.engine.node("a");
     host.engine.when(/^POST \/nodes/, () => {

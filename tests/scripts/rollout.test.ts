@@ -68,13 +68,13 @@ describe("the next nodes", () => {
     ["have the engine", { version: "28.5.1" }, {}],
     ["have it from the distribution", { version: "28.5.1+dfsg2" }, {}],
     ["may have any, and no maintenance is asked for", {}, { VERSION: "any" }],
-  ])("are left alone where they %s", async (_, state, changes) => {
+  ])("are left alone if they %s", async (_, state, changes) => {
     const host = new FakeHost().manager().node("w0", named("web-0", state));
     expect(await roll(host, changes)).toEqual({ code: 0, stdout: "", stderr: "" });
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("are those that joined last, where a predecessor has the same name", async () => {
+  test("are those that joined last, if a predecessor has the same name", async () => {
     const host = new FakeHost()
       .manager()
       .node("new", named("web-0", { version: "28.5.1", CreatedAt: "2026-02-01T00:00:00Z" }))
@@ -228,7 +228,7 @@ describe("nodes that were changed", () => {
     expect(looks).toBeGreaterThanOrEqual(3);
   });
 
-  test("are waited for also where the managers have not given them what had no place beside them", async () => {
+  test("are waited for also if the managers have not given them what had no place beside them", async () => {
     const host = new FakeHost().manager().node("w0", changed()).node("w1", named("web-1"));
     host.engine.services = { web: [1, 2] };
     host.engine.placeless.add("web");

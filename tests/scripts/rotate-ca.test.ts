@@ -2,7 +2,7 @@ import { FakeHost } from "./fake-host";
 import { bounds, CLUSTER, LABEL, rotateAll, seen } from "./rotations-input";
 
 describe("a rotation of the root CA", () => {
-  /** What the script says beside the tokens. */
+  /** Runs the script, and returns its outcome without the tokens. */
   const rotate = async (host: FakeHost, CA_ROTATION = 1) => {
     const { code, stdout, stderr } = await rotateAll(host, { CA_ROTATION });
     expect(stdout === "").toBe(code !== 0);
@@ -56,7 +56,7 @@ describe("a rotation of the root CA", () => {
     host.node("b", { Hostname: "web-1" }).node("c", { Hostname: "web-2", State: "down", Role: "manager" });
     host.engine.node("b").Description.TLSInfo = { CertIssuerPublicKey: "old" };
     host.engine.node("c").Description.TLSInfo = {};
-    // Who trusts which CAs differs while one takes the other's place.
+    // Nodes trust different CAs while one replaces the other.
     host.engine.node("a").Description.TLSInfo = { CertIssuerPublicKey: "new", TrustRoot: "both" };
     const { code, stderr } = await rotate(host);
     expect(code).toBe(1);
@@ -103,7 +103,7 @@ describe("unlock-key", () => {
   const read = (host: FakeHost, ROTATION: number) =>
     host.run("unlock-key", { CLUSTER, ROTATION }, { bounds });
 
-  test("is read as it is without a rotation, and where the swarm has seen this one", async () => {
+  test("is read as it is without a rotation, and if the swarm has seen this one", async () => {
     const host = seen();
     expect(await read(host, 0)).toEqual({ code: 0, stdout: "SWMKEY-first\n", stderr: "" });
     const born = seen({ "unlock-key": 2 });

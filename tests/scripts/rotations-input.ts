@@ -15,7 +15,7 @@ export function seen(rotations: Readonly<Record<string, number>> = {}): FakeHost
   host.engine.swarm.Spec.Labels = Object.fromEntries(labels) as Record<string, string>;
   return host;
 }
-/** Whoever holds the lock is waited for no longer. */
+/** The time limit for the lock. */
 export const bounds = { LOCK_SECONDS: 1 };
 
 /** Asks for these rotations, and for no others. */

@@ -35,7 +35,7 @@ describe("the swarm's settings", () => {
     });
   });
 
-  test("of a swarm that was there before are its own where the program says nothing of them", async () => {
+  test("of a swarm that was there before are its own if the program says nothing of them", async () => {
     const host = new FakeHost().manager();
     const { swarm } = host.engine;
     swarm.Spec.CAConfig.NodeCertExpiry = 1;

@@ -24,7 +24,7 @@ test("the state is read, copied while the engine stands still, encrypted, put in
   ]);
   expect(engineState(host)).toBe("S");
   const [[key = "", content] = []] = storage.objects;
-  // What gzip makes begins so.
+  // Every file of gzip begins with these bytes.
   expect(content?.toString("latin1")).toContain("for age1them\n\u001f\u008b");
   // Also on the others: this manager may go.
   for (const node of ["this-node", "a-leader", "z-node"])
@@ -53,7 +53,7 @@ test.each<[string, Parameters<typeof manager>, boolean]>([
   expect(/leaves this backup to node \S+\n$/.test(stderr)).toBe(!takes);
 });
 
-test("none is taken where the others have no quorum without this manager", async () => {
+test("none is taken if the others have no quorum without this manager", async () => {
   const { host, storage } = await manager({ "a-leader": "reachable", "z-node": "unreachable" });
   const { code, stderr } = await take(host, storage);
   expect(code).toBe(1);
@@ -85,7 +85,7 @@ test("a state that cannot be copied leaves the engine running, and nothing in th
   expect(storage.asked).toEqual([]);
 });
 
-test("where copying takes too long, the engine goes on before the other nodes give it up", async () => {
+test("if copying takes too long, the engine goes on before the other nodes give it up", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.write(
     "bin/cp",

@@ -91,7 +91,7 @@ describe("a rotation of a join token", () => {
     expect(host.engine.changes).toHaveLength(1);
   });
 
-  test("rotates once where the answer was lost", async () => {
+  test("rotates once if the answer was lost", async () => {
     const host = seen();
     host.engine.when(/^POST/, () => {
       host.engine.swarm.Spec.Labels = { [`${LABEL}.worker-token`]: "1" };

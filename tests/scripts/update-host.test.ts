@@ -222,7 +222,7 @@ describe("maintenance", () => {
   test.each([
     ["beside the program's own", "", "docker.list"],
     ["and has a key that has ended", "/ended.gpg", "own.list"],
-  ])("goes on where Docker's repository is there %s", async (_, key, list) => {
+  ])("goes on if Docker's repository is there %s", async (_, key, list) => {
     const host = having("docker-ce", "containerd.io").write("own.gpg", "");
     const source = (file: string) => `deb [signed-by=${file}] ${MIRROR}/linux/ubuntu noble stable\n`;
     host.write(`etc/apt/sources.list.d/${list}`, source("/etc/apt/keyrings/docker.asc"));
@@ -267,14 +267,14 @@ describe("a manager that is locked after its restart", () => {
   const locked = () =>
     member({ state: "locked", manager: true }).node("this", { Role: "manager", Reachability: "reachable" });
 
-  test("is unlocked, also where its engine answers late", async () => {
+  test("is unlocked, also if its engine answers late", async () => {
     const host = locked();
     host.engine.when(/^docker info/, times => (host.engine.down = times < 3) || undefined);
     expect(await host.run("unlock", input)).toMatchObject({ code: 0 });
     expect(host.engine.state).toBe("active");
   });
 
-  test("says so where the key is another one", async () => {
+  test("says so if the key is another one", async () => {
     const { code, stderr } = await locked().run("unlock", { ...input, UNLOCK_KEY: "SWMKEY-other" });
     expect([code, stderr]).toEqual([
       1,

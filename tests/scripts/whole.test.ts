@@ -17,7 +17,7 @@ function ours(marker = ""): FakeHost {
     .write("marker", marker);
 }
 const join = (host: FakeHost) => host.run("join", JOIN);
-/** What `status` is told. */
+/** Returns the answer that `status` gets. */
 const lacking = async (host: FakeHost) =>
   (await host.bash(["-c", `cd swarm-steps/* && . shared/whole.sh && what_is_lacking`])).stdout;
 

@@ -57,12 +57,12 @@ test("one that was killed, whose socket is still there, is", async () => {
   expect(deadAgent(at("stale"))).toEqual(fault(at("stale"), "ECONNREFUSED"));
 });
 
-test("what is no socket is", () => {
+test("a path that is no socket is a fault", () => {
   writeFileSync(at("file"), "");
   expect(deadAgent(at("file"))).toEqual(fault(at("file"), "ECONNREFUSED"));
 });
 
-test("nothing is made where the agent is gone", async () => {
+test("nothing is made if the agent is gone", async () => {
   const world = await startRecording();
   process.env.SSH_AUTH_SOCK = at("nowhere");
   const said = /one fault in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not answer/;

@@ -6,7 +6,7 @@ test.each([
   ["a line before it", { before: "Welcome to web-0\n", after: "" }],
   ["words before it, without a line end", { before: "Welcome: ", after: "" }],
   ["a line after it", { before: "", after: "\nBye" }],
-])("what a host's login shell prints is no part of an answer: %s", async (_, shell) => {
+])("the output of a host's login shell is no part of an answer: %s", async (_, shell) => {
   const sent = async (options: MockOptions) => {
     const swarm = { autolock: true, reconcile: "1", workerTokenRotation: 1 };
     const world = await makeCluster({ swarm, dockerApi: {} }, options);

@@ -6,7 +6,7 @@ import { sentTo, valuesOf } from "./sent";
 import { BACKUP, IDENTITY, RECIPIENT } from "./validate-backup-cases";
 
 const NAMES = ["manager-0", "manager-1", "manager-2"].map(name => `demo-${name}-backup`);
-/** What a manager is to run on its schedule. */
+/** Returns the input of a manager's scheduled backup. */
 const program = (world: Recording, name: string) => valuesOf(sentTo(world, name).SETTINGS ?? "{}");
 const storage = (text = "") => JSON.parse(text) as Record<string, string>;
 
@@ -42,12 +42,12 @@ test("every manager gets the same schedule and storage, when it is one; what it 
   }
 });
 
-test("what is said of them may be the outputs of other resources", async () => {
+test("their settings may be the outputs of other resources", async () => {
   const world = await makeCluster({ backup: { ...BACKUP, secretAccessKey: secret("made-later") } });
   expect(storage(program(world, NAMES[0] ?? "").STORAGE).secret_access_key).toBe("made-later");
 });
 
-test("the bootstrap begins with a backup where one is to be restored, and keeps its key secret", async () => {
+test("the bootstrap begins with a backup if one is to be restored, and keeps its key secret", async () => {
   const plain = await makeCluster({ backup: BACKUP });
   expect(sentTo(plain, "demo-bootstrap").RESTORE).toBe("");
   expect(plain.get("demo-bootstrap").secrets).not.toContain("stdin");

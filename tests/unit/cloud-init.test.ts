@@ -29,13 +29,13 @@ interface CloudConfig extends Record<string, unknown> {
   write_files: { path: string; permissions?: string | number; content: string }[];
   runcmd: string[][];
 }
-/** As cloud-init reads it. */
+/** Parses user data as cloud-init does. */
 const read = (text: string) => parse(render(text), { version: "1.1" }) as CloudConfig;
 const plain = read("");
 const extraOf = ({ write_files }: CloudConfig) =>
   write_files.find(({ path }) => path === "/usr/local/sbin/digitalocean-swarm-extra");
 
-test("nothing is added where nothing is said", () => {
+test("nothing is added if nothing is said", () => {
   expect(Object.keys(plain).sort()).toEqual(["bootcmd", "runcmd", "ssh_keys", "ssh_pwauth", "write_files"]);
   expect(extraOf(plain)).toBeUndefined();
   expect(JSON.stringify(plain.runcmd)).not.toContain("EXTRA");

@@ -28,7 +28,7 @@ test("every output of a cluster's stack comes as it is, and what is secret stays
   expect(Object.values(seen).some(({ secret }) => secret)).toBe(true);
 });
 
-test("what a cluster need not have is undefined where it has it not", async () => {
+test("an optional output is undefined if the cluster does not have it", async () => {
   const { outputs } = await runProgram(false);
   const seen = await lookIntoAll(await consume(STACK, outputs));
   const missing = Object.keys(seen).filter(name => seen[name]?.value === undefined);

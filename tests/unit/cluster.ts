@@ -24,5 +24,5 @@ export async function makeCluster(
   return { ...world, cluster };
 }
 
-/** A number where text is wanted, as YAML and Python may give it. */
+/** Passes a number in place of text, as YAML and Python may do. */
 export const asText = (number: number) => number as unknown as string;

@@ -53,7 +53,7 @@ describe("connections", () => {
         privateKey: "PRIVATE-demo-ssh\n",
         hostKey: `ssh-ed25519 PUBLIC-demo-${pool}-host-key\n`,
         perDialTimeout: 5,
-        // What waits for a change is not changed by `timeouts.ssh`.
+        // `timeouts.ssh` does not change a Command that runs only on a change.
         dialErrorLimit: one.inputs.update === undefined ? 24 : 50,
       });
     }

@@ -5,7 +5,7 @@ import { clusterFromStack, type ClusterOutputs } from "../../components";
 /** A stack's outputs: the value of each, and whether it is a secret. */
 export type StoredOutputs = Readonly<Record<string, { readonly value: unknown; readonly secret: boolean }>>;
 
-/** What another project sees of a stack. */
+/** Returns a stack's outputs as another project sees them. */
 export async function consume(stack: string, outputs: StoredOutputs): Promise<ClusterOutputs> {
   const stored = {
     outputs: Object.fromEntries(Object.entries(outputs).map(([name, { value }]) => [name, value])),

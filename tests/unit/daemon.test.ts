@@ -3,7 +3,7 @@ import { CLUSTER, faultsOf, makeCluster } from "./cluster";
 
 const ROTATION = { "max-size": "10m", "max-file": "3" };
 
-test("logs are rotated where nobody says anything, and the image's own settings are left alone", () => {
+test("logs are rotated if nobody says anything, and the image's own settings are left alone", () => {
   expect(parseDaemon({})).toEqual({
     defaults: { "log-driver": "json-file", "log-opts": ROTATION },
     wanted: {},
@@ -18,7 +18,7 @@ test.each<[string, object, object]>([
   ],
   ["the other driver that rotates", { logDriver: "local" }, { "log-driver": "local", "log-opts": ROTATION }],
   ["a driver that keeps no files", { logDriver: "journald" }, { "log-driver": "journald", "log-opts": {} }],
-])("what is said of logs holds in any case: %s", (_, options, wanted) => {
+])("given settings of the logs always hold: %s", (_, options, wanted) => {
   expect(parseDaemon(options)).toEqual({ defaults: {}, wanted });
 });
 

@@ -95,7 +95,7 @@ test("a renewal is another authority, and other keys and certificates", async ()
   for (const name of own) expect(name).toContain("demo-docker-api-2-");
 });
 
-test("where the swarm is locked, a manager is unlocked after its restart", async () => {
+test("if the swarm is locked, a manager is unlocked after its restart", async () => {
   const world = await makeCluster({ firewall: FROM, swarm: { autolock: true } });
   for (const name of NAMES) expect(sentTo(world, name).UNLOCK_KEY).toBe("SWMKEY-1-demo");
 });

@@ -42,7 +42,7 @@ export async function makeEveryKind(options: () => pulumi.ComponentResourceOptio
   return worlds;
 }
 
-/** What a pattern finds in the component's sources, examples in docstrings left out. */
+/** Returns the matches of a pattern in the component's sources, without examples in docstrings. */
 function found(pattern: RegExp): string[] {
   const sources = readdirSync(COMPONENTS, { recursive: true, encoding: "utf8" })
     .filter(file => file.endsWith(".ts"))

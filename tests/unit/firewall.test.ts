@@ -8,7 +8,7 @@ import { CLUSTER, faultsOf, makeCluster } from "./cluster";
 import { UNKNOWN } from "./unwrap";
 
 const SSH = ["192.0.2.7/32"];
-/** What the firewall is asked for, parsed. */
+/** Returns the parsed settings of a firewall. */
 function parsed(firewall: Partial<FirewallOptions>, swarm?: SwarmOptions) {
   const settings = resolve("demo", { ...CLUSTER, firewall: { sshFrom: SSH, ...firewall }, swarm });
   const { firewall: known } = settings.network;
@@ -137,7 +137,7 @@ describe("inbound rules", () => {
 });
 
 describe("outbound rules", () => {
-  test("what is limited is what is named, the members, and the way to join", () => {
+  test("limited nodes reach the named targets, the members, and the address for joining", () => {
     const { firewall, ports } = parsed({ outbound: [{ ports: "443", addresses: ["0.0.0.0/0"] }] });
     expect(text(outboundRules(firewall, ports, "198.51.100.1/32"), "to")).toEqual([
       "2377/tcp to members",
@@ -226,7 +226,7 @@ describe("in a preview, when what a rule names is yet to be made", () => {
   };
   const all = Object.values(each).reduce((one, other) => ({ ...one, ...other }), {});
 
-  // The provider says "At least one rule must be specified" where neither list is known, or where it holds an unknown rule.
+  // The provider says "At least one rule must be specified" if neither list is known, or if it holds an unknown rule.
   test.each(Object.entries({ ...each, "all of it": all }))(
     "%s: the firewall has rules",
     async (_, firewall) => {

@@ -12,7 +12,7 @@ test("the CLI's progress is no part of an error", () => {
   );
 });
 
-test("where no script spoke, it is the provider's", () => {
+test("if no script spoke, it is the provider's", () => {
   const log =
     "error: update failed\n    error: after 14 failed attempts: dial tcp 198.18.0.5:22: i/o timeout";
   expect(firstError(log)).toBe("error: after 14 failed attempts: dial tcp 198.18.0.5:22: i/o timeout");

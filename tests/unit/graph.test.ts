@@ -96,7 +96,7 @@ describe("resource options", () => {
     },
   );
 
-  test("what belongs to the bootstrap is never run again, and no join for another token, script or timeout", async () => {
+  test("the bootstrap never runs again, nor does a join for another token, script or timeout", async () => {
     const world = await makeCluster({ swarm: { workerTokenRotation: 1 } });
     const frozen = world.commands().filter(one => one.ignoreChanges.includes("*"));
     expect(frozen.map(one => one.name).sort()).toEqual(["demo-bootstrap"]);
@@ -119,7 +119,7 @@ describe("resource options", () => {
     }
   });
 
-  test("monitoring, backups and IPv6 are a pool's or a node's own, and not sent where nothing is said", async () => {
+  test("monitoring, backups and IPv6 are a pool's or a node's own, and not sent if nothing is said", async () => {
     const world = await makeCluster({
       managers: { count: 1, backups: true },
       workers: {

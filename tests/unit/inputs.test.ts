@@ -8,7 +8,7 @@ import { sentTo } from "./sent";
 import { web } from "./validate-cases";
 import { firewall } from "./validate-network-cases";
 
-test("what an Output holds is refused when it is known, with the words for a plain value", () => {
+test("a wrong Output is refused when it is known, with the words for a plain value", () => {
   const script = path.join(__dirname, "late-values.ts");
   const out = execFileSync(process.execPath, ["--require", "ts-node/register/transpile-only", script], {
     encoding: "utf8",
@@ -23,7 +23,7 @@ test("what an Output holds is refused when it is known, with the words for a pla
   expect(paths.filter(one => !seen.has(one))).toEqual([]);
 });
 
-test("values of other resources go where plain ones do", async () => {
+test("outputs of other resources are used like plain values", async () => {
   const known = <T>(value: T) => pulumi.output(Promise.resolve(value));
   const world = await makeCluster({
     region: known("nyc3"),

@@ -6,7 +6,7 @@ import { generatePrivateKey, type PrivateKey } from "sshpk";
 export interface Pair {
   readonly publicKey: string;
   readonly privateKey: string;
-  /** As DigitalOcean shows it. */
+  /** The fingerprint as DigitalOcean shows it. */
   readonly fingerprint: string;
 }
 
@@ -43,7 +43,7 @@ export const USABLE: Readonly<Record<string, string>> = {
   "without its last line end": ED25519.privateKey.trim(),
 };
 
-/** What is given in place of a private key, and what is said of it. */
+/** Texts that people give in place of a private key, each with its fault. */
 export const UNUSABLE: Readonly<Record<string, readonly [text: string, reason: RegExp]>> = {
   "OpenSSH's with a passphrase": [
     generatePrivateKey("ed25519")

@@ -2,7 +2,7 @@ import { lastOutputs } from "../../components/common/last-state";
 import { startRecording } from "./mocks";
 
 const URN = "urn:pulumi:test::p::Swarm$command:remote:Command::demo-join";
-/** As the engine answers. */
+/** Returns an error in the engine's form. */
 const failure = (details: string) => Object.assign(new Error(), { details });
 
 test("the last state is read again if the engine is just writing it", async () => {

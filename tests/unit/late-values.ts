@@ -12,7 +12,7 @@ import { NODE_CASES } from "./validate-cases";
 import { HOST_CASES } from "./validate-host-cases";
 import { NETWORK_CASES } from "./validate-network-cases";
 
-/** Arguments with each text at the end of a path turned into an Output, where the component takes one. */
+/** Arguments with each text at the end of a path turned into an Output, if the component takes one. */
 const LATE: Record<string, (args: SwarmClusterArgs) => SwarmClusterArgs> = {
   region: args => ({ ...args, region: pulumi.output(args.region) }),
   dockerVersion: args => ({ ...args, dockerVersion: pulumi.output(args.dockerVersion ?? "any") }),

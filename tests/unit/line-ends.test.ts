@@ -10,7 +10,7 @@ const git = (...args: string[]) => execFileSync("git", args, { encoding: "utf8" 
 let clone: string;
 beforeAll(() => {
   clone = mkdtempSync(path.join(tmpdir(), "clone-"));
-  // As Git for Windows is set up by its installer.
+  // The installer of Git for Windows sets this.
   git("clone", "--quiet", "--config", "core.autocrlf=true", "--config", "core.eol=crlf", ROOT, clone);
 });
 afterAll(() => {

@@ -4,9 +4,9 @@ export interface MockOptions {
   readonly preview?: boolean;
   /** Another number is another droplet (id, addresses) under the same name. */
   readonly generations?: Readonly<Record<string, number>>;
-  /** What the cloud has, other than what the program asks for. */
+  /** The droplets' properties that differ from what the program asks for. */
   readonly droplets?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-  /** What bootstrap found out. */
+  /** The report of the bootstrap. */
   readonly bootstrapped?: {
     readonly workerRotation?: number;
     readonly managerRotation?: number;
@@ -16,15 +16,15 @@ export interface MockOptions {
   };
   /** Address that the swarm was born at; by default the first manager's present one. */
   readonly bornAt?: string;
-  /** What the managers list when they are asked for the nodes that they know. */
+  /** The managers' list of the nodes that they know. */
   readonly members?: string;
-  /** What the hosts' login shells print before each answer, and after it. */
+  /** The output of the hosts' login shells before each answer, and after it. */
   readonly shell?: { readonly before: string; readonly after: string };
   /** Hostname of the host that it was born on; by default the first manager's. */
   readonly bornOn?: string;
-  /** What comes back of a new VPC. */
+  /** The outputs of a new VPC. */
   readonly vpc?: { readonly ipRange?: string; readonly default?: boolean };
-  /** What functions answer, by their last name: `getVpc`. */
+  /** The answers of functions, by their last name: `getVpc`. */
   readonly answers?: Readonly<Record<string, (inputs: Record<string, unknown>) => object>>;
   /** Names of resources that take long: in this order, each until nothing else moves. */
   readonly slow?: readonly string[];
@@ -37,7 +37,7 @@ export const CLUSTER_ID = "cluster0000000000000000000";
 export const COMMAND = "command:remote:Command";
 export const DROPLET = "digitalocean:index/droplet:Droplet";
 
-/** What functions answer where a test says nothing else. */
+/** The default answers of functions. */
 export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   getVpc: ({ id = "the-default" }) => ({ id, region: "fra1", ipRange: "10.114.0.0/20" }),
   // The cluster is new.
@@ -61,7 +61,7 @@ export function idOf(type: string, name: string, { generations }: MockOptions): 
   return type === DROPLET ? String(7000 + serial(name, generations?.[name])) : `${name}-id`;
 }
 
-/** What a resource has beside its inputs. */
+/** Returns the outputs of a resource beside its inputs. */
 export function outputs(
   type: string,
   name: string,

@@ -16,7 +16,7 @@ export {
   SECOND_TOKENS,
 } from "./mock-cloud";
 
-/** What the engine would have been sent for one resource. */
+/** The registration of one resource. */
 export interface Recorded {
   readonly type: string;
   readonly name: string;
@@ -48,7 +48,7 @@ export interface Recorded {
   finished: number;
 }
 
-/** What a program registered under mocks. */
+/** All that a program has registered under mocks. */
 export interface Recording {
   readonly resources: Recorded[];
   /** Type and name of every resource, and its parent's, in alphabetical order. */
@@ -87,7 +87,7 @@ interface Monitor {
 export async function startRecording(options: MockOptions = {}): Promise<Recording> {
   // Pulumi takes a stack trace for every promise, and jest maps each to its source: two thirds of the time.
   Error.stackTraceLimit = 0;
-  // Whoever runs the tests may have an agent that is gone.
+  // The machine of the tests may name an SSH agent that is gone.
   delete process.env.SSH_AUTH_SOCK;
   const resources: Recorded[] = [];
   const calls: Recording["calls"] = [];

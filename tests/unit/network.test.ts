@@ -97,7 +97,7 @@ test("in a preview a VPC that is not there yet has no range, and nothing is said
   expect(world.get("demo-web-0").inputs.vpcUuid).toBe(UNKNOWN);
 });
 
-test("what is slow to be deleted has time for it", async () => {
+test("slow deletions have enough time", async () => {
   const world = await makeCluster({ vpc: {} }, { answers });
   const patient = world.resources.filter(one => one.deleteTimeout !== "");
   expect(new Set(patient.map(one => `${one.type.split(":").at(-1) ?? ""} ${one.deleteTimeout}`))).toEqual(

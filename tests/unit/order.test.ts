@@ -20,7 +20,7 @@ function expectOrder(world: Recording, earlier: RegExp, later: RegExp): void {
       }).toMatchObject({ inOrder: true });
 }
 
-// What must come first is made slow, so that whoever does not wait for it is ahead of it.
+// The earlier resource is made slow, so that one that does not wait for it overtakes it.
 test.each<[string, string[], RegExp, RegExp]>([
   ["no droplet before the firewall", ["demo"], /^Firewall/, /^Droplet/],
   ["no bootstrap before its droplet", ["demo-manager-0"], /^Droplet demo-manager-0/, /bootstrap$/],

@@ -1,5 +1,5 @@
 /**
- * What every cluster gives out, in alphabetical order. Other stacks read these by name (StackReference), and other languages
+ * The outputs of every cluster, in alphabetical order. Other stacks read these by name (StackReference), and other languages
  * too: a renamed or removed one breaks them.
  */
 export const OUTPUTS: readonly string[] = [

@@ -16,7 +16,7 @@ describe("stack outputs", () => {
     expect(Object.keys(outputs).sort()).toEqual(STACK_OUTPUTS);
   });
 
-  test("are secret where they must be, and only there", () => {
+  test("are secret if they must be, and only then", () => {
     const secret = Object.keys(outputs).filter(key => outputs[key]?.secret);
     expect(secret.sort()).toEqual(SECRETS);
   });
@@ -55,7 +55,7 @@ describe("stack outputs", () => {
   });
 });
 
-test("a node's IPv6 address is given out where it has one", async () => {
+test("a node's IPv6 address is given out if it has one", async () => {
   const { outputs } = await runProgram(false, {
     "digitalocean-swarm:workers": JSON.stringify({ web: { count: 2, nodes: { "1": { ipv6: true } } } }),
   });
@@ -65,7 +65,7 @@ test("a node's IPv6 address is given out where it has one", async () => {
   ]);
 });
 
-test("the unlock key, the Docker API and the bastion are outputs where they are asked for, and secret", async () => {
+test("the unlock key, the Docker API and the bastion are outputs if they are asked for, and secret", async () => {
   const { outputs } = await runProgram(false, {
     "digitalocean-swarm:firewall": JSON.stringify({ ...CLUSTER.firewall, dockerApiFrom: ["192.0.2.0/24"] }),
     "digitalocean-swarm:swarm": JSON.stringify({ autolock: true }),
@@ -109,7 +109,7 @@ describe("in a preview, with everything still unknown", () => {
     for (const key of SECRETS) expect([key, preview.outputs[key]?.secret]).toEqual([key, true]);
   });
 
-  test("what is known is shown: command lines and counts", async () => {
+  test("known values are shown: command lines and counts", async () => {
     const { world } = await runProgram(true);
     expect(world.get("swarm-web-1-join").inputs).toMatchObject({
       create: expect.stringMatching(/ timeout 1200 bash join\.sh web-1$/) as string,

@@ -10,7 +10,7 @@ const PROVIDERS = {
   command: () => new command.Provider("mine"),
   tls: () => new tls.Provider("mine"),
 };
-/** Who makes a resource of this type: `digitalocean`. */
+/** Returns the package of a resource's type: `digitalocean`. */
 const packageOf = (type: string) => type.split(":")[0] as keyof typeof PROVIDERS;
 
 /** Makes clusters with these options, and says which provider each resource and each call went to. */

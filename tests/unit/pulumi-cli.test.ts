@@ -23,7 +23,7 @@ async function executable(file: string, lines: string): Promise<void> {
 beforeEach(async () => {
   home = await mkdtemp(path.join(tmpdir(), "home-"));
   said = [];
-  // What the fakes themselves need, without any `pulumi` that this machine may have.
+  // The PATH has the programs that the fakes need, and no `pulumi` of this machine.
   process.env.PATH = path.join(home, "bin");
 });
 afterEach(async () => {
@@ -54,7 +54,7 @@ test("else one is fetched, which this process then finds", async () => {
   expect(process.env.PATH).toBe(`${root()}/bin:${home}/bin`);
 });
 
-test("where it cannot be fetched the reason is given", async () => {
+test("if it cannot be fetched the reason is given", async () => {
   const fetching = path.join(home, "fetch");
   await executable(fetching, "echo trying >&2; echo 'no such host' >&2; exit 1");
   expect(await findPulumiCli({ home, say, command: [fetching] })).toBe("no such host");
@@ -68,7 +68,7 @@ test("one that does not run is no CLI, and is not left behind", async () => {
   expect(existsSync(root())).toBe(false);
 });
 
-test("what takes too long is ended, with all that it has started", async () => {
+test("a download that takes too long is ended, with all that it has started", async () => {
   const fetching = path.join(home, "fetch");
   const pids = path.join(home, "pids");
   await executable(fetching, `/bin/sleep 1000 & echo $! $$ > ${pids}; /bin/mkdir -p ${root()}; wait`);

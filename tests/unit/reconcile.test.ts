@@ -42,7 +42,7 @@ describe("another value of `reconcile`", () => {
       expect([name, sent(world, name).RECONCILE]).toEqual([name, "r2"]);
   });
 
-  test("is nothing where none is given", async () => {
+  test("is nothing if none is given", async () => {
     const world = await makeCluster();
     expect(world.list()).not.toContain("Command demo-members");
     for (const name of [...JOINS, "manager-reconcile"]) expect(sent(world, name).RECONCILE).toBe("");
@@ -88,7 +88,7 @@ describe("another generation", () => {
   });
 });
 
-describe("what the managers know of a host", () => {
+describe("the managers' view of a host", () => {
   const members = JSON.stringify([
     { id: "a", role: "manager", hostname: "demo-manager-1-0000000", name: "manager-1" },
     { id: "b", role: "worker", hostname: "demo-web-0-0000000", name: "web-0" },

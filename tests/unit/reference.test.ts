@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { reference } from "../../tools/describe-types";
 
-/** As the docstrings are now. */
+/** The page that the present docstrings give. */
 let page = "";
 beforeAll(() => {
   page = reference();

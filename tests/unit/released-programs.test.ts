@@ -1,4 +1,4 @@
-/** What programs of 6a7ebbe and 05cfbd2 use of this package. `npm run check` holds the types to it, too. */
+/** Tests all that programs of 6a7ebbe and 05cfbd2 use of this package. `npm run check` tests the types. */
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 

@@ -42,7 +42,7 @@ test.each([{}, { dockerVersion: "any" }, { dockerVersion: "distribution", swarm:
   },
 );
 
-test("there are all of them where a version is known only later", async () => {
+test("there are all of them if a version is known only later", async () => {
   const { rolls } = await commandsOf({ dockerVersion: pulumi.output("any") });
   expect(rolls).toHaveLength(1 + 2 * 5 + 1);
 });

@@ -49,7 +49,7 @@ test.each(["workerTokenRotation", "managerTokenRotation", "caRotation"])(
   },
 );
 
-test("a swarm that an earlier release initialised has not reported its tokens: they are read where they would be rotated", async () => {
+test("the tokens of a swarm that an earlier release initialised are read by the Command for rotations", async () => {
   const world = await makeCluster({}, { bootstrapped: { isOfEarlierRelease: true } });
   expect(world.get("demo-rotation").inputs.create).toMatch(ROTATES);
   expect(tokenOf(world, "web-0")).toBe(SECOND_TOKENS.worker);

@@ -38,7 +38,7 @@ export interface Out {
   readonly known: boolean;
 }
 
-/** What is known of an output. */
+/** Returns an output's value, and whether it is secret. */
 export async function lookInto(output: unknown): Promise<Out> {
   const inside = pulumi.output(output) as unknown as {
     promise(): Promise<unknown>;

@@ -8,7 +8,7 @@ import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../com
 
 const DOOR = { host: "203.0.113.10", port: 2222, sshFrom: ["192.0.2.1/32", "2a00::/16"] };
 
-describe("what is said of a silent host", () => {
+describe("the warning about a silent host", () => {
   const silent =
     "nobody answers SSH at 203.0.113.10:2222, not even to refuse: the host is off, or a firewall drops what this machine sends";
   const allowed = "firewall.sshFrom lets in 192.0.2.1/32, 2a00::/16";

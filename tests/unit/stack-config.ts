@@ -26,7 +26,7 @@ export async function configure(values: Record<string, unknown>): Promise<void> 
   );
 }
 
-/** What is wrong with it, by path. */
+/** Returns the faults of a configuration, by path. */
 export async function faults(values: Record<string, unknown>): Promise<Record<string, string>> {
   await configure(values);
   try {
@@ -38,10 +38,10 @@ export async function faults(values: Record<string, unknown>): Promise<Record<st
   return {};
 }
 
-/** What has no parts. */
+/** A value without parts. */
 export type Leaf = string | number | boolean;
 
-/** What `pulumi config set --path KEY TEXT` stores: https://github.com/pulumi/pulumi, sdk/go/common/resource/config. */
+/** Returns the value that `pulumi config set --path` stores: https://github.com/pulumi/pulumi, sdk/go/common/resource/config. */
 export function stored(text: string): Leaf {
   if (text === "true" || text === "false") return text === "true";
   if (text.length > 1 && text.startsWith("0")) return text;

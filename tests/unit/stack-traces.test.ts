@@ -16,7 +16,7 @@ async function stackIn(line: string, env: Record<string, string> = {}): Promise<
   return stdout;
 }
 
-test("what Pulumi's SDK notes for every promise has no trace, unless promises are looked for", async () => {
+test("the error that Pulumi's SDK makes for each promise has no trace, unless leaks are looked for", async () => {
   expect(await stackIn("console.log(new Error().stack)")).toBe("Error");
   const debug = { PULUMI_DEBUG_PROMISE_LEAKS: "true" };
   expect(await stackIn("console.log(new Error().stack)", debug)).toContain("\n    at ");

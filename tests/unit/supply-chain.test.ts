@@ -21,7 +21,7 @@ const locked = Object.entries(packages).filter(([at, { link }]) => at.includes("
 
 const EXACT = /^\d+\.\d+\.\d+$/;
 
-test("versions are exact where nobody else installs them", () => {
+test("versions of the packages for development are exact", () => {
   const lab = JSON.parse(read("lab/package.json")) as Manifest;
   const all = { ...lab.devDependencies, ...manifest.devDependencies, ...manifest.overrides };
   expect(Object.entries(all).filter(([, version]) => !EXACT.test(version))).toEqual([]);

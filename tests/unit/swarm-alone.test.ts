@@ -31,7 +31,7 @@ test("hosts behind a bastion are reached through it, at the port and by the user
   expect(world.get("rack-a-join").inputs.create).toMatch(/ && sudo -n timeout /);
 });
 
-test("what is wrong with the way to the hosts is a fault", async () => {
+test("wrong settings of SSH are faults", async () => {
   await startRecording();
   const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
   const nodes = [node("a", "manager", 1)];

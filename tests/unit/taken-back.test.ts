@@ -7,7 +7,7 @@ import { BACKUP } from "./validate-backup-cases";
 const SSH = { sshFrom: ["192.0.2.7/32"] };
 const API = { firewall: { ...SSH, dockerApiFrom: ["192.0.2.0/24"] } };
 
-/** What changes running nodes in place: from a cluster with the first to one with the second. */
+/** The changes of running nodes, each with the arguments before and after. */
 const CHANGES: [string, Partial<SwarmClusterArgs>, Partial<SwarmClusterArgs>][] = [
   ["labels", {}, { workers: { web: { count: 2, labels: { tier: "db" } } } }],
   ["labels that change places", labelled("a", "b"), labelled("b", "a")],
@@ -28,11 +28,11 @@ function labelled(...values: string[]): Partial<SwarmClusterArgs> {
   return { workers: { web: { count: values.length, nodes } } };
 }
 
-/** What changes running hosts: a join and a bootstrap are over, and `leave` waits for its deletion. */
+/** Returns the Commands that change running hosts: all but joins, the bootstrap and `leave`. */
 const inPlace = (world: Recording) =>
   world.commands().filter(({ name, inputs }) => !inputs.delete && !/-(join|bootstrap)$/.test(name));
 
-/** What a Command is sent, without its note, and without a key that no host keeps. */
+/** Returns a Command's input, without its note, and without a key that no host keeps. */
 function does({ inputs }: Recorded): string {
   return JSON.stringify({ ...valuesOf(String(inputs.stdin)), CHANGE: "", UNLOCK_KEY: "" });
 }
@@ -48,7 +48,7 @@ test.each(CHANGES)(
     });
     expect(changed.length).toBeGreaterThan(0);
     for (const { name, inputs, deleteBeforeReplace, replaceOnChanges } of changed) {
-      // Where it failed it is not there any more.
+      // If it failed it is not there any more.
       if (deleteBeforeReplace && replaceOnChanges.includes("stdin")) continue;
       // It has the id of a note, which was replaced by then.
       const ids = [...((inputs.triggers as string[] | undefined) ?? []), sentTo(after, name).CHANGE ?? ""];
@@ -76,7 +76,7 @@ test("a note runs nothing, and keeps what is secret", async () => {
   }
 });
 
-test("what is replaced by an edit is not protected with the cluster; what takes a node away is", async () => {
+test("a Command that an edit replaces is not protected with the cluster; one that takes a node away is", async () => {
   const { resources } = await makeCluster({ maintenance: "spring" }, {}, { protect: true });
   for (const { name, type, inputs, protect } of resources.filter(one => one.type.startsWith("command:")))
     expect([type, name, protect]).toEqual([type, name, inputs.delete !== undefined]);

@@ -14,7 +14,7 @@ interface Monitor {
   newUrn(parent: string, type: string, name: string): string;
   registerResource(request: RegisterResourceRequest, callback: Callback): Promise<void>;
 }
-/** What the SDK answers the engine with, for each transform that it has told it of. */
+/** The SDK's callbacks for the transforms that it has registered. */
 type Answers = ReadonlyMap<string, (request: Uint8Array) => Promise<TransformResponse>>;
 
 /**

@@ -20,7 +20,7 @@ test("a transform of the cluster reaches every resource of every kind that there
 });
 
 test("it changes properties and options of what it is for, beside the component's own", async () => {
-  // As docs/configure.md has it.
+  // This is the example of docs/configure.md.
   const all = await transformedBy(({ type, props, opts }) =>
     type === "digitalocean:index/droplet:Droplet"
       ? {

@@ -76,7 +76,7 @@ describe("user data", () => {
     ]);
   });
 
-  test("brings what daemon.json is to have, and makes one before the engine's first start where there is none", () => {
+  test("brings what daemon.json is to have, and makes one before the engine's first start if there is none", () => {
     const rotated = { "log-driver": "json-file", "log-opts": { "max-size": "10m", "max-file": "3" } };
     const wanted = { labels: ["zone=a"] };
     const { write_files, bootcmd } = parsed();

@@ -5,7 +5,7 @@ import { firewall } from "./validate-network-cases";
 const { publicKey, privateKey } = ED25519;
 const HOST = "bastion.example.com";
 
-/** How hosts are reached. */
+/** Faults in the settings of SSH. */
 export const ACCESS_CASES: Record<string, Case[]> = {
   "SSH's port": [
     ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; it takes a whole number from 1 to 65535"],

@@ -23,7 +23,7 @@ const identity = (title: string, text: string): Case => [
   title,
   { backup: { ...BACKUP, restore: { identity: text } } },
   "backup.restore.identity",
-  // What is secret is not repeated.
+  // The fault does not quote the secret.
   "has no secret key of age, a line `AGE-SECRET-KEY-1...`",
 ];
 

@@ -5,7 +5,7 @@ import { ED25519 } from "./key-pairs";
 const { publicKey, privateKey } = ED25519;
 const PAIR = { publicKey, privateKey };
 
-/** What is wrong, the arguments that differ from sound ones, and the one fault they must give. */
+/** A title, the arguments that differ from sound ones, and the one fault that they must give. */
 export type Case = [title: string, args: Partial<SwarmClusterArgs>, path: string, reason: RegExp | string];
 /** A pool of one worker. */
 export const web = (pool: Partial<WorkerPoolOptions>): Partial<SwarmClusterArgs> => ({

@@ -1,7 +1,7 @@
 import type { SwarmClusterArgs } from "../../components";
 import type { Case } from "./validate-cases";
 
-/** What is on the hosts. */
+/** Faults in the settings of hosts. */
 export const HOST_CASES: Record<string, Case[]> = {
   daemon: [
     [

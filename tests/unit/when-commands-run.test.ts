@@ -56,7 +56,7 @@ describe.each<[string, Partial<SwarmClusterArgs>, number]>([
     }
   });
 
-  test("what runs at deletion dials the control address, and is tied to the cluster's tag", async () => {
+  test("a Command that runs at deletion dials the control address, and is tied to the cluster's tag", async () => {
     const world = await makeCluster(args);
     const deleted = world.commands().filter(({ inputs }) => inputs.delete !== undefined);
     expect(deleted.map(one => [short(one), hostOf(one), one.deletedWith])).toEqual(

@@ -10,7 +10,7 @@ import { hasReleased, RELEASED } from "./released-program";
 const git = (...args: string[]) =>
   spawnSync("git", args, { cwd: path.join(__dirname, "../.."), encoding: "utf8" }).stdout;
 
-/** What a released commit shows as configuration: its own stack's, and the examples of its pages. */
+/** Returns the configurations of a released commit: its own stack's, and the examples of its pages. */
 function configurationsOf(commit: string): Example[] {
   const pages = git("ls-tree", "-r", "--name-only", commit)
     .split("\n")
@@ -27,7 +27,7 @@ const all = RELEASED.filter(hasReleased).flatMap(configurationsOf);
   "$place is still a sound configuration",
   async ({ text }) => {
     const given = Object.fromEntries(keysOf(text)) as Record<string, object>;
-    // Whoever runs `up` adds the own address.
+    // Users add their own address.
     const firewall = { sshFrom: ["203.0.113.7/32"], ...given.firewall };
     await configure({ ...GOOD, ...given, firewall });
     const { name, args } = readConfig();

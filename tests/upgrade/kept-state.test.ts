@@ -31,7 +31,7 @@ test("a secret has the same stand-in wherever it stands, also in texts that are 
   });
 });
 
-test("certificates never end, and where a program was run from is nobody's business", () => {
+test("certificates never end, and the program's folder is not kept", () => {
   const certificate = { validityEndTime: "2027-01-01T00:00:00Z", stackTrace: [], sourcePosition: "/home/me" };
   expect(kept({ certificate })).toEqual({ certificate: { validityEndTime: "2200-01-01T00:00:00Z" } });
 });

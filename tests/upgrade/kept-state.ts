@@ -12,7 +12,7 @@ export const KEPT_STACK = "lab";
 /** The folder of the states: `COMMIT-CLUSTER.json.gz`. */
 export const KEPT_STATES = path.join(__dirname, "states");
 
-/** What a released version left behind, and the configuration that it was made with. */
+/** The state that a released version left behind, and its configuration. */
 export interface KeptState {
   readonly config: StackConfig;
   readonly state: Deployment;

@@ -13,9 +13,9 @@ import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
 const NODES = [...MANAGERS, "worker-0", "worker-1"];
 
-/** What runs again, on managers alone. Each looks first, and changes only what differs. */
+/** The Commands that run again, only on managers. Each looks first, and changes only what differs. */
 const RUNS_AGAIN = MANAGERS.flatMap(node => [`${node}-backup`, `${node}-docker-api`]);
-/** What changes in the state alone: it runs when its node is removed. */
+/** The Commands that change only in the state. Each runs when its node is removed. */
 const RUNS_LATER = [
   ...NODES.map(node => `${node}-leave`),
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
@@ -23,7 +23,7 @@ const RUNS_LATER = [
 /** It only reads. A pool is not reconciled: one of its nodes may be off. */
 const RUNS_ANEW = ["unlock-key"];
 
-/** What has come since. It dials managers alone. */
+/** The resources that are new. They dial only managers. */
 const MADE = [
   ...["default", "docker-api", "managers-settings", "rotation"],
   ...MANAGERS.map(node => `${node}-scripts`),
@@ -31,7 +31,7 @@ const MADE = [
   ...["manager-reconcile", "worker-reconcile"],
 ];
 
-/** What is done without by now: nothing runs when it is deleted. */
+/** The resources that are no longer needed. Nothing runs when they are deleted. */
 const GONE = [
   ...["control", "manager-settle", "manager-token", "worker-settle", "worker-token"],
   ...["backup", "docker-api", "manager-pool", "worker-pool"].map(name => `${name}-settings`),
@@ -45,7 +45,7 @@ interface Resource {
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs: Readonly<Record<string, unknown>>;
 }
-/** What a preview asks DigitalOcean for, made of the state: VPCs, droplets, and what has the cluster's tag. */
+/** The state's resources, from which a preview's questions about VPCs, droplets and the tag are answered. */
 let resources: readonly Resource[] = [];
 const outputsOf = (type: string) =>
   resources.filter(resource => resource.type.endsWith(`:${type}`)).map(({ outputs }) => outputs);
@@ -88,7 +88,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** What `up` would do: names in their order, by what happens to them, without the cluster's own. */
+/** Returns the steps of a preview: the resources' names, without the cluster's own, by operation. */
 async function preview(kept: KeptState, main = CLUSTER.main): Promise<Record<string, string[]>> {
   const lab = kept.config["digitalocean:apiEndpoint"] as string;
   const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;

@@ -1,4 +1,4 @@
-/** A walk on a world, told step by step; and a shorter one where it fails. */
+/** Runs a walk, reports each step, and looks for a shorter walk if it fails. */
 import { say } from "../e2e/make-world";
 import type { World } from "../e2e/world";
 import { type Numbered, sensible } from "./plan";
@@ -13,7 +13,7 @@ export interface Planned {
   readonly steps: readonly Numbered[];
 }
 
-/** Where and why a walk failed. */
+/** The step at which a walk failed, and the reason. */
 export interface Failure {
   /** How many of its steps were done before. */
   readonly done: number;

@@ -56,7 +56,7 @@ const skip: Kind = model =>
       );
   });
 
-/** What can be said of a pool or of a node. */
+/** Returns the possible edits of a pool or a node. */
 const differences = ({ revision = "r0" }: NodeAsked): [string, NodeAsked][] => [
   ["another revision", { revision: `r${Number(revision.slice(1)) + 1}` }],
   ...AVAILABILITIES.map((availability): [string, NodeAsked] => [
@@ -92,7 +92,7 @@ export function isRotating({ asked, standing }: Model): boolean {
   return ROTATIONS.some(key => asked.swarm[key] !== standing.swarm[key]);
 }
 
-/** What cannot be taken back: its number is raised. What is broken is mended first. */
+/** Raises the number of a rotation, which cannot be taken back. A broken cluster is mended first. */
 const rotate: Kind = model => {
   const { asked, troubles } = model;
   if (Object.keys(troubles).length > 0) return [];
@@ -114,7 +114,7 @@ function rotateUnlockKey(model: Model): Step {
   return edit({ ...model, unlockKeyRotation }, "another unlockKeyRotation", next);
 }
 
-/** What applies to the whole swarm, and can be taken back. */
+/** Changes a setting of the whole swarm that can be taken back. */
 const settings: Kind = model => {
   const { asked, unlockKeyRotation } = model;
   const { swarm, firewall } = asked;

@@ -1,4 +1,4 @@
-/** What breaks, and what people do by hand, behind the program's back. */
+/** Breaks a cluster, or changes it by hand, behind the program's back. */
 import * as assert from "node:assert/strict";
 
 import { gone } from "../e2e/swarm";
@@ -74,7 +74,7 @@ const poweredOn: Kind = model =>
       };
     });
 
-/** What passes by itself, but that somebody has to unlock a manager. */
+/** Faults that pass by themselves, though a manager may have to be unlocked. */
 const interruptions: Kind = model =>
   spare(model).flatMap((node): Step[] => [
     {
@@ -173,9 +173,9 @@ const refusal: Kind = model =>
         },
       ];
 
-/** What happens every other day. */
+/** The frequent faults. */
 export const FAULTS: readonly Kind[] = [deleted, poweredOff, poweredOn, interruptions, byHand];
-/** What is to be seldom. */
+/** The rare faults. */
 export const DISASTERS: readonly Kind[] = [quorumLost, refusal];
 
 async function lose(world: World, nodes: readonly PlacedNode[]): Promise<void> {

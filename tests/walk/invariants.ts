@@ -1,4 +1,4 @@
-/** What holds after every `up` that succeeded. */
+/** Checks a cluster after every `up` that succeeded. */
 import * as assert from "node:assert/strict";
 
 import { asAsked } from "../e2e/asked";
@@ -23,7 +23,7 @@ interface SwarmObject {
  * service is served.
  *
  * @param model - As it is after the `up`.
- * @param clusterId - That of the swarm before; nothing where a new one was to be made.
+ * @param clusterId - That of the swarm before; nothing if a new one was to be made.
  */
 export async function checkCluster(world: World, model: Model, clusterId?: string): Promise<void> {
   world.askedFor = world.config({ ...expected(model) });
@@ -42,7 +42,7 @@ export async function removeOrphans(world: World): Promise<void> {
   for (const hostname of await unknownDroplets(world)) await world.lab.deleteDroplet(hostname);
 }
 
-/** What was asked for, with what stays as it was set by hand. */
+/** Returns the expected nodes: as they were asked for, with the changes by hand that stay. */
 function expected({ asked, drained }: Model): Asked {
   return nodesOf(asked)
     .filter(({ place }) => drained.includes(place))
@@ -103,7 +103,7 @@ async function checkDockerApi(world: World, asked: Asked): Promise<void> {
   }
 }
 
-/** The service runs on workers, where one takes tasks. */
+/** The service runs on workers, if one takes tasks. */
 async function checkService(world: World, asked: Asked): Promise<void> {
   if (!nodesOf(asked).some(({ role, availability }) => role === "worker" && availability === "active"))
     return;

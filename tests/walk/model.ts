@@ -1,7 +1,7 @@
-/** What a walk knows of its cluster without looking at it: what is asked for, and what was broken since. */
+/** The model of a walk's cluster: its configuration, and the faults since the last `up`. */
 import { askedNodes } from "../e2e/asked";
 
-/** What can be said of a pool, and of one node of it. */
+/** The settings of a pool, or of one of its nodes. */
 export interface NodeAsked {
   readonly revision?: string;
   readonly availability?: "active" | "pause" | "drain";
@@ -43,21 +43,21 @@ export interface Asked {
 }
 
 /**
- * What is wrong with a node until an `up` mends it. `deleted`, `off`: its droplet; `stranger`: the managers do not know its
+ * The fault of a node until an `up` mends it. `deleted`, `off`: its droplet; `stranger`: the managers do not know its
  * host as a member; `demoted`, `promoted`: by hand.
  */
 export type Trouble = "deleted" | "off" | "stranger" | "demoted" | "promoted";
 
 /** All that a walk knows. Nodes go by their place: `worker-1`, whatever their revision is. */
 export interface Model {
-  /** What the next `up` asks for. */
+  /** The configuration of the next `up`. */
   readonly asked: Asked;
-  /** What the last `up` that succeeded has made. */
+  /** The configuration of the last `up` that succeeded. */
   readonly standing: Asked;
   readonly troubles: Readonly<Record<string, Trouble>>;
   /** Drained by hand, which stays until the program says otherwise. */
   readonly drained: readonly string[];
-  /** What was asked for by each `up` that did not come to its end, since the last one that did. Nobody knows what they have done. */
+  /** The configurations of the `up`s that have not ended since then. Nobody knows how far they came. */
   readonly unfinished: readonly Asked[];
   /** Whether the API refuses the next droplet. */
   readonly refusing: boolean;
@@ -79,11 +79,11 @@ const START_ASKED: Asked = {
   },
   firewall: { sshFrom: ["198.18.0.0/15"], publish: ["80/tcp"] },
   dockerApi: { renewal: 0 },
-  // What fails is to fail soon, also on a machine that is slow.
+  // A failure should come soon, also on a slow machine.
   timeouts: { ssh: 120, boot: 300, join: 90, drain: 30 },
 };
 
-/** Where every walk begins: three managers and two workers. */
+/** The start of every walk: three managers and two workers. */
 export const START: Model = {
   asked: START_ASKED,
   standing: START_ASKED,

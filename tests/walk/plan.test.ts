@@ -24,7 +24,7 @@ test("a seed gives the same walk each time, and another seed another one", () =>
   expect(plan(8, LENGTH)).not.toEqual(plan(7, LENGTH));
 });
 
-test("whatever a walk asks for, the program takes it", () => {
+test("the program accepts every configuration of a walk", () => {
   fc.assert(
     fc.property(seeds, seed => {
       for (const model of modelsOf(plan(seed, LENGTH)))
@@ -34,7 +34,7 @@ test("whatever a walk asks for, the program takes it", () => {
   );
 });
 
-test("the managers lose their quorum only where that is the step, and then `up` has another generation", () => {
+test("the managers lose their quorum only if that is the step, and then `up` has another generation", () => {
   fc.assert(
     fc.property(seeds, seed => {
       const walk = plan(seed, LENGTH);
@@ -49,7 +49,7 @@ test("the managers lose their quorum only where that is the step, and then `up` 
   );
 });
 
-test("whatever is left out of a walk, what makes sense of the rest can be walked", () => {
+test("if steps are left out of a walk, the possible ones of the rest can be walked", () => {
   const some = fc.array(fc.boolean(), { minLength: LENGTH, maxLength: LENGTH });
   fc.assert(
     fc.property(seeds, some, (seed, taken) => {

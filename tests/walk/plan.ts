@@ -16,7 +16,7 @@ const GROUPS: readonly { readonly weight: number; readonly kinds: readonly Kind[
   { weight: 2, kinds: [killedUp] },
 ];
 
-/** What a kind of step changes, or does: an edit that asks for what is asked for already is none. */
+/** Returns the steps of a kind, without edits that change nothing. */
 function stepsOf(kind: Kind, model: Model): Step[] {
   return kind(model).filter(({ act, next }) => act ?? JSON.stringify(next) !== JSON.stringify(model));
 }

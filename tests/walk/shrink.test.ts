@@ -1,7 +1,7 @@
 import { shrink } from "./shrink";
 
 const items = Array.from({ length: 20 }, (_, i) => i);
-/** Fails where all of these are in a list. */
+/** Fails if all of these are in a list. */
 const failsWith =
   (...culprits: number[]) =>
   async (list: readonly number[]) =>
@@ -18,6 +18,6 @@ test("it ends when the time is over, with the shortest list so far", async () =>
   expect(found).toEqual([16, 17, 18, 19]);
 });
 
-test("what fails only as a whole stays whole", async () => {
+test("a list that fails only as a whole stays whole", async () => {
   expect(await shrink(items, failsWith(...items), always)).toEqual(items);
 });

@@ -10,14 +10,14 @@ import { checkCluster, removeOrphans } from "./invariants";
 import { type Asked, hasQuorum, type Model, nodesOf, voters } from "./model";
 import type { Kind } from "./step";
 
-/** How an `up` is run. */
+/** Options of an `up`. */
 interface Way {
   readonly asked: Asked;
   readonly refresh: boolean;
   readonly replace: readonly string[];
 }
 
-/** What docs/troubleshooting.md says to do about the troubles of a cluster. */
+/** Returns the `up` that docs/troubleshooting.md advises for the cluster's troubles. */
 export function wayOut(model: Model): Way {
   const { troubles, unfinished, drained, standing } = model;
   const isInterrupted = unfinished.length > 0;
@@ -68,7 +68,7 @@ function mayHaveLeft({ asked, standing, unfinished }: Model): boolean {
     .some(tried => names(standing).some(name => wanted.includes(name) && !tried.includes(name)));
 }
 
-/** What the model is when an `up` has come to its end. */
+/** Returns the model after an `up` that has ended. */
 export function mended(model: Model, { asked }: Way): Model {
   const { standing, troubles, drained, unlockKeyRotation } = model;
   const isPutBack = asked.swarm.reconcile !== standing.swarm.reconcile || voters(model).up.length === 0;
@@ -163,7 +163,7 @@ async function runUp(world: World, model: Model, way: Way): Promise<void> {
   await checkCluster(world, mended(model, way), clusterId);
 }
 
-/** `up` that is killed before its end, or after it where the moment never came. */
+/** `up` that is killed before its end, or after it if the moment never came. */
 export const killedUp: Kind = model => {
   const way = wayOut(model);
   if (hasNothingToDo(model)) return [];

@@ -7,7 +7,7 @@ import { type Model, START } from "./model";
 import { find } from "./plan";
 import { hasNothingToDo } from "./ups";
 
-/** Told what was done, how long it took, and how many steps of the list were done before, where it is one of them. */
+/** Receives each step, its duration, and its place in the list if it has one. */
 export type Tell = (step: string, seconds: number, done?: number) => void;
 
 /** A step that failed. The cause is what it threw. */
@@ -15,7 +15,7 @@ export class StepFailed extends Error {
   public override readonly name = "StepFailed";
 
   public constructor(
-    /** How many steps of the list were done before it. All of them, where it failed at the end that every walk has. */
+    /** How many steps of the list were done before it. All of them, if it failed at the end that every walk has. */
     public readonly done: number,
     public readonly step: string,
     cause: unknown,

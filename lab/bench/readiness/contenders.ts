@@ -1,4 +1,4 @@
-/** Who makes a swarm of hosts that are up, and how long it takes them. */
+/** The ways to make a swarm of hosts that are up, each of which measures its time. */
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -8,7 +8,7 @@ import { CliDriver, hasPulumiCli } from "../../drivers/cli";
 import { ansible } from "./ansible";
 import { type BenchHost, type BenchHosts, sshCommand } from "./hosts";
 
-/** What one run took, until all nodes were ready with roles and labels; in ms since the epoch. */
+/** The start of a run, and the moment when all nodes had their roles and labels; in ms since the epoch. */
 export interface Took {
   readonly from: number;
   readonly to: number;

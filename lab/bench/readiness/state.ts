@@ -1,4 +1,4 @@
-/** What hosts are before a run and after it: each by itself with a fresh engine, and then one swarm. */
+/** Gives hosts fresh engines before a run, and checks that they are one swarm after it. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { POLL_MS } from "../../client";
@@ -21,14 +21,14 @@ export async function makeFresh(lab: Lab, { hosts }: BenchHosts): Promise<void> 
     if (code !== 0) throw new Error(`${name} could not be made fresh: ${stdout}`);
   });
   await Promise.all(freshened);
-  // What the engines still tidy up is nobody's time.
+  // The engines still tidy up, which must not count for the next contender.
   await sleep(2000);
 }
 
 const CHECK_MS = 30_000;
 
 /**
- * Where the managers have just elected another leader, nodes report to it first.
+ * If the managers have just elected another leader, nodes report to it first.
  * @throws If the swarm is not what every contender is to make of the hosts.
  */
 export async function checkSwarm(lab: Lab, { hosts }: BenchHosts): Promise<void> {

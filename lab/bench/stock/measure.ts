@@ -19,7 +19,7 @@ import { markdownTable, median, spread } from "../table";
 const STOCK = "debian-13-x64";
 /** A snapshot of the lab's account that has Docker's engine, as the command `image` makes one. */
 const PREPARED = "lab-docker-28-5";
-/** As DigitalOcean's droplets need to become active. */
+/** The times that DigitalOcean's droplets need to become active. */
 const CREATION_MS = [32_000, 27_000, 40_000, 25_000, 35_000];
 const GONE_MS = 120_000;
 const PARALLEL = 64;
@@ -30,7 +30,7 @@ function countsOf(nodes: number): { readonly managers: number; readonly workers:
   return { managers, workers: nodes - managers };
 }
 
-/** What one run took, in seconds. */
+/** The seconds of one run. */
 interface Run {
   /** From the first command to a swarm of all nodes. */
   readonly whole: number;

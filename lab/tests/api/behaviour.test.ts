@@ -1,4 +1,4 @@
-/** What a test may have the lab do: slow deletions, and new things that are not found yet. */
+/** Tests slow deletions, and new resources that are not found yet. */
 import { waitFor } from "../../engine/wait";
 import { addressOf, type DropletBody, dropletRequest, type ErrorBody, Lab, type VpcBody } from "./helpers";
 
@@ -85,7 +85,7 @@ test("new droplets and reserved IPs are not found at first, by their own path on
   expect((await lab.get(`/v2/droplets/${old.id}`)).status).toBe(200);
 });
 
-test("what may be changed is checked, and answered", async () => {
+test("a change of the behaviour is checked, and answered", async () => {
   const lab = await Lab.start();
   expect((await lab.post("/lab/behaviour", { slowly: true })).status).toBe(422);
   expect((await lab.post("/lab/behaviour", { removalMs: -1 })).status).toBe(422);

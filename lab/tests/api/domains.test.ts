@@ -61,7 +61,7 @@ test("its records are answered, and as they are changed", async () => {
   await expect(ask.resolve4("example.org")).rejects.toThrow("ENODATA");
 });
 
-test("whatever is not in the account does not exist, and that is said at once", async () => {
+test("a name that is not in the account is refused at once", async () => {
   const ask = await resolver(await domain());
   await expect(ask.resolve4("registry-1.docker.io")).rejects.toThrow("ENOTFOUND");
   await expect(ask.resolve4("www.example.org")).rejects.toThrow("ENOTFOUND");

@@ -201,7 +201,7 @@ test.each([
   ["an empty one, as the provider sends it where none is set", { region: "" }, "nyc3"],
   ["the beginning of some", { region: "sfo", size: "g-2vcpu-8gb" }, "sfo3"],
   ["one without its number", { region: "lon" }, "lon1"],
-])("where any region will do: %s", async (_what, more, expected) => {
+])("if any region will do: %s", async (_what, more, expected) => {
   const lab = await Lab.start();
   expect((await lab.droplet(more)).region.slug).toBe(expected);
 });
@@ -212,7 +212,7 @@ test("without a region it is where its VPC is", async () => {
   expect((await lab.droplet({ region: "", vpc_uuid })).region.slug).toBe("ams3");
 });
 
-test("IPv6 where it is asked for: an address, in the host and in what firewalls let in", async () => {
+test("IPv6 if it is asked for: an address, in the host and in what firewalls let in", async () => {
   const lab = await Lab.start();
   const plain = await lab.droplet({ tags: ["swarm"] });
   const droplet = await lab.droplet({ ipv6: true, tags: ["swarm"] });

@@ -15,7 +15,7 @@ interface Answered {
   firewall: FirewallBody;
 }
 
-describe("what the hosts enforce", () => {
+describe("the rules on the hosts", () => {
   const swarm = { protocol: "tcp", ports: "2377", sources: { tags: ["swarm"] } };
   const both = (droplet: DropletBody) =>
     (["public", "private"] as const).map(type => `${addressOf(droplet, type)}/32`);

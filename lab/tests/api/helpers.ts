@@ -19,7 +19,7 @@ export interface ErrorBody {
   readonly request_id: string;
 }
 
-/** What every list has. */
+/** The fields of every list. */
 export interface Pages {
   readonly links: { readonly pages?: { first?: string; prev?: string; next?: string; last?: string } };
   readonly meta: { readonly total: number };
@@ -163,7 +163,7 @@ export class Lab {
     return body.firewall;
   }
 
-  /** What the host of a droplet lets in, as `protocol/ports` with the ranges. */
+  /** Returns the inbound rules of a droplet's host, as `protocol/ports` with the ranges. */
   public inbound(id: number): Record<string, readonly string[]> | undefined {
     const rules = this.hosts.hosts.get(id)?.firewall.rules;
     if (rules === undefined) return undefined;

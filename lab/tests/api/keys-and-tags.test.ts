@@ -78,7 +78,7 @@ describe("tags", () => {
     expect((await lab.get<{ tags: object[] }>("/v2/tags")).body.tags).toHaveLength(1);
   });
 
-  test("capitals count where a tag is named", async () => {
+  test("capitals count if a tag is named", async () => {
     const lab = await Lab.start();
     const { id } = await lab.droplet({ tags: ["Prod"] });
     const resources = { resources: [{ resource_id: id, resource_type: "droplet" }] };

@@ -19,7 +19,7 @@ const TLS = {
 };
 const ENDED = { entry_protocol: "https", entry_port: 443, target_protocol: "http", target_port: 80 };
 
-/** What the provider sends. */
+/** Returns a request as the provider sends it. */
 const request = (more: object = {}) => ({
   name: "web",
   region: "fra1",
@@ -36,7 +36,7 @@ async function create(lab: Lab, more: object = {}): Promise<Balancer> {
 }
 const find = async (lab: Lab, { id }: Balancer) =>
   (await lab.get<{ load_balancer: Balancer }>(`/v2/load_balancers/${id}`)).body.load_balancer;
-/** What the one load balancer's machine was told last. */
+/** Returns the last settings that the only load balancer's machine got. */
 const told = (lab: Lab) => [...lab.hosts.hosts.values()].find(({ balancer }) => balancer)?.balancer;
 const privateOf = (lab: Lab, id: number) => lab.hosts.hosts.get(id)?.spec.privateInterface.address;
 

@@ -14,7 +14,7 @@ interface Entry {
   readonly status: number;
 }
 
-describe("who may ask", () => {
+describe("authentication", () => {
   test.each<Record<string, string>>([{}, { authorization: "Basic abc" }, { authorization: "Bearer" }])(
     "401 with %j, for unknown paths too",
     async headers => {
@@ -148,7 +148,7 @@ describe("faults", () => {
     expect((await lab.get<Pages>("/v2/droplets")).body.meta.total).toBe(2);
   });
 
-  test("after, where success has no content", async () => {
+  test("after, if success has no content", async () => {
     const lab = await Lab.start();
     await lab.post("/v2/tags", { name: "a" });
     await lab.post("/lab/faults", { method: "DELETE", path: "tags", status: 500, effect: "after" });

@@ -61,7 +61,7 @@ test("everything is there after a restart, and new ids are new", async () => {
   expect((await after.droplet()).id).toBeGreaterThan(droplet.id);
 });
 
-test("what was answered is on disk, for its owner's eyes only, and no temporary file is left", async () => {
+test("an answered change is on disk, only its owner can read it, and no temporary file is left", async () => {
   const lab = await Lab.start({ stateFile });
   for (const name of ["a", "b", "c"]) {
     await lab.post("/v2/tags", { name });

@@ -76,7 +76,7 @@ test("a new account has none; a droplet that names none makes its region's, with
   ]);
 });
 
-test("where the usual range of a default VPC is in use, it gets another", async () => {
+test("if the usual range of a default VPC is in use, it gets another", async () => {
   const lab = await Lab.start();
   await lab.post("/v2/vpcs", { name: "mine", region: "nyc3", ip_range: "10.114.0.0/16" });
   await lab.droplet();

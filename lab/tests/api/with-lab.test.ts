@@ -2,7 +2,7 @@ import { withCleanup } from "../../with-lab";
 
 const fail = (reason: string) => () => Promise.reject(new Error(reason));
 
-test("what failed first is thrown, and what failed afterwards is told", async () => {
+test("the first error is thrown, and a later one is reported", async () => {
   const told: string[] = [];
   const both = withCleanup(fail("no swarm"), fail("networks in use"), line => told.push(line));
   await expect(both).rejects.toThrow("no swarm");

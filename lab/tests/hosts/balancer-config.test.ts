@@ -40,7 +40,7 @@ test("HTTPS is ended with a certificate for the names, and is not sent to itself
   expect(tls.filter(line => line.includes("redirect"))).toEqual([]);
 });
 
-test("what is not HTTP passes as it is, with the client's address before it where that is asked for", () => {
+test("TCP passes as it is, with the client's address before it if that is asked for", () => {
   const tcp = lines({
     forwarding: [{ mode: "tcp", port: 443, targetPort: 443 }],
     check: { ...BALANCER.check, path: undefined },

@@ -80,7 +80,7 @@ const apply = async (inbound: HostRule[], outbound: HostRule[]) => {
   const input = renderRuleset({ rules: { inbound, outbound } });
   await execa("ip", ["netns", "exec", droplet, "nft", "-f", "-"], { input });
 };
-/** What is expected to be answered gets all the time it needs. */
+/** Sends packets. A packet that should be answered gets all the time that it needs. */
 async function sees(from: string, expected: Record<string, "answered" | "silent">): Promise<void> {
   const outcomes = Object.entries(expected).map(async ([what, outcome]) => {
     const [protocol = "", address = "", port = "0"] = what.split(" ");

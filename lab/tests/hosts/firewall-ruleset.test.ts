@@ -5,7 +5,7 @@ import { renderMetadataRuleset } from "../../hosts/metadata-ruleset";
 const inbound = (...rules: HostRule[]) => renderRuleset({ rules: { inbound: rules, outbound: [] } });
 const tcp = (ports: string, ...ranges: string[]): HostRule => ({ protocol: "tcp", ports, ranges });
 
-test("no firewall means no table, also where there was one", () => {
+test("no firewall means no table, also if there was one", () => {
   expect(renderRuleset({})).toBe("table inet cloud_firewall\ndelete table inet cloud_firewall\n");
 });
 

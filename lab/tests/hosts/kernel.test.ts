@@ -54,7 +54,7 @@ test("routing is one of them", async () => {
   expect(readFileSync(path.join(root, "net/ipv4/ip_forward"), "utf8")).toBe("0");
 });
 
-test("where this user may not, the error says what to set", async () => {
+test("if this user may not, the error says what to set", async () => {
   // A file that not even root may write.
   const wanted = { name: "version", least: 1, why: "tests need it" };
   await expect(raise(wanted, () => undefined, "/proc")).rejects.toThrow(

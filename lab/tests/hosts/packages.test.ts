@@ -110,7 +110,7 @@ describe("an engine of one's own", () => {
     return made;
   };
 
-  test("is none where SWARM_LAB_ENGINE is not set", async () => {
+  test("is none if SWARM_LAB_ENGINE is not set", async () => {
     expect(await ownEngine({})).toBeUndefined();
     expect(await ownEngine({ SWARM_LAB_ENGINE: "" })).toBeUndefined();
   });

@@ -49,7 +49,7 @@ test("elsewhere than on Linux the error says what to do instead", () => {
   expect(() => requireLinux("darwin")).toThrow(/darwin.*VM.*pulumi up/);
 });
 
-test("what is missing is found by command, or by path", async () => {
+test("a missing prerequisite is found by command, or by path", async () => {
   const need = (command: string) => ({ command, package: "p", why: "w" });
   const absent = await missing([
     need("sh"),

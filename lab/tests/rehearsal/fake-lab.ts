@@ -5,7 +5,7 @@ import { type Client, Server as SshServer, utils } from "ssh2";
 
 type Json = Record<string, unknown>;
 
-/** What was run over SSH. */
+/** A command that ran over SSH. */
 export interface Ran {
   readonly line: string;
   readonly stdin: string;

@@ -17,7 +17,7 @@ const KEYS = [
   { id: 2, name: "two", fingerprint: "cc:dd", public_key: "ssh-ed25519 B" },
 ];
 
-/** What is there, by its path. */
+/** The account's resources, by their paths. */
 const ONES: Readonly<Record<string, object>> = {
   "/v2/vpcs/a": { vpc: VPCS[0] },
   "/v2/tags/swarm": { tag: { name: "swarm", resources: { count: 3, droplets: { count: 2 } } } },
@@ -63,7 +63,7 @@ describe("functions", () => {
     expect((await call[GET_KEYS]?.({}))?.sshKeys).toHaveLength(2);
   });
 
-  test("getTag counts droplets, and fails where there is no such tag", async () => {
+  test("getTag counts droplets, and fails if there is no such tag", async () => {
     expect(await call[GET_TAG]?.({ name: "swarm" })).toEqual({ dropletsCount: 2 });
     await expect(call[GET_TAG]?.({ name: "other" })).rejects.toThrow("404");
   });

@@ -42,13 +42,13 @@ describe("decide", () => {
     expect(decide(handler, before, wanted, forced)).toEqual({ op, changed });
   });
 
-  test("what cannot be updated is replaced", () => {
+  test("a resource that cannot be updated is replaced", () => {
     expect(decide({ replaceOn: [] }, old, { image: "b", tags: ["x"] }).op).toBe("replace");
   });
 });
 
 describe("withIgnored", () => {
-  test("the old value wins, also where there was none", () => {
+  test("the old value wins, also if there was none", () => {
     expect(withIgnored({ a: 2, b: 2, c: 2 }, { a: 1, b: 1 }, ["a", "c"])).toEqual({ a: 1, b: 2 });
   });
   test("* is everything", () => expect(withIgnored({ a: 2, b: 3 }, { a: 1 }, ["*"])).toEqual({ a: 1 }));
@@ -79,10 +79,10 @@ describe("deleteInOrder", () => {
     entry(3, { name: "leave", dependencies: ["urn:droplet"] }),
   ];
 
-  test("what was made from a thing goes before it", async () => {
+  test("a resource is deleted before those that it depends on", async () => {
     expect(await order(chain)).toEqual(["leave", "droplet", "firewall"]);
   });
-  test("what failed keeps what it was made from", async () => {
+  test("a resource that could not be deleted keeps those that it depends on", async () => {
     expect(await order([...chain, entry(4)], ["droplet"])).toEqual(["r4", "leave", "droplet"]);
   });
   test("both of a replaced pair wait for what depends on them", async () => {

@@ -1,4 +1,4 @@
-/** What the rehearsal does as the real provider does, where the lab is unkind. */
+/** Tests that the rehearsal acts like the real provider if the lab is slow or fails. */
 import type { AddressInfo } from "node:net";
 
 import { type Api, createApi } from "../../api/server";

@@ -95,7 +95,7 @@ describe("a Command through a proxy", () => {
     ["knows no such user", { user: "root" }, {}, /unable to authenticate/],
     ["cannot reach the host", {}, { port: 1 }, /^proxy: after 1 failed attempts: ssh: rejected: /],
     ["leads to another host", {}, { hostKey: login.public }, /handshake failed: ssh: host key mismatch$/],
-  ])("fails where it %s", async (_, proxy, target, message) => {
+  ])("fails if it %s", async (_, proxy, target, message) => {
     await expect(run(connection(proxy, target))).rejects.toThrow(message);
   });
 });

@@ -44,7 +44,7 @@ function config(changes: Record<string, unknown> = {}): StackConfig {
   };
 }
 
-/** What happened since the last call: requests in order, then Commands by name. */
+/** Returns the events since the last call: requests in order, then Commands by name. */
 function happened(): string[] {
   return [
     ...lab.requests.splice(0),

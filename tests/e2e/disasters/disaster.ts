@@ -7,15 +7,15 @@ import type { Kind } from "./kept";
 /** Keys of the program that a cluster is asked for with. */
 export type Config = Readonly<Record<string, unknown>>;
 
-/** What makes a swarm unable to go on, or nearly so, and the documented way back. */
+/** An event that stops a swarm, or nearly so, and the documented way back. */
 export interface Disaster {
   /** A noun phrase, by which the scenario is named. */
   readonly name: string;
-  /** What is asked for beside three managers and two workers. */
+  /** The configuration beside three managers and two workers. */
   readonly config?: Config;
-  /** Makes the cluster, where `up` alone does not. Gives what it is asked for from then on. */
+  /** Makes the cluster, if `up` alone does not. Returns its configuration from then on. */
   readonly make?: (world: World, config: Config) => Promise<Config>;
-  /** What is done to the cluster. */
+  /** Causes the disaster. */
   readonly strike: (world: World) => Promise<unknown>;
   /** An `up` of somebody who does not know yet what has happened, and the error that names the way back. */
   readonly unaware?: { readonly changes?: Config; readonly options?: UpOptions; readonly says: RegExp };
@@ -24,7 +24,7 @@ export interface Disaster {
    * @param said - All that the `up` before it said.
    */
   readonly back: (world: World, config: Config, said: string) => Promise<Config>;
-  /** What nothing brings back. @default everything is there again */
+  /** The kinds of object that are lost for good. @default none */
   readonly lost?: readonly Kind[];
 }
 

@@ -1,7 +1,7 @@
 import { webService } from "../service";
 import type { World } from "../world";
 
-/** What people keep in a swarm, and how it is told from another of its kind. */
+/** The kinds of object that people keep in a swarm, and how to tell two of a kind apart. */
 const KINDS = {
   "cluster ID": "docker info --format '{{.Swarm.Cluster.ID}}'",
   services: "docker service ls --quiet --filter name=web",

@@ -6,7 +6,7 @@ import type { World } from "../world";
 import { type Disaster, managersOf, powerOff, powerOn, upWith } from "./disaster";
 import { ALL } from "./kept";
 
-/** What an `up` says that finds out that droplets are gone, and makes new ones. */
+/** The error of an `up` that finds droplets gone, and makes new ones. */
 const NAMES_GENERATION = {
   // New hosts are refused for good, and are not to be waited for.
   changes: { timeouts: { join: 15 } },
@@ -44,7 +44,7 @@ export const LOST_MANAGERS: readonly Disaster[] = [
     async back(world, config) {
       const next = { ...config, swarm: { autolock: true, generation: 1 } };
       const { nodeId } = world.node("manager-0");
-      // What the engine has forgotten at the first try, it would delete at the second.
+      // The second try would delete the state that the engine has forgotten at the first one.
       for (let tries = 0; tries < 2; tries++) {
         assert.match(await world.upFails(next), /as swarm\.autolock is on/);
         const { stdout } = await world.inside(
@@ -92,7 +92,7 @@ export const LOST_MANAGERS: readonly Disaster[] = [
   },
 ];
 
-/** As Docker's own documentation says. */
+/** Forces a new cluster, as Docker's own documentation says. */
 async function forceByHand(world: World): Promise<void> {
   const [first, ...others] = managersOf(world);
   assert.ok(first && others.length === 2);

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Puts Docker's root back to where it was, with what the swarm has come to meanwhile.
+# Moves Docker's root back to its place, with the swarm's present state.
 set -euo pipefail
 systemctl stop docker.socket docker
 rm -rf /run/docker-root/swarm

@@ -3,13 +3,13 @@ import * as assert from "node:assert/strict";
 import { members, settled } from "../swarm";
 import type { OutputNode, World } from "../world";
 
-/** What is broken on purpose, and how it is mended. */
+/** A fault that is caused on purpose, and the way to mend it. */
 export interface Fault {
   /** A noun phrase, by which the scenario is named. */
   readonly name: string;
-  /** What `up` is asked for while the fault lasts. */
+  /** The change that `up` makes while the fault lasts. */
   readonly meanwhile: "a worker joins" | "a worker leaves";
-  /** What `up` says when the fault strikes. @default it strikes before `up` */
+  /** The output of `up` at which the fault strikes. @default it strikes before `up` */
   readonly at?: string;
   /**
    * Breaks it, waits until that shows, and hands back what mends it.
@@ -17,7 +17,7 @@ export interface Fault {
    */
   readonly inject: (world: World, first: OutputNode) => Promise<Heal>;
   /**
-   * What `up` says while the fault lasts. `done`: it completes all the same; `interrupted`: it would wait for as long as the
+   * The error of `up` while the fault lasts. `done`: it completes all the same; `interrupted`: it would wait for as long as the
    * fault lasts, and somebody ends it.
    */
   readonly ends: "done" | "interrupted" | RegExp;
@@ -54,7 +54,7 @@ export async function onAll(
  */
 export async function leader(world: World): Promise<OutputNode> {
   const first = world.node("manager-0");
-  // Whoever was demoted is one until it has left the others.
+  // A demoted node stays a manager until it has left the others.
   const managers = async () => (await members(world)).filter(({ reachability }) => reachability);
   if ((await managers()).some(({ id, isLeader }) => isLeader && id === first.nodeId)) return first;
   const others = world.nodes.filter(({ name }) => name.startsWith("manager-") && name !== first.name);

@@ -1,4 +1,4 @@
-/** What the CLI puts before a message of a resource that it is working at. */
+/** The CLI's prefix for a message of a resource in progress. */
 const PROGRESS = /^\S+ +command:remote:Command \S+ [^;]*\(\d+s\)[^;]*; /;
 
 /** The first error that a log shows. What a script says of a node goes before what is said of the program that ran it. */

@@ -1,7 +1,7 @@
 import type { OutputNode, World } from "../world";
 import { type Heal, must } from "./fault";
 
-/** What is dropped, as nftables matches it: of what arrives at a node, and of what leaves it. */
+/** The packets that are dropped, as nftables matches them: those that arrive at a node, and those that leave it. */
 export interface Dropped {
   readonly arriving?: readonly string[];
   readonly leaving?: readonly string[];

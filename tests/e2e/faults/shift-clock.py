@@ -13,7 +13,7 @@ PT_LOAD, PT_DYNAMIC, DT_STRTAB, DT_SYMTAB = 1, 2, 5, 6
 
 
 def offset_of(symbol: bytes, elf: bytes) -> int:
-    """Where a function begins in a shared object."""
+    """Returns the offset of a function in a shared object."""
     (headers,) = struct.unpack_from("<Q", elf, 32)
     size, count = struct.unpack_from("<HH", elf, 54)
     parts = [struct.unpack_from("<IIQQQQ", elf, headers + i * size) for i in range(count)]

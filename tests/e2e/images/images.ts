@@ -20,7 +20,7 @@ import type { World } from "../world";
 
 const BUILD_MS = 10 * 60_000;
 
-/** What an image is made of. */
+/** The parts of an image. */
 interface Recipe {
   readonly packages: readonly string[];
   /** Programs that Debian does not package: those of this machine, which must have them on its PATH. @default none */
@@ -28,11 +28,11 @@ interface Recipe {
   /** Folder beside this file, with the files that go over those of the packages. @default none */
   readonly files?: string;
   readonly entrypoint: string;
-  /** What is run where a service has no command. */
+  /** The command of a service that has none of its own. */
   readonly command?: string;
 }
 
-/** What there is, by the part of an image's name before the colon. */
+/** The recipes, by the part of an image's name before the colon. */
 const IMAGES = {
   postgres: {
     packages: ["postgresql-17", "tzdata", "util-linux"],
@@ -55,7 +55,7 @@ export type ImageName = keyof typeof IMAGES;
 /**
  * Has each droplet's engine take an image as soon as it runs, until the scenario ends.
  * @param tag - The version that the example asks for.
- * @throws Skipped where the image cannot be built, because this machine reaches no Debian mirror, say.
+ * @throws Skipped if the image cannot be built, because this machine reaches no Debian mirror, say.
  */
 export async function provide(world: World, name: ImageName, tag: string): Promise<void> {
   const archive = await build(world, name, tag).catch((error: unknown) => {

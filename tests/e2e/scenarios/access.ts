@@ -24,7 +24,7 @@ function pair(): { publicKey: string; privateKey: string; fingerprint: string } 
   };
 }
 
-/** How the program gets in: keys, and what the user's machine has to do with it. */
+/** Scenarios about SSH: keys, agents, users, ports and bastions. */
 export const ACCESS: readonly Scenario[] = [
   {
     name: "a key of the account is used, by its id or fingerprint, and left alone; what is wrong with it is said at once",
@@ -101,7 +101,7 @@ export const ACCESS: readonly Scenario[] = [
       } finally {
         agent.close();
       }
-      // What is there is not touched for it, and destroy needs no connection.
+      // A running cluster stays as it is, and destroy needs no connection.
       await world.upFails({ ...SMALL, workers: workers(2) }, { env });
       await world.unchanged(SMALL);
     },

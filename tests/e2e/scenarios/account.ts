@@ -39,7 +39,7 @@ export const ACCOUNT: readonly Scenario[] = [
       );
       assert.deepEqual(await vpcs(world), []);
       assert.deepEqual(await world.lab.droplets(), []);
-      // As the message says.
+      // This follows the error's advice.
       await ask(world, "POST", "vpcs", { name: "default-fra1", region: "fra1" });
       await world.up(config);
       await wellFormed(world);

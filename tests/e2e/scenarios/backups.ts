@@ -113,7 +113,7 @@ async function backupSince(world: World, storage: Storage): Promise<void> {
   );
 }
 
-/** What the nodes' labels say of backups. */
+/** Returns the notes about backups in the nodes' labels. */
 async function notes(world: World): Promise<string[]> {
   return (await members(world)).flatMap(({ labels }) => labels[LABEL] ?? []);
 }

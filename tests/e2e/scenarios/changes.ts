@@ -121,7 +121,7 @@ export const CHANGES: readonly Scenario[] = [
   ),
 ];
 
-/** Whatever is edited about droplets, they stay as they are; the next revision of a node has all of it. */
+/** Asserts that no edit changes a droplet, and that a node's next revision has all edits. */
 async function editedInPlace(world: World): Promise<void> {
   await world.up(BASE);
   const clusterId = world.output("clusterId");

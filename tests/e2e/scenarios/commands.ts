@@ -17,7 +17,7 @@ import { settled, wellFormed } from "../swarm";
 import type { OutputNode, World } from "../world";
 import { BASE, managers, workers } from "./configs";
 
-/** What `status --json` says. */
+/** Returns the report of `status --json`. */
 async function status(world: World, options?: CommandOptions): Promise<StatusReport & { exitCode: number }> {
   const { exitCode, stdout, stderr } = await swarm(world, ["status", "--json"], options);
   assert.ok(stdout.startsWith("{"), stderr);
@@ -61,7 +61,7 @@ export const COMMANDS: readonly Scenario[] = [
       assert.match(text.stdout, /^worker-1 +worker +ready +drain /m);
       await world.onControl(`docker node update --availability active ${drained.nodeId}`);
 
-      // As in a program that no longer has it.
+      // These are the outputs of a program that no longer has the node.
       const foreign = await status(world, { outputs: { workers: [world.node("worker-0")] } });
       assert.deepEqual([foreign.exitCode, about(foreign)], [1, [drained.hostname]]);
 
@@ -174,7 +174,7 @@ export const COMMANDS: readonly Scenario[] = [
   },
 ];
 
-/** What changes a cluster. */
+/** Scenarios of the commands that change a cluster. */
 export const CHANGING_COMMANDS: readonly Scenario[] = [
   lastOfItsCluster({
     name: "commands: after a power cut all managers are locked; status says so, and unlock brings the swarm back",

@@ -8,5 +8,5 @@ export const workers = (count: number, more: object = {}) => ({
   worker: { count, labels: { tier: "web" }, ...more },
 });
 
-/** Where every scenario starts that does not say otherwise. */
+/** The default configuration of scenarios. */
 export const BASE = { managers: managers(3), workers: workers(2) };

@@ -17,7 +17,7 @@ import { managers, workers } from "./configs";
 
 const DOMAIN = "example.org";
 
-/** What a reader puts in the place of some words. */
+/** The values that a reader puts in place of some words. */
 const OWN = { "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" };
 
 /** The projects of `examples/`, as their READMEs say. */
@@ -133,7 +133,7 @@ export const EXAMPLES: readonly Scenario[] = [
         assert.equal(await project.shell(plain), `https://hello.${DOMAIN}/`);
 
         const ca = await readFile(root);
-        // As browsers do, and none asks a second time.
+        // Like a browser, the client asks only once.
         const count = { asked: 0, answered: 0 };
         const requests = poll(200, async () => {
           count.asked++;
@@ -205,7 +205,7 @@ function page(of: https.RequestOptions & { readonly servername: string }): Promi
   });
 }
 
-/** What a node answers by HTTP; empty where nothing runs that does. */
+/** Returns a node's page; an empty text if nothing answers. */
 async function pageOf(address: string): Promise<string> {
   return fetch(`http://${address}/`).then(
     answer => answer.text(),

@@ -76,7 +76,7 @@ export const EXISTING_SWARM: Scenario = {
   },
 };
 
-/** Where the page's program is, as a file that the driver runs. */
+/** Writes the page's program into a file that the driver can run, and returns its path. */
 async function programOf(world: World): Promise<string> {
   const program = fencesOf(await readFile(PAGE, "utf8")).find(({ language }) => language === "ts");
   assert.ok(program, `${PAGE} has no program`);

@@ -26,7 +26,7 @@ export const FAULTS: readonly Scenario[] = [
       await world.unchanged(BASE);
       return undefined;
     },
-    // Whoever leads by then: on a cluster that was changed before it may be this one.
+    // On a cluster that was changed before, this manager may be the leader.
     { elections: 2 },
   ),
   faulty(
@@ -97,7 +97,7 @@ export const FAULTS: readonly Scenario[] = [
   faulty("a node whose SSH never answers: a bounded wait, then an error that names the node", async world => {
     const firewall = { sshFrom: ["192.0.2.1/32"], publish: ["80/tcp", "443/tcp"] };
     const log = await world.upFails({ ...BASE, firewall, workers: workers(3), timeouts: { ssh: 30 } });
-    // As many as fit into these seconds, and ten more.
+    // The provider dials as often as fits into these seconds, and ten times more.
     assert.match(log, /swarm-worker-2-scripts[^]*after 14 failed attempts/);
     assert.match(log, /nobody answers SSH at [\d.]+:22, .* firewall\.sshFrom lets in 192\.0\.2\.1\/32/);
     await world.up(BASE);

@@ -22,7 +22,7 @@ export function faulty(
       const clusterId = world.output("clusterId");
       const load = await underLoad(world, options.elections);
       const config = (await act(world)) ?? from;
-      // Where the leader broke, the others find a new one, and nodes report to it again: the engine's time, not ours.
+      // If the leader broke, the others find a new one, and nodes report to it again: the engine's time, not ours.
       await settled(world);
       await wellFormed(world, clusterId);
       await load.check();

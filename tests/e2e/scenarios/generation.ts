@@ -4,7 +4,7 @@ import type { Scenario } from "../scenario";
 import { settled } from "../swarm";
 import { managers, workers } from "./configs";
 
-/** What another generation is for is among the disasters. */
+/** Scenarios of `generation` without a disaster. disasters.ts has the others. */
 export const GENERATION: readonly Scenario[] = [
   {
     name: "another generation of a swarm that can go on: everything stays as it is",

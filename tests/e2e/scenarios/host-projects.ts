@@ -30,7 +30,7 @@ export const PROJECT_OF_DROPLETS: Scenario = {
     assert.deepEqual([await inside(world, first), await inside(world, second)], [[], await wanted(world)]);
     await world.unchanged({ ...SMALL, project: second });
 
-    // No droplet is moved where nothing is said any more, nor by what goes.
+    // No droplet moves if `project` is removed, or if a node goes.
     await world.up(SMALL);
     assert.deepEqual(await inside(world, second), await wanted(world));
     await world.up({ ...SMALL, project: second });
@@ -46,14 +46,14 @@ async function create(world: World, name: string): Promise<string> {
   return (await ask<{ project: { id: string } }>(world, "POST", "projects", body)).project.id;
 }
 
-/** What is in a project, by DigitalOcean's names. */
+/** Returns a project's resources, by DigitalOcean's names. */
 async function inside(world: World, project: string): Promise<string[]> {
   const path = `projects/${project}/resources?per_page=200`;
   const { resources } = await ask<{ resources: { urn: string }[] }>(world, "GET", path);
   return resources.map(({ urn }) => urn).sort();
 }
 
-/** What is to be in it: every node's droplet, and the control endpoint. */
+/** Returns the resources that the project should have: every node's droplet, and the control endpoint. */
 async function wanted(world: World): Promise<string[]> {
   const { droplets } = await ask<{ droplets: { id: number; name: string }[] }>(
     world,

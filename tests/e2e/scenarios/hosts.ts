@@ -12,7 +12,7 @@ import { PROJECT_OF_DROPLETS } from "./host-projects";
 const SMALL = { managers: managers(1), workers: workers(1) };
 const FEATURES = { monitoring: true, backups: true, ipv6: true };
 
-/** What people need from a node. */
+/** Scenarios about the settings of hosts. */
 export const HOSTS: readonly Scenario[] = [
   {
     name: "a node has monitoring, backups and IPv6 where they are asked for; an edit of them leaves a droplet alone",
@@ -107,7 +107,7 @@ async function guarded(world: World): Promise<void> {
         ports.map(port => ({ ...host, port })),
         ["nsenter", "--target", pid, "--net"],
       );
-    // What comes through to a port that nobody has is refused; a new address is not ready at once.
+    // A connection that reaches an unused port is refused. A new address is not ready at once.
     await world.eventually(30, "the container to reach its host over IPv6", async () =>
       assert.deepEqual(await scan([2379]), ["refused"]),
     );
@@ -192,7 +192,7 @@ async function chatty(world: World): Promise<void> {
   await world.destroy();
   const cloudInit = "#cloud-config\nwrite_files: [{ path: /root/.bashrc, content: echo Welcome }]\n";
   await world.up({ ...SMALL, cloudInit });
-  // As on a host that this program did not set up, and that has its own SFTP.
+  // The host becomes like one that this program did not set up, with its own SFTP.
   const others =
     "sed -i '/SetEnv/d; s/^Subsystem.*/Subsystem sftp internal-sftp/' /etc/ssh/sshd_config{,.d/*}; systemctl restart ssh";
   for (const node of world.nodes) await world.inside(node, others);

@@ -12,7 +12,7 @@ interface Droplets {
   readonly droplets: readonly { readonly id: number; readonly name: string }[];
 }
 
-/** What ends a first boot, or the preparation in it. */
+/** The ways to end a first boot, or the preparation in it. */
 const STRIKES = {
   "power cut": (world: World, hostname: string) => world.lab.act(hostname, "power_cycle"),
   reboot: (world: World, hostname: string) => inside(world, hostname, "systemctl reboot"),

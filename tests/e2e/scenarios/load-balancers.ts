@@ -13,7 +13,7 @@ interface Balancer {
 
 const TAG = "balanced";
 
-/** What the lab promises of load balancers and domains: the ground that the examples stand on. */
+/** Scenarios of the lab's own load balancers and domains, which the examples rely on. */
 export const LOAD_BALANCERS: readonly Scenario[] = [
   {
     name: "a load balancer of the lab: forwards to the droplets that answer, is let in by name, and is found by its domain",
@@ -98,7 +98,7 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
   },
 ];
 
-/** Who answers at an address in ten requests: each of them once, sorted. @throws If one of them is not answered. */
+/** Returns the hosts that answer ten requests to an address, sorted. @throws If a request is not answered. */
 async function answers(url: string): Promise<string[]> {
   const seen = new Set<string>();
   for (let i = 0; i < 10; i++) {

@@ -4,7 +4,7 @@ import type { Scenario } from "../scenario";
 import { lose, settled, wellFormed } from "../swarm";
 import { BASE, managers, workers } from "./configs";
 
-/** Who is lost, one after the other, and whether the new one has the same address. */
+/** The nodes that are lost, one after the other, and whether each new one has the same address. */
 const LOSSES = [
   ["manager-0", true],
   ["manager-0", false],
@@ -13,7 +13,7 @@ const LOSSES = [
 ] as const;
 const EVERYONE = { sshFrom: ["198.18.0.0/15"], publish: ["80/tcp", "443/tcp"] };
 const WITH_API = { firewall: { ...EVERYONE, dockerApiFrom: ["198.18.0.0/15"] } };
-/** What has a Command of its own. */
+/** All settings that have a Command of their own. */
 const EVERYTHING = {
   ...WITH_API,
   swarm: {

@@ -11,7 +11,7 @@ const cluster = (db: object) => ({
   workers: { db: { count: 1, volumes: { data: { size: 1 } }, ...db } },
 });
 
-/** What is on a node's volume outlives its droplet. */
+/** "The data on a node's volume outlives its droplet." */
 export const NODE_VOLUMES: readonly Scenario[] = [
   {
     name: `${BOTH} a replaced node gets its own back before it takes tasks, and goes on where it was`,

@@ -35,7 +35,7 @@ export const PROJECTS: readonly Scenario[] = [
   },
 ];
 
-/** Skips the scenario where one of these programs is not on PATH. */
+/** Skips the scenario if one of these programs is not on PATH. */
 function needs(...programs: readonly string[]): void {
   const folders = (process.env.PATH ?? "").split(path.delimiter);
   for (const program of programs)

@@ -11,7 +11,7 @@ import { managers, workers } from "./configs";
 
 const image = "debian-13-x64";
 
-/** What every node's engine is, without what a distribution adds to its version. */
+/** Returns the versions of the nodes' engines, without a distribution's suffix. */
 async function engines(world: World): Promise<string[]> {
   return [...new Set((await members(world)).map(({ version }) => version.replace(/[^\d.].*$/, "")))];
 }
@@ -41,7 +41,7 @@ async function runtimeOf(world: World, node: OutputNode): Promise<Runtime> {
   return { version, runs: /^containerd v?([\d.]+)/m.exec(said)?.[1] ?? said };
 }
 
-/** What a run of unattended-upgrades locks, and what another one says then. */
+/** The locks of unattended-upgrades, each with the message of a second run that meets it. */
 const LOCKS = [
   { file: "/run/unattended-upgrades.lock", says: "Lock file is already taken" },
   { file: "/var/lib/dpkg/lock-frontend", says: "Cache lock can not be acquired" },
@@ -129,7 +129,7 @@ export const ROLLOUTS: readonly Scenario[] = [
         /manager-0: error: failed while installing Docker 99\.1\.2 .*has no docker-ce 99\.1\.2/,
       );
       assert.deepEqual(await engines(world), [before]);
-      // Who takes it back has all nodes at work again.
+      // If the change is taken back, all nodes get tasks again.
       await world.up(config("any"));
       await atWork(world);
       await world.up(config(newest));
@@ -156,7 +156,7 @@ export const ROLLOUTS: readonly Scenario[] = [
         workers: workers(2, { image }),
         dockerVersion: middle,
         dockerMirror: world.lab.dockerMirror,
-        // As if the newest one were not out yet.
+        // The pin hides the newest version.
         cloudInit: `#!/bin/sh\nprintf 'Package: containerd.io\\nPin: version ${older.version}\\nPin-Priority: 1001\\n' >${PIN}\n`,
         maintenance: "spring",
       };
@@ -168,7 +168,7 @@ export const ROLLOUTS: readonly Scenario[] = [
       const load = await underLoad(world, 3, "global");
       // worker-1 is in a batch of its own only now.
       const asking = ["manager-0", "manager-2", "worker-1"];
-      // What lies in /run is gone after a reboot.
+      // A reboot empties /run.
       for (const node of world.nodes) await must(world, node, `touch /run/since-boot; rm ${PIN}`);
       for (const name of asking) await must(world, world.node(name), "touch /run/reboot-required");
       // An image may have Docker's packages without the repository that they are from.

@@ -14,7 +14,7 @@ const WHO = {
   task: "a task on an overlay network",
 } as const;
 
-/** What containers reach. */
+/** Scenarios about the ports that containers can reach. */
 export const CONTAINERS: readonly Scenario[] = [
   {
     name: "security: containers do not reach the metadata address, their host does",
@@ -57,7 +57,7 @@ async function metadata(world: World): Promise<void> {
   }
 }
 
-/** What a container sends has its node's address: without the guard the cloud firewall takes it for that member. */
+/** Tests the guard. A container's packets have its node's address, so the cloud firewall lets them pass. */
 async function strangers(world: World): Promise<void> {
   await world.up(await secured(world));
   await deployTasks(world);

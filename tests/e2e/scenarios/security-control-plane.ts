@@ -189,7 +189,7 @@ async function atRest(world: World): Promise<void> {
       },
     );
   }
-  // The search can find: on a manager there are Raft logs, and what it looks for is found where it is.
+  // This proves that the search works: it finds the Raft logs on a manager.
   const logs = await world.inside(world.node("manager-0"), "cat /var/lib/docker/swarm/raft/*/* | wc -c");
   assert.ok(Number(logs.stdout) > 1000, "there are no Raft logs");
   const planted = await world.inside(

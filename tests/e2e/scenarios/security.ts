@@ -18,7 +18,7 @@ import type { World } from "../world";
 /** The ports that a swarm of Docker's defaults may have something on, and one that a container publishes. */
 const PORTS = [22, 80, 2375, 2376, 2377, 4789, 7946, 8080];
 
-/** Who reaches which port. */
+/** Scenarios about the firewall. */
 export const SECURITY: readonly Scenario[] = [
   {
     name: "security: every TCP port of every node, tried from outside, from its VPC, by a member and by the operator",
@@ -45,7 +45,7 @@ async function scan(world: World): Promise<void> {
   await withHosts(world, { outsider: undefined, neighbour: vpc }, async () => {
     const member = world.node("worker-0");
     const others = all.filter(({ to }) => to !== member.name);
-    // What listens answers on the node itself: none of what is dropped below is dropped for want of a listener.
+    // Each port answers on the node itself, so only the firewall can be the reason for silence below.
     const own: Attempt[] = [];
     for (const node of world.nodes) {
       const targets = everyPort(
@@ -121,7 +121,7 @@ function listens(node: string, port: number): boolean {
   return [22, 7946, ...(manager ? [2376, 2377] : [80, 8080])].includes(port);
 }
 
-/** What the firewall's rules mean for somebody. */
+/** Returns the outcome that the firewall's rules intend for a sender. */
 function intended(from: string, { to, port }: TcpTarget): TcpOutcome {
   const allowed =
     port === 80 ||

@@ -15,7 +15,7 @@ import {
 import type { Scenario } from "../scenario";
 import type { World } from "../world";
 
-/** What a droplet's preparation is to come to. */
+/** A droplet, and the expected result of its preparation. */
 interface Case {
   readonly image: string;
   readonly wanted: string;
@@ -77,7 +77,7 @@ function everyEngine(release: string, image: string): Scenario {
     name: `stock: ${release} gets each engine that can be asked for, while agents hold the locks of apt and dpkg`,
     async run(world) {
       const { newest, middle, oldest } = await versions(world);
-      // Who comes to a lock is a matter of time; below a lock is held until it was waited for.
+      // Timing decides who gets a lock here. Below, a lock is held until the script has waited for it.
       await allPrepared(world, [
         { image, wanted: "any", got: newest, from: "docker-ce" },
         { image, wanted: newest, got: newest, from: "docker-ce", repository: "sound" },
@@ -229,7 +229,7 @@ async function locked(world: World, { middle }: Versions): Promise<void> {
   }
 }
 
-/** As docs/troubleshooting.md says, with another version and another patience. */
+/** Runs the preparation by hand, with another version and another time limit. */
 async function runByHand(
   world: World,
   version: string,

@@ -23,7 +23,7 @@ async function engines(world: World): Promise<Record<string, string>> {
   return Object.fromEntries(await Promise.all(pids));
 }
 
-/** What an upgrade must leave as it is. */
+/** Returns the facts that an upgrade must not change. */
 async function identity(world: World): Promise<object> {
   const { clusterId, controlEndpoint, workerToken, managerToken, unlockKey, dockerApi } = world.outputs;
   const secrets = JSON.stringify([workerToken, managerToken, unlockKey, dockerApi]);

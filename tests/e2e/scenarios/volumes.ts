@@ -13,7 +13,7 @@ interface Volume {
 
 const DEVICE = "/dev/disk/by-id/scsi-0DO_Volume_data-one";
 
-/** What the lab promises of block storage: the ground that a component's volumes stand on. */
+/** Scenarios of the lab's own block storage, which the component's volumes rely on. */
 export const VOLUMES: readonly Scenario[] = [
   {
     name: "a volume of the lab: mounted by its first droplet, pulled out of it, and whole in the next one",
@@ -32,7 +32,7 @@ export const VOLUMES: readonly Scenario[] = [
         image: "debian-12-x64",
         volumes: [{ id: volume.id }],
       });
-      // As DigitalOcean's images do it.
+      // DigitalOcean's images do the same.
       await world.eventually(60, "the volume to be mounted at boot", () =>
         says(world, "first", "systemctl is-active mnt-data_one.mount", "active"),
       );

@@ -12,7 +12,7 @@ import { BASE, managers, workers } from "./configs";
 const SEED = 3;
 const STEPS = 12;
 
-/** What such walks have found, and nothing else shows. */
+/** Faults that walks have found, and that no other scenario shows. */
 const FOUND: readonly Scenario[] = [
   {
     name: "another generation, and in the same up another revision of all managers: no new swarm beside the one that lives",

@@ -36,12 +36,12 @@ interface Tried {
 
 const NAMES = { tcp: "TCP", udp: "UDP", esp: "ESP (IP protocol 50)", icmp: "ICMP echo" };
 
-/** What was seen of each thing that was tried, in the same order, beside what was meant to be. */
+/** Pairs each attempt with its outcome, and with the intended one. */
 export function attemptsOf<T extends Tried, Outcome extends string>(
   from: string,
   tried: readonly T[],
   seen: readonly Outcome[],
-  // What may be intended is what can be seen: a misspelt outcome is an error.
+  // The types make a misspelt outcome an error.
   intended: (one: T) => NoInfer<Outcome>,
 ): Attempt[] {
   return tried.map((one, i) => {

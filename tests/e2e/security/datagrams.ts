@@ -14,7 +14,7 @@ export interface Datagram extends Place {
   readonly port?: number;
 }
 
-/** What became of it: see {@link sendFrom}. */
+/** The fate of a datagram: see {@link sendFrom}. */
 export type DatagramOutcome = "arrives" | "dropped" | "dropped at the sender" | "rejected" | "never came";
 
 const PROGRAM = readFileSync(path.join(__dirname, "datagrams.py"), "utf8");

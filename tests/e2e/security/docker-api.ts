@@ -5,13 +5,13 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-/** Who somebody claims to be. */
+/** A client's credentials. */
 export interface Identity {
   readonly certificate: string;
   readonly key: string;
 }
 
-/** What an engine answered: its node's ID, or why it turned the caller away. */
+/** An engine's answer: its node's ID, or why it turned the caller away. */
 export type Answer = { readonly nodeId: string } | { readonly turnedAway: string };
 
 /** Asks an engine who it is, over TLS on 2376, and believes only a server whom `ca` vouches for. */

@@ -5,7 +5,7 @@ import type { Lab } from "../../../lab/lab";
 import { gone } from "../swarm";
 import type { World } from "../world";
 
-/** What `GET /lab/status` says, as far as it is used here. */
+/** The fields of `GET /lab/status` that are used here. */
 interface Status {
   readonly public_range: string;
   readonly droplets: readonly {
@@ -18,7 +18,7 @@ interface Status {
   }[];
 }
 
-/** What the lab says of itself. */
+/** Returns the lab's status. */
 export async function labStatus(lab: Lab): Promise<Status> {
   return (await (await fetch(`${lab.endpoint}/lab/status`)).json()) as Status;
 }

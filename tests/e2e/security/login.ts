@@ -1,6 +1,6 @@
 import { type AnyAuthMethod, Client } from "ssh2";
 
-/** What came of a login. */
+/** The result of a login. */
 export interface Login {
   readonly letIn: boolean;
   /** Methods that the server offered to somebody who showed nothing. */

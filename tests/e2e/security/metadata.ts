@@ -2,7 +2,7 @@ import type { OutputNode, World } from "../world";
 
 const ASK = "wget -q -T 3 -O - http://169.254.169.254/metadata/v1/hostname";
 
-/** Asks the metadata service from somewhere on a node. It is open where it tells that very node's name. */
+/** Asks the metadata service from somewhere on a node. It is open if it tells that very node's name. */
 export async function askMetadata(
   world: World,
   node: OutputNode,

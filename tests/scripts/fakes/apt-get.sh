@@ -32,7 +32,7 @@ while read -r address release key; do
     exit 100
   fi
   keys[$name]=$key
-  # What curl fetches is not there either.
+  # The files that curl fetches are missing, too.
   [[ $* != *" update"* || -z $key || -e $key || $key == */docker.asc ]] || unsigned=$name
 done < <(sources 2>/dev/null)
 if [[ $unsigned ]]; then

@@ -1,5 +1,5 @@
 #!/bin/sh
-# What the official image does at its start, as far as the examples ask for it.
+# Does the same as the official image at its start, as far as the examples need it.
 set -eu
 
 if [ "$(id -u)" = 0 ]; then
