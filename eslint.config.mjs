@@ -30,6 +30,7 @@ export default tseslint.config(
       "dist",
       "template",
       "components/plugin.js",
+      "lab/drivers/quick-start.js",
     ],
   },
   eslint.configs.recommended,

@@ -153,7 +153,7 @@ export class CliDriver implements Driver {
       pulumiCommand: await pulumiCli(),
       envVars: { ...this.environment, ...env },
       secretsProvider: "passphrase",
-      projectSettings: { ...this.project, runtime: this.project.runtime ?? (await runtime()) },
+      projectSettings: { ...this.project, runtime: this.project.runtime ?? (await runtime(this.project)) },
     });
     // Each start of the CLI costs a third of a second.
     if (this.isSelected) workspace.selectStack = () => Promise.resolve();
@@ -240,9 +240,15 @@ export class CliDriver implements Driver {
   }
 }
 
-async function runtime(): Promise<ProjectRuntimeInfo> {
+/** Returns the runtime of Pulumi.yaml. With SWARM_QUICK_START, quick-start.js loads this project's own program. */
+async function runtime(project: Project): Promise<ProjectRuntimeInfo> {
   const { runtime: described } = parse(await readFile(path.join(ROOT, "Pulumi.yaml"), "utf8")) as {
     runtime: ProjectRuntimeInfo;
   };
-  return described;
+  if (project !== CLUSTER || !process.env.SWARM_QUICK_START) return described;
+  const nodeargs = String(described.options?.nodeargs).replace(
+    /ts-node\S+/,
+    JSON.stringify(path.join(__dirname, "quick-start.js")),
+  );
+  return { ...described, options: { ...described.options, nodeargs } };
 }

@@ -48,6 +48,8 @@ async function main(): Promise<void> {
     .option("--verbose", "show what the driver prints")
     .parse()
     .opts<Options>();
+  // Half of a long run is the work of the CLI and the program. Go collects its garbage less often with GOGC.
+  if (!options.core) Object.assign(process.env, { SWARM_QUICK_START: "1", GOGC: "400" });
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
   const groups = choose(options, driver);
