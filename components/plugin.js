@@ -1,3 +1,4 @@
-// Pulumi starts the plugin in the user's project, which may have no ts-node, or a tsconfig.json that does not fit.
+// Pulumi has registered ts-node with the tsconfig.json of the user's project, which may be missing or may not fit.
+delete require.extensions[".ts"];
 require("ts-node").register({ project: require.resolve("../tsconfig.json"), transpileOnly: true });
 module.exports = require("./plugin.ts");
