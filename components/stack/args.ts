@@ -1,6 +1,18 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { all, anything, type Keys, keys, list, needed, now, number, text, truth } from "../common/kinds";
+import {
+  all,
+  anything,
+  type Keys,
+  keys,
+  list,
+  names,
+  needed,
+  now,
+  number,
+  text,
+  truth,
+} from "../common/kinds";
 
 /**
  * Arguments of `SwarmStack`. A change of any of them but `removeVolumes` and `formerCommand` deploys the stack again. Only
@@ -104,7 +116,7 @@ export const STACK = {
   cluster: needed({ ...keys(ACCESS), isLate: true }, "give `cluster.access`"),
   compose: needed(text, "name the compose file"),
   ...all(list(text), "overrides", "profiles"),
-  variables: anything,
+  variables: names(anything),
   registries: list({ ...keys(LOGIN), isLate: true }),
   redeploy: text,
   ...all(now(truth), "prune", "rollback", "removeVolumes"),

@@ -15,7 +15,7 @@ import type { Plan } from "./plan";
 type VersionOf = (value: unknown) => string;
 
 /**
- * Creates the Command that deploys the stack. Each change replaces it, and the old one leaves the state first. So after a failure
+ * Creates the Command that deploys the stack. Each change replaces it, and Pulumi deletes the old one first. So after a failure
  * the next `up` deploys again, even if the change was taken back.
  *
  * @param removal - Removes the stack. It is in the state before anything is deployed.
@@ -44,7 +44,8 @@ export function deploy(
       return { all: versionOf(known.stdin), parts: hiddenParts(known.real, known.shown, versionOf) };
     }),
   );
-  const copied = copyScripts(context, versions.all);
+  const attempt = attemptOf(name, versions.all);
+  const copied = copyScripts(context, attempt);
   return new remote.Command(
     `${name}-stack-deploy`,
     {
@@ -53,7 +54,7 @@ export function deploy(
       create: `cd ${folderOf(name)} && timeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${name}`,
       stdin,
       // One secret hides all of stdin, so `pulumi preview --diff` shows the changes here.
-      triggers: [shown.file, { versions: versions.parts, ...settings }],
+      triggers: [shown.file, { versions: versions.parts, ...settings }, attempt],
       logging: remote.Logging.Stderr,
       addPreviousOutputInEnv: false,
     },
@@ -81,22 +82,30 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
 /** Each stack has its own folder of scripts, as one may be copied while another one runs. */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
 
-/** Copies the scripts before each deployment, also one that is tried again: the address may lead to another manager by now. */
-function copyScripts(
-  { name, parent, cluster, connection }: StackContext,
-  version: pulumi.Output<string>,
-): pulumi.Resource {
-  const lastOf = lastCommands(`${name}-stack`);
+/** Names an attempt to deploy a version. The name changes if the last attempt has copied the scripts, and then failed. */
+function attemptOf(stack: string, version: pulumi.Output<string>): pulumi.Output<string> {
+  const lastOf = lastCommands(`${stack}-stack`);
   const tries = pulumi
     .all([lastOf("scripts", "remote:CopyToRemote"), lastOf("deploy")])
-    .apply(([copied, deployed]) => Number(copied?.triggers?.[1] ?? 0) + (deployed ? 0 : 1));
+    .apply(([copied, deployed]) => {
+      const [last = "#0"] = copied?.triggers ?? [];
+      return Number(last.split("#")[1]) + (deployed?.triggers?.includes(last) ? 0 : 1);
+    });
+  return pulumi.interpolate`${version} #${pulumi.unsecret(tries)}`;
+}
+
+/** Copies the scripts before each attempt: the address may lead to another manager by now. */
+function copyScripts(
+  { name, parent, cluster, connection }: StackContext,
+  attempt: pulumi.Output<string>,
+): pulumi.Resource {
   return new remote.CopyToRemote(
     `${name}-stack-scripts`,
     {
       connection,
       source: new pulumi.asset.FileArchive(`${SCRIPTS}/`),
       remotePath: folderOf(name),
-      triggers: [version, tries],
+      triggers: [attempt],
     },
     { parent, protect: false, dependsOn: cluster, replaceOnChanges: ["connection"] },
   );
