@@ -136,6 +136,13 @@ export class UserProject {
     return this.shell(commands);
   }
 
+  /** Gives the cluster of the project's index.ts a `cloudInit`. */
+  public async addCloudInit(script: string): Promise<void> {
+    const file = path.join(this.dir, "index.ts");
+    const text = await readFile(file, "utf8");
+    await writeFile(file, text.replace(/new SwarmCluster\(.*\{/, `$& cloudInit: ${JSON.stringify(script)},`));
+  }
+
   /** Runs commands in the project's folder, with the lab's token for whatever asks for one. */
   public async shell(commands: string): Promise<string> {
     const { lab, report } = this.world;

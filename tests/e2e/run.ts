@@ -76,9 +76,17 @@ async function runAll(
 ): Promise<void> {
   await Promise.all(
     worlds.map(async world => {
-      for (let group = groups.shift(); group; group = groups.shift())
+      for (let group = groups.shift(); group; group = groups.shift()) {
+        // The services of the group before would keep nodes from leaving.
+        if (world.askedFor)
+          await world
+            .onControl("docker service ls --quiet | xargs -r docker service rm")
+            .catch((error: unknown) =>
+              say(`     old services could not be removed\n${world.explain(error)}`),
+            );
         for (const scenario of group.filter(({ name }) => !run.has(name)))
           run.add(await runTries(scenario, world, tries));
+      }
     }),
   );
 }

@@ -64,6 +64,11 @@ export async function provide(world: World, name: ImageName, tag: string): Promi
   onEachDroplet(world, hostname => load(world, hostname, archive));
 }
 
+/** Returns a `cloudInit` with which a node joins only when it has these images, however long loading them takes. */
+export function awaiting(...images: readonly string[]): string {
+  return `#!/bin/sh\nuntil docker image inspect ${images.join(" ")}; do sleep 2; done\n`;
+}
+
 /** Gives the lab's busybox the name that it has on Docker Hub, on each droplet until the scenario ends. */
 export function provideBusybox(world: World): void {
   onEachDroplet(world, async hostname => {

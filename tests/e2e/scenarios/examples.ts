@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import { ask } from "../account-api";
 import { startingApp, THIS_CLUSTER, withApp } from "../example-app";
-import { provide, provideBusybox } from "../images/images";
+import { awaiting, provide, provideBusybox } from "../images/images";
 import { say } from "../make-world";
 import { createDroplet } from "../plain-droplet";
 import { BalancedClient, poll } from "../poller";
@@ -29,6 +29,7 @@ export const EXAMPLES: readonly Scenario[] = [
       const before = await world.lab.leftovers();
       await provide(world, "postgres", "17");
       await UserProject.nodejs(world, "database", async project => {
+        await project.addCloudInit(awaiting("postgres:17"));
         await project.follow("Start it", OWN);
         const { node: old } = await project.outputs();
         // Its first start makes the files of the database.
@@ -119,6 +120,7 @@ export const EXAMPLES: readonly Scenario[] = [
       provideBusybox(world);
       await ask(world, "POST", "domains", { name: DOMAIN });
       await UserProject.nodejs(world, "ingress", async project => {
+        await project.addCloudInit(awaiting("traefik:v3.6", "busybox:1.37"));
         const root = path.join(world.dir, "certificate.pem");
         const said = await project.follow("Start it", {
           ...OWN,
@@ -164,9 +166,11 @@ export const EXAMPLES: readonly Scenario[] = [
   {
     name: "example: one page shows every node's load, also that of a node that comes later",
     async run(world) {
+      await world.destroy();
       await provide(world, "prom/prometheus", "v3.5.0");
       await provide(world, "prom/node-exporter", "v1.9.1");
-      await world.up({ managers: managers(1), workers: workers(1) });
+      const cloudInit = awaiting("prom/prometheus:v3.5.0", "prom/node-exporter:v1.9.1");
+      await world.up({ managers: managers(1), workers: workers(1), cloudInit });
       await withApp(world, async app => {
         const readme = "../monitoring/README.md";
         await app.follow("Start it", THIS_CLUSTER, readme);

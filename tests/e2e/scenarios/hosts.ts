@@ -185,7 +185,7 @@ async function extra(world: World): Promise<void> {
       "local true [zone=a]",
     );
   }
-  await world.unchanged({ ...config, cloudInit: "#!/bin/sh\nexit 1\n", daemon: { logDriver: "journald" } });
+  await world.unchanged({ ...config, cloudInit: "#!/bin/sh\nexit 1\n" });
 }
 
 async function chatty(world: World): Promise<void> {
