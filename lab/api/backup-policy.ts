@@ -5,13 +5,11 @@ import { unprocessable } from "./errors";
 import type { BackupPolicyRecord } from "./records";
 
 /** The days of the week in JavaScript's order. */
-export const WEEKDAYS = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"] as const;
+const WEEKDAYS = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"] as const;
 /** The hours at which a backup window can begin, UTC. */
-export const WINDOW_STARTS = [0, 4, 8, 12, 16, 20] as const;
+const WINDOW_STARTS = [0, 4, 8, 12, 16, 20] as const;
 /** The length of a backup window, in hours. */
-export const WINDOW_HOURS = 4;
-/** The number of days for which a backup is kept, by plan. */
-export const RETENTION_DAYS = { daily: 7, weekly: 28 } as const;
+const WINDOW_HOURS = 4;
 
 /** The schema of a backup policy in a request. */
 export const BackupPolicy = Type.Object({

@@ -27,16 +27,10 @@ const Inbound = Type.Object({ ...base, sources: Peers });
 const Outbound = Type.Object({ ...base, destinations: Peers });
 
 /** The schema of a request's rules. */
-export const RulesBody = Type.Object({
+const RulesBody = Type.Object({
   inbound_rules: listOf(Inbound),
   outbound_rules: listOf(Outbound),
 });
-
-/** The schema of a request's droplets. */
-export const DropletIdsBody = Type.Object({ droplet_ids: Type.Array(Type.Integer(), { minItems: 1 }) });
-
-/** The schema of a request's tags. */
-export const TagsBody = Type.Object({ tags: Type.Array(Type.String(), { minItems: 1 }) });
 
 /** The schema of a whole firewall, to create or replace one. */
 export const FirewallBody = Type.Object({
@@ -77,7 +71,7 @@ export function readFirewall(
 }
 
 /** @throws 422 if a rule is invalid. */
-export function readRules(store: Store, body: Static<typeof RulesBody>): Rules {
+function readRules(store: Store, body: Static<typeof RulesBody>): Rules {
   return {
     inbound: (body.inbound_rules ?? []).map(rule => readRule(store, rule, rule.sources)),
     outbound: (body.outbound_rules ?? []).map(rule => readRule(store, rule, rule.destinations)),
@@ -92,7 +86,7 @@ export function readDropletIds(store: Store, ids: readonly number[]): number[] {
 }
 
 /** @throws 422 if a firewall has no rules, or more of anything than DigitalOcean allows. */
-export function checkLimits(content: FirewallContent): void {
+function checkLimits(content: FirewallContent): void {
   const rules = [...content.inbound, ...content.outbound];
   if (rules.length === 0) throw unprocessable("at least one rule must be specified");
   checkCount("rules", rules.length, FIREWALL_LIMITS.rules);

@@ -28,14 +28,12 @@ import { reconcile } from "./reconcile";
 import { RequestLog } from "./request-log";
 import { accountRoutes } from "./routes/account";
 import { actionRoutes } from "./routes/actions";
-import { backupRoutes } from "./routes/backups";
 import { catalogRoutes } from "./routes/catalog";
 import { certificateRoutes } from "./routes/certificates";
 import { domainRoutes } from "./routes/domains";
 import { dropletActionRoutes } from "./routes/droplet-actions";
 import { dropletCreateRoutes } from "./routes/droplet-create";
 import { dropletRoutes } from "./routes/droplets";
-import { firewallMemberRoutes } from "./routes/firewall-members";
 import { firewallRoutes } from "./routes/firewalls";
 import { imageRoutes } from "./routes/images";
 import { keyRoutes } from "./routes/keys";
@@ -136,14 +134,12 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   for (const addRoutes of [
     accountRoutes,
     actionRoutes,
-    backupRoutes,
     catalogRoutes,
     certificateRoutes,
     domainRoutes,
     dropletActionRoutes,
     dropletCreateRoutes,
     dropletRoutes,
-    firewallMemberRoutes,
     firewallRoutes,
     imageRoutes,
     keyRoutes,

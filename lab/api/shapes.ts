@@ -106,7 +106,7 @@ export function dropletShape(context: Context, droplet: DropletRecord): Shape {
 }
 
 /** The window in which a droplet's next backup would be made; `null` if backups are not enabled. */
-export function backupWindowShape({ backupPolicy }: DropletRecord): Shape | null {
+function backupWindowShape({ backupPolicy }: DropletRecord): Shape | null {
   if (backupPolicy === undefined) return null;
   const { start, end } = nextWindow(backupPolicy, new Date());
   return { start: timestamp(start), end: timestamp(end) };

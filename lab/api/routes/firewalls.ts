@@ -1,4 +1,4 @@
-/** `/v2/firewalls`: whole cloud firewalls. `firewall-members.ts` adds and removes single droplets, tags and rules. */
+/** `/v2/firewalls`: whole cloud firewalls. */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";

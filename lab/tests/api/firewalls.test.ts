@@ -100,27 +100,7 @@ describe("the record", () => {
     const tags = Array.from({ length: 6 }, (_, i) => `t${i}`);
     expect((await lab.post("/v2/firewalls", firewallRequest({ droplet_ids: ids }))).status).toBe(422);
     expect((await lab.post("/v2/firewalls", firewallRequest({ tags }))).status).toBe(422);
-    const { id } = await lab.firewall({ droplet_ids: ids.slice(1), tags: tags.slice(1) });
-    const url = `/v2/firewalls/${id}`;
-    expect((await lab.post(`${url}/droplets`, { droplet_ids: ids.slice(0, 1) })).status).toBe(422);
-    expect((await lab.post(`${url}/tags`, { tags: ["t0"] })).status).toBe(422);
-    await lab.delete(`${url}/droplets`, { droplet_ids: ids.slice(2) });
-    await lab.delete(`${url}/tags`, { tags: tags.slice(2) });
-    await lab.post(`${url}/droplets`, { droplet_ids: ids.slice(0, 1) });
-    const { firewall } = (await lab.get<Answered>(url)).body;
-    expect(firewall.droplet_ids).toEqual([ids[1], ids[0]]);
-    expect(firewall.tags).toEqual(["t1"]);
-  });
-
-  test("add and remove rules; the last one stays, and one that is not there cannot go", async () => {
-    const lab = await Lab.start();
-    const { id } = await lab.firewall({ outbound_rules: null });
-    const url = `/v2/firewalls/${id}`;
-    const http = { ...SSH_RULE, ports: "80" };
-    expect((await lab.post(`${url}/rules`, { inbound_rules: [http] })).status).toBe(204);
-    expect((await lab.delete(`${url}/rules`, { inbound_rules: [SSH_RULE] })).status).toBe(204);
-    expect((await lab.get<Answered>(url)).body.firewall.inbound_rules).toEqual([http]);
-    expect((await lab.delete(`${url}/rules`, { inbound_rules: [SSH_RULE] })).status).toBe(422);
-    expect((await lab.delete(`${url}/rules`, { inbound_rules: [http] })).status).toBe(422);
+    const most = firewallRequest({ droplet_ids: ids.slice(1), tags: tags.slice(1) });
+    expect((await lab.post("/v2/firewalls", most)).status).toBe(202);
   });
 });
