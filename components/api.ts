@@ -15,7 +15,7 @@ export {
 } from "./nodes/args";
 export type { Role, NodeSpec } from "./nodes/node";
 export { outputsOf } from "./outputs";
-export type { AccessOutput } from "./ssh/access";
+export type { AccessOutput, BastionOutput } from "./ssh/access";
 export type { BastionAccess, ClusterAccess, RegistryLogin, SwarmStackArgs } from "./stack/args";
 export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";

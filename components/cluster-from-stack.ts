@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "./common/faults";
 import { OUTPUTS, type Presence } from "./outputs";
-import type { AccessOutput } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { SwarmCluster } from "./swarm-cluster";
@@ -13,10 +12,8 @@ import type { SwarmCluster } from "./swarm-cluster";
  */
 export interface ClusterOutputs extends Omit<
   SwarmCluster,
-  keyof pulumi.ComponentResource | "access" | "dockerApi" | "sshProxy" | "unlockKey"
+  keyof pulumi.ComponentResource | "dockerApi" | "sshProxy" | "unlockKey"
 > {
-  /** Address and login for a `SwarmStack`. Secret as a whole. */
-  readonly access: pulumi.Output<pulumi.UnwrappedObject<AccessOutput>>;
   /** Unlocks a manager after its engine was restarted. Secret. `undefined` without `swarm.autolock`. */
   readonly unlockKey: pulumi.Output<string | undefined>;
   /** The bastion that SSH goes through. Secret as a whole. `undefined` without `ssh.proxy`. */

@@ -1,4 +1,4 @@
 // Pulumi has registered ts-node with the tsconfig.json of the user's project, which may be missing or may not fit.
-delete require.extensions[".ts"];
+process[require("ts-node").REGISTER_INSTANCE]?.enabled(false);
 require("ts-node").register({ project: require.resolve("../tsconfig.json"), transpileOnly: true });
 module.exports = require("./plugin.ts");

@@ -48,8 +48,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
   public readonly sshHostKey: pulumi.Output<string>;
   /** The bastion that SSH goes through. Only with `ssh.proxy`. */
   public readonly sshProxy?: SshProxyOutput;
-  /** Address and login for a `SwarmStack`. A stack need not export it: `clusterFromStack` derives it from the other outputs. */
-  public readonly access: AccessOutput;
+  /**
+   * Address and login for a `SwarmStack`, known once all nodes have joined and have their labels. Secret. A stack need not
+   * export it: `clusterFromStack` derives it from the other outputs.
+   */
+  public readonly access: pulumi.Output<AccessOutput>;
   /**
    * Address of the swarm for `DOCKER_HOST` and `docker context create --docker host=...`, over SSH. It is known once the
    * swarm answers there.
@@ -159,7 +162,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.sshPrivateKey = ssh.privateKey;
     this.sshHostKey = managers.hostKey.apply(key => key.trim());
     if (settings.ssh.proxy) this.sshProxy = proxyOutput(settings.ssh.proxy, ssh.privateKey);
-    this.access = {
+    // It is secret as a whole, because Pulumi's YAML loses a secret inside of a plain output.
+    this.access = pulumi.secret({
       // A preview knows URNs and the reserved IP, so it shows no change of a stack when nodes come and go.
       host: pulumi
         .all(swarm.settled.map(({ urn }) => urn))
@@ -169,7 +173,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       privateKey: this.sshPrivateKey,
       hostKey: this.sshHostKey,
       ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
-    };
+    });
     CLUSTERS_BY_ACCESS.set(this.access, this);
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;

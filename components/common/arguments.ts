@@ -80,14 +80,12 @@ class Reading {
 
   /** Reads a value. If it is an Output, its faults are thrown when it is known. */
   private value(given: unknown, argument: Argument, path: string): unknown {
-    // From YAML, a secret inside of an Output comes as the engine has sent it.
-    if (pulumi.runtime.isRpcSecret(given)) given = pulumi.secret(pulumi.runtime.unwrapRpcSecret(given));
     if (!isLate(given)) return this.plain(given, argument, path);
     if (argument.isLate)
       return (pulumi.output(given) as pulumi.Output<unknown>).apply(known => {
         if (isMissing(known)) return undefined;
         const reader = new Reader(this.reader.subject);
-        const read = new Reading(reader, this.ignore).value(known, argument, path);
+        const read = new Reading(reader, this.ignore).plain(known, argument, path);
         reader.raise();
         return read;
       });

@@ -14,7 +14,7 @@ list() { docker "$@" --quiet --filter "$OF_STACK"; }
 remove_all() {
   local left said=
   while left=$(list "$1" ls) || exit; [[ $left ]]; do
-    ((SECONDS < LIMIT)) && [[ $said != *"in use by "@(service|the following)* ]] ||
+    [[ $SECONDS -lt $LIMIT && $said != *"in use by "@(service|the following)* ]] ||
       fail "a $1 of the stack could not be removed: $said. Take it from what uses it, then try again"
     said=$(xargs docker "$1" rm <<<"$left" 2>&1) || sleep 0.5
   done

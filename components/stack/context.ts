@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import type { OwnCluster } from "../ssh/access";
 import { type Connection, patienceFor } from "../swarm/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
 
@@ -14,7 +15,7 @@ export interface StackContext {
   /** The URN of the `SwarmStack`. Each service has it as a label. */
   readonly owner: pulumi.Output<string>;
   /** The cluster, if it is of the same program. */
-  readonly cluster?: pulumi.Resource;
+  readonly cluster?: OwnCluster;
   readonly connection: pulumi.Output<Connection>;
   /** `timeoutSeconds`, or its default. */
   readonly seconds: number;

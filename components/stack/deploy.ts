@@ -36,7 +36,8 @@ export function deploy(
     hidden: real.hidden,
     registries,
   });
-  const key = "privateKey" in args.cluster ? args.cluster.privateKey : pulumi.output(args.cluster).privateKey;
+  // `access` depends on the pools. In the triggers it would deploy the stack again with each change of a pool.
+  const key = context.cluster?.sshPrivateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
     pulumi.output({ key, real, shown, stdin }).apply(known => {
       const versionOf: VersionOf = value =>

@@ -8,12 +8,6 @@ import { isSecret, quiet, startRecording, valueOf } from "./mocks";
 const compose = "services:\n  web: { image: 'web:${TAG}', environment: ['URL=db://me:${PASSWORD}@db'] }\n";
 const cluster = { host: "192.0.2.1", privateKey: "KEY" };
 
-const fromYaml = (value: string) =>
-  pulumi.output({
-    [pulumi.runtime.specialSigKey]: pulumi.runtime.specialSecretSig,
-    value,
-  } as unknown as string);
-
 async function preview(args: () => Partial<SwarmStackArgs>) {
   const world = await startRecording({ preview: true });
   new SwarmStack("shop", { cluster, compose, variables: { TAG: "1", PASSWORD: "" }, ...args() });
@@ -39,8 +33,6 @@ test.each([
   ["all variables", () => ({ variables: pulumi.secret({ TAG: "1", PASSWORD: "hunter2" }) })],
   ["a promise", () => ({ variables: Promise.resolve({ TAG: "1", PASSWORD: pulumi.secret("hunter2") }) })],
   ["the compose file", () => ({ compose: pulumi.secret(compose.replace("//me", "//hunter2")) })],
-  ["a variable from YAML", () => ({ variables: { TAG: "1", PASSWORD: fromYaml("hunter2") } })],
-  ["a key from YAML", () => ({ cluster: pulumi.output({ ...cluster, privateKey: fromYaml("hunter2") }) })],
   ["a login", () => ({ registries: [{ server: "ghcr.io", username: "me", password: "hunter2" }] })],
 ])("a secret in %s is in no plain input", async (_, args) => {
   const places = (await preview(args)).resources.flatMap(({ inputs, secrets }) =>

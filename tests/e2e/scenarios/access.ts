@@ -6,8 +6,8 @@ import { generatePrivateKey } from "sshpk";
 
 import { ssh, type SshTarget } from "../../../lab/ssh";
 import { ask } from "../account-api";
-import type { Scenario } from "../scenario";
 import { AppStack, sleeper } from "../app-stack";
+import type { Scenario } from "../scenario";
 import { gone, wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";

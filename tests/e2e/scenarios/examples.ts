@@ -38,7 +38,11 @@ export const EXAMPLES: readonly Scenario[] = [
         );
         await query(world, old, "CREATE TABLE books (title text); INSERT INTO books VALUES ('Swarm')");
 
-        await project.follow("Replace its node");
+        assert.doesNotMatch(
+          await project.follow("Replace its node"),
+          /stack-deploy creat/,
+          "it was deployed again",
+        );
         const { node } = await project.outputs();
         assert.notEqual(node, old);
         await world.eventually(120, "the database to answer on the new node", async () =>
