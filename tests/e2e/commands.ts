@@ -35,7 +35,7 @@ export async function swarm(
     const { exitCode, stdout, stderr } = await execa(
       process.execPath,
       ["--require", require.resolve("ts-node/register/transpile-only"), CLI, "--outputs", file, ...args],
-      { cwd, env, reject: false, stdin: "ignore", timeout: LONGEST_MS },
+      { cwd, env, reject: false, stdin: "ignore", timeout: LONGEST_MS * world.labs },
     );
     return { exitCode, stdout, stderr };
   } finally {
