@@ -64,7 +64,7 @@ export function deploy(
       protect: false,
       dependsOn: [removal, copied],
       deleteBeforeReplace: true,
-      replaceOnChanges: ["stdin", "connection", "create"],
+      replaceOnChanges: ["stdin", "create", ...onMove(context.cluster)],
     },
   );
 }
@@ -79,6 +79,12 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
     part => mapValues(part, versionOf),
   );
 }
+
+/**
+ * Returns the inputs that show a move to another swarm. With a cluster of this program the key does, in the triggers: Pulumi
+ * takes its connection for changed whenever a pool changes.
+ */
+const onMove = (cluster?: pulumi.Resource): string[] => (cluster ? [] : ["connection"]);
 
 /** Each stack has its own folder of scripts, as one may be copied while another one runs. */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
@@ -108,6 +114,6 @@ function copyScripts(
       remotePath: folderOf(name),
       triggers: [attempt],
     },
-    { parent, protect: false, dependsOn: cluster, replaceOnChanges: ["connection"] },
+    { parent, protect: false, dependsOn: cluster, replaceOnChanges: onMove(cluster) },
   );
 }
