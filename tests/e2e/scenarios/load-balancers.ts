@@ -49,10 +49,10 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
       });
       for (const name of ["one", "two"]) {
         await createDroplet(world, name, { tags: [TAG] });
-        await inside(
-          world,
-          name,
-          "mkdir /srv/www && hostname >/srv/www/index.html && systemd-run --unit web busybox httpd -f -p 8080 -h /srv/www",
+        const serve =
+          "mkdir -p /srv/www && hostname >/srv/www/index.html && systemd-run --unit web busybox httpd -f -p 8080 -h /srv/www";
+        await world.eventually(60, `systemd of ${name} to start a server`, () =>
+          says(world, name, `${serve}; echo $?`, "0"),
         );
       }
       let ip = "";
