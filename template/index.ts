@@ -14,4 +14,5 @@ const cluster = new SwarmCluster("swarm", {
 });
 
 // The commands of `npx digitalocean-swarm` read these outputs, and so does `clusterFromStack` in other projects.
-export = outputsOf(cluster);
+// Add your own outputs beside them.
+export = { ...outputsOf(cluster) };

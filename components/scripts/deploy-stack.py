@@ -35,7 +35,7 @@ def main(
     if not look_at_engine().get("Swarm", {}).get("ControlAvailable"):
         fail(
             stack.who,
-            f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info' there",
+            f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info'",
         )
     take_turn(stack, 2 * seconds)
     before = stack.services()

@@ -59,11 +59,11 @@ async function main(): Promise<void> {
     { ...options, driver },
     async worlds => {
       await runAll(groups, worlds, run, options.tries);
+      say(`\n${run.table(GROUPS.flat().map(({ name }) => name))}`);
       return worlds.map(world => world.picture).find(Boolean);
     },
   );
   if (options.topology && picture) await writeFile(options.topology, `${picture}\n`);
-  say(`\n${run.table(GROUPS.flat().map(({ name }) => name))}`);
   process.exitCode = run.hasFailed ? 1 : 0;
 }
 

@@ -49,7 +49,7 @@ async function main(program: string): Promise<Graph> {
     await nextTurn();
   }
   const values: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries(exported))
+  for (const [key, value] of Object.entries(exported.default ?? exported))
     if (pulumi.Output.isInstance(value))
       values[key] = await (value as unknown as { promise(): Promise<unknown> }).promise();
   return { resources, outputs: values };

@@ -15,7 +15,8 @@ import { FakeHost, SCRIPTS } from "../scripts/fake-host";
 import { makeCluster } from "./cluster";
 
 const TEXT = `it's $HOME "x" \`y\` \\ \\n \n\u2028ü`;
-const files = readdirSync(SCRIPTS).filter(file => /\.(sh|py)$/.test(file));
+/** The steps of a cluster. Those of a stack are tested by stack.test.ts and its scenarios. */
+const files = readdirSync(SCRIPTS).filter(file => /(?<!-stack)\.(sh|py)$/.test(file));
 const NAMES = files.map(file => path.parse(file).name);
 const read = (file: string) => readFileSync(path.join(SCRIPTS, file), "utf8");
 

@@ -44,7 +44,7 @@ class Watch:
         self.excused: set[str] = set()
 
     def until_whole(self, names: set[str]) -> list[str]:
-        """Waits for these services. Returns the lines that say which have failed and why; none if all are whole."""
+        """Waits for these services. Returns lines that say which have failed and why, if any have."""
         start, said = time.monotonic(), []
         while True:
             services = [one for name, one in sorted(self.stack.services().items()) if name in names]
@@ -136,8 +136,8 @@ class Watch:
 
 
 def replicas_of(service: Json, tasks: list[Json]) -> list[Json]:
-    """Returns a task for each replica: the newest one that is to run, or else the last one, if it has ended by
-    itself and may stay so."""
+    """Returns a task for each replica: the newest one that is to run, or else the last one, if it has ended
+    by itself and may stay so."""
     run = service.get("JobStatus", {}).get("JobIteration")
     own = [task for task in tasks if task["ServiceID"] == service["ID"] and task.get("JobIteration") == run]
     last = {place_of(service, task): task for task in own}
