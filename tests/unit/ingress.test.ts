@@ -2,6 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { DROPLET, quiet, startRecording } from "./mocks";
 
+// Pulumi runs a program in its folder.
+const before = process.cwd();
+beforeAll(() => process.chdir(`${__dirname}/../../examples/ingress`));
+afterAll(() => process.chdir(before));
+
 test("examples/ingress: the load balancer alone reaches the services, and names lead to it", async () => {
   const world = await startRecording();
   const config = { domain: "example.org", sshFrom: "192.0.2.7/32" };
@@ -25,7 +30,7 @@ test("examples/ingress: the load balancer alone reaches the services, and names 
       port === "80" ? [{ protocol: "tcp", portRange: port, sourceLoadBalancerUids: ["ingress-id"] }] : [],
     );
 
-  const services = world.get("services");
+  const services = world.get("ingress-stack-deploy");
   expect(world.get("hello.example.org", "DnsRecord").inputs).toMatchObject({ name: "hello", type: "A" });
   expect(services.inputs.stdin).toContain("Host(`hello.example.org`)");
   expect(services.inputs.stdin).not.toContain("${");

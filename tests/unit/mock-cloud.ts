@@ -139,6 +139,7 @@ function stdout(
   }
   if (name.endsWith("-rotation")) return JSON.stringify(SECOND_TOKENS);
   if (name.endsWith("-members")) return members;
+  if (name.endsWith("-stack-deploy")) return JSON.stringify([{ name, image: "web", replicas: 1, ports: [] }]);
   if (name.endsWith("-unlock-key")) return "SWMKEY-1-demo";
   if (name.endsWith("-join"))
     return nodeIdOf(
