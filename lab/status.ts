@@ -28,6 +28,8 @@ export interface Status {
   readonly firewalls: readonly Listed[];
   readonly reserved_ips: readonly { ip: string }[];
   readonly volumes: readonly { id: string; name: string }[];
+  readonly volume_snapshots: readonly { id: string; name: string }[];
+  readonly nat_gateways: readonly { id: string; name: string }[];
   readonly load_balancers: readonly Listed[];
   readonly certificates: readonly { id: string; name: string }[];
   readonly domains: readonly { name: string }[];
@@ -55,6 +57,8 @@ export function ownNames(status: Status): string[] {
     ...status.firewalls.filter(own).map(({ name }) => `firewall ${name}`),
     ...status.reserved_ips.map(({ ip }) => `reserved IP ${ip}`),
     ...status.volumes.map(({ name }) => `block storage volume ${name}`),
+    ...status.volume_snapshots.map(({ name }) => `volume snapshot ${name}`),
+    ...status.nat_gateways.map(({ name }) => `NAT gateway ${name}`),
     ...status.load_balancers.filter(own).map(({ name }) => `load balancer ${name}`),
     ...status.certificates.map(({ name }) => `certificate ${name}`),
     ...status.domains.map(({ name }) => `domain ${name}`),
@@ -81,6 +85,8 @@ export function ownPaths(status: Status): string[] {
     tags,
   } = status;
   return [
+    ...status.volume_snapshots.map(({ id }) => `snapshots/${id}`),
+    ...status.nat_gateways.map(({ id }) => `vpc_nat_gateways/${id}`),
     ...load_balancers.filter(own).map(({ id }) => `load_balancers/${id}`),
     ...certificates.map(({ id }) => `certificates/${id}`),
     ...domains.map(({ name }) => `domains/${name}`),

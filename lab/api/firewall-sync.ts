@@ -102,7 +102,12 @@ export class FirewallSync {
         addresses: [publicAddress, privateAddress],
       })),
     );
-    return this.resolved.get(id) ?? { firewall: {}, key: "{}" };
+    const { firewall = {}, key = "{}" } = this.resolved.get(id) ?? {};
+    const droplet = this.store.droplets.get(id);
+    if (!droplet?.isPrivate) return { firewall, key };
+    const served = this.store.natGateways.all().flatMap(({ vpcs }) => vpcs);
+    const hasNat = served.some(vpc => vpc.vpc_uuid === droplet.vpcId && vpc.default_gateway);
+    return { firewall: { ...firewall, isolated: { hasNat } }, key: `${key} ${String(hasNat)}` };
   }
 
   private enqueue(): void {

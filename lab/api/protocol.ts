@@ -82,7 +82,12 @@ export function installProtocol(app: App, context: Context, options: ProtocolOpt
     if (status >= 500 && !(error instanceof ApiError)) {
       log(`${request.method} ${request.url} failed: ${messageOf(error)}`);
     }
-    return sendError(request, reply, status, status === 404 ? NOT_FOUND : error.message);
+    return sendError(
+      request,
+      reply,
+      status,
+      status === 404 && !(error instanceof ApiError) ? NOT_FOUND : error.message,
+    );
   });
   app.setNotFoundHandler((request, reply) => sendError(request, reply, 404, NOT_FOUND));
 }

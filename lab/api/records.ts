@@ -98,6 +98,8 @@ export interface DropletRecord {
   status: DropletStatus;
   /** Whether it is being removed. It is still listed until its host is gone. */
   deleting: boolean;
+  /** Whether it has no public network. `publicAddress` is then only its way to the lab's services, and no answer shows it. */
+  readonly isPrivate?: boolean;
   /** Whether it is only a record, without a machine. */
   readonly hostless?: boolean;
   /** If absent, it belongs to the project that every account has from the beginning. This holds for all resources. */
@@ -169,6 +171,21 @@ export interface VolumeRecord {
   readonly createdAt: string;
 }
 
+/** A snapshot of a volume, which may be gone. */
+export interface VolumeSnapshotRecord extends Pick<
+  VolumeRecord,
+  "id" | "name" | "region" | "size" | "filesystem" | "label" | "createdAt"
+> {
+  readonly volumeId: string;
+}
+
+/** A NAT gateway, in the API's own form. */
+export interface NatGatewayRecord {
+  readonly id: string;
+  readonly name: string;
+  readonly vpcs: readonly { readonly vpc_uuid: string; readonly default_gateway?: boolean }[];
+}
+
 /** A running or finished operation. */
 export interface ActionRecord {
   readonly id: number;
@@ -229,6 +246,8 @@ export interface State {
   firewalls: FirewallRecord[];
   reservedIps: ReservedIpRecord[];
   volumes: VolumeRecord[];
+  volumeSnapshots: VolumeSnapshotRecord[];
+  natGateways: NatGatewayRecord[];
   projects: ProjectRecord[];
   loadBalancers: LoadBalancerRecord[];
   certificates: CertificateRecord[];

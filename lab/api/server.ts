@@ -39,10 +39,12 @@ import { imageRoutes } from "./routes/images";
 import { keyRoutes } from "./routes/keys";
 import { labRoutes } from "./routes/lab";
 import { loadBalancerRoutes } from "./routes/load-balancers";
+import { natGatewayRoutes } from "./routes/nat-gateways";
 import { projectRoutes } from "./routes/projects";
 import { reservedIpRoutes } from "./routes/reserved-ips";
 import { tagRoutes } from "./routes/tags";
 import { volumeActionRoutes } from "./routes/volume-actions";
+import { volumeSnapshotRoutes } from "./routes/volume-snapshots";
 import { volumeRoutes } from "./routes/volumes";
 import { vpcRoutes } from "./routes/vpcs";
 import { seed } from "./seed";
@@ -145,11 +147,13 @@ export async function createApi(options: ApiOptions): Promise<Api> {
     keyRoutes,
     labRoutes,
     loadBalancerRoutes,
+    natGatewayRoutes,
     projectRoutes,
     reservedIpRoutes,
     tagRoutes,
     volumeActionRoutes,
     volumeRoutes,
+    volumeSnapshotRoutes,
     vpcRoutes,
   ]) {
     addRoutes(app, context);

@@ -139,7 +139,7 @@ function networksShape(context: Context, droplet: DropletRecord): Shape {
     gateway: IPV6_GATEWAY,
     type: "public",
   };
-  return { v4, v6: droplet.features.includes("ipv6") ? [v6] : [] };
+  return { v4: droplet.isPrivate ? v4.slice(0, 1) : v4, v6: droplet.features.includes("ipv6") ? [v6] : [] };
 }
 
 /** A firewall, with the droplets on which its rules are not in force yet. */

@@ -13,6 +13,7 @@ import type {
   DropletRecord,
   FirewallRecord,
   KeyRecord,
+  NatGatewayRecord,
   PoolRecord,
   ProjectRecord,
   ReservedIpRecord,
@@ -21,6 +22,7 @@ import type {
   State,
   TagRecord,
   VolumeRecord,
+  VolumeSnapshotRecord,
   VpcRecord,
 } from "./records";
 
@@ -80,6 +82,8 @@ function emptyState(): State {
     firewalls: [],
     reservedIps: [],
     volumes: [],
+    volumeSnapshots: [],
+    natGateways: [],
     projects: [],
     loadBalancers: [],
     certificates: [],
@@ -123,6 +127,8 @@ export class Store {
   public readonly firewalls: Collection<string, FirewallRecord>;
   public readonly reservedIps: Collection<string, ReservedIpRecord>;
   public readonly volumes: Collection<string, VolumeRecord>;
+  public readonly volumeSnapshots: Collection<string, VolumeSnapshotRecord>;
+  public readonly natGateways: Collection<string, NatGatewayRecord>;
   public readonly projects: Collection<string, ProjectRecord>;
   public readonly loadBalancers: Collection<string, LoadBalancerRecord>;
   public readonly certificates: Collection<string, CertificateRecord>;
@@ -149,6 +155,8 @@ export class Store {
     this.firewalls = new Collection(firewall => firewall.id, state.firewalls);
     this.reservedIps = new Collection(reserved => reserved.ip, state.reservedIps);
     this.volumes = new Collection(volume => volume.id, state.volumes);
+    this.volumeSnapshots = new Collection(snapshot => snapshot.id, state.volumeSnapshots);
+    this.natGateways = new Collection(gateway => gateway.id, state.natGateways);
     this.projects = new Collection(project => project.id, state.projects);
     this.loadBalancers = new Collection(balancer => balancer.id, state.loadBalancers);
     this.certificates = new Collection(certificate => certificate.id, state.certificates);
@@ -209,6 +217,8 @@ export class Store {
       firewalls: this.firewalls.all(),
       reservedIps: this.reservedIps.all(),
       volumes: this.volumes.all(),
+      volumeSnapshots: this.volumeSnapshots.all(),
+      natGateways: this.natGateways.all(),
       projects: this.projects.all(),
       loadBalancers: this.loadBalancers.all(),
       certificates: this.certificates.all(),

@@ -1,6 +1,4 @@
 /** The demo's program: the cluster of the stack's configuration, and a page on it. */
-import "../../components/stack-traces";
-
 import * as path from "node:path";
 
 import { outputsOf, SwarmCluster, SwarmStack } from "../../components";

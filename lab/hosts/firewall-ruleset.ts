@@ -36,7 +36,24 @@ export function renderRuleset(firewall: HostFirewall): string {
       "}",
     );
   }
+  if (firewall.isolated) lines.push(renderIsolation(firewall.isolated.hasNat));
   return `${lines.join("\n")}\n`;
+}
+
+/** Closes the public interface. The metadata service and the resolver, which the lab has there, stay within reach. */
+function renderIsolation(hasNat: boolean): string {
+  return `${TABLE} {
+  chain no_way_in {
+    type filter hook prerouting priority -151; policy accept;
+    iifname "eth0" ct state new drop
+  }
+  chain way_out {
+    type filter hook postrouting priority 49; policy accept;
+    ${METADATA}
+    udp dport 53 accept
+    oifname "eth0" ${hasNat ? "accept" : "drop"}
+  }
+}`;
 }
 
 function renderChain(direction: "inbound" | "outbound", rules: readonly HostRule[]): string[] {

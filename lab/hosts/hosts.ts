@@ -49,6 +49,8 @@ export interface HostVolumeSpec {
   readonly filesystem?: HostFilesystem;
   /** The file system's label; may be empty. */
   readonly label: string;
+  /** The id of a volume whose content it gets, in place of a new file system. */
+  readonly copyOf?: string;
 }
 
 /** A volume that a host has: a block device at `/dev/disk/by-id/scsi-0DO_Volume_NAME`. */
@@ -102,6 +104,8 @@ export interface HostRule {
  * interfaces.
  */
 export interface HostFirewall {
+  /** For a droplet without a public network: whether a NAT gateway lets it out. Nothing comes in there. */
+  readonly isolated?: { readonly hasNat: boolean };
   readonly rules?: { readonly inbound: readonly HostRule[]; readonly outbound: readonly HostRule[] };
 }
 

@@ -28,14 +28,18 @@ export class Volumes {
   public constructor(private readonly directory: string) {}
 
   /** Creates a volume. @throws If the file or the file system cannot be made. Nothing is left of the volume then. */
-  public async create({ id, size, filesystem, label }: HostVolumeSpec, report: Report): Promise<void> {
+  public async create(
+    { id, size, filesystem, label, copyOf }: HostVolumeSpec,
+    report: Report,
+  ): Promise<void> {
     const file = this.fileOf(id);
     await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
     await chmod(path.dirname(file), 0o700);
     try {
       await (await open(file, "w", 0o600)).close();
+      if (copyOf) await execa("cp", ["--sparse=always", this.fileOf(copyOf), file], { timeout: FORMAT_MS });
       await truncate(file, size * GIB);
-      if (filesystem !== undefined) {
+      if (filesystem !== undefined && !copyOf) {
         await ensurePrerequisites(NEEDS[filesystem], report);
         const [tool, ...options] = FORMATS[filesystem];
         const labelled = label === "" ? options : [...options, "-L", label];

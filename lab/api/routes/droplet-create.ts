@@ -89,6 +89,7 @@ interface Plan {
   readonly userData: string;
   readonly sshKeys: string[];
   readonly features: string[];
+  readonly isPrivate: boolean;
   readonly backupPolicy?: BackupPolicyRecord;
   readonly tags: string[];
   readonly volumeIds: string[];
@@ -112,8 +113,7 @@ function check({ store }: Context, body: CreateRequest): Plan {
   if (body.backup_policy !== undefined && body.backups !== true) {
     throw unprocessable("backup_policy is only allowed when backups are enabled.");
   }
-  if (body.public_networking === false)
-    throw unprocessable("The lab has no droplets without a public network.");
+  if (body.public_networking === false && body.ipv6) throw unprocessable("IPv6 needs a public network.");
   const tags = body.tags ?? [];
   tags.forEach(checkTagName);
   const keys = (body.ssh_keys ?? []).map(key => ({ key, record: findKey(store, key) }));
@@ -129,6 +129,7 @@ function check({ store }: Context, body: CreateRequest): Plan {
     userData,
     sshKeys: keys.flatMap(({ record }) => record?.publicKey.trim() ?? []),
     features: featuresOf(body),
+    isPrivate: body.public_networking === false,
     backupPolicy: body.backups === true ? readBackupPolicy(body.backup_policy) : undefined,
     tags,
     volumeIds: (body.volumes ?? []).map(volume => (typeof volume === "string" ? volume : volume.id)),

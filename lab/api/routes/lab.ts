@@ -167,6 +167,8 @@ function status(context: Context): Shape {
       public_address: publicAddress,
       seeded: isSeeded(store, "loadBalancers", id),
     })),
+    volume_snapshots: store.volumeSnapshots.all().map(({ id, name }) => ({ id, name })),
+    nat_gateways: store.natGateways.all().map(({ id, name }) => ({ id, name })),
     certificates: store.certificates.all().map(({ id, name }) => ({ id, name })),
     domains: store.domains.all().map(({ id }) => ({ name: id })),
     snapshots: store.snapshots.all().map(({ id, name }) => ({ id, name })),

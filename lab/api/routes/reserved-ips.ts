@@ -148,6 +148,7 @@ function assignable({ store, actions }: Context, id: number, reserved?: Reserved
   if (reserved !== undefined && reserved.region !== droplet.region) {
     throw unprocessable("The Droplet and the reserved IP must be in the same region.");
   }
+  if (droplet.isPrivate) throw unprocessable("The Droplet has no public network.");
   const holdsAnother = store.reservedIps
     .all()
     .some(other => other !== reserved && (other.dropletId === id || other.nextDropletId === id));

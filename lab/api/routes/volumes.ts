@@ -74,9 +74,9 @@ export function volumeRoutes(app: App, context: Context): void {
 
 async function create(context: Context, body: Static<typeof CreateBody>): Promise<VolumeRecord> {
   const { store, hosts } = context;
-  if (body.snapshot_id !== undefined && body.snapshot_id !== "") {
-    throw unprocessable("The lab has no snapshots of volumes.");
-  }
+  const snapshot = store.volumeSnapshots.get(body.snapshot_id ?? "");
+  if (body.snapshot_id && (snapshot?.region !== body.region || snapshot.size > body.size_gigabytes))
+    throw unprocessable("The region has no such snapshot, or the volume is smaller than it.");
   const filesystem =
     body.filesystem_type === undefined || body.filesystem_type === "" ? undefined : body.filesystem_type;
   const tags = body.tags ?? [];
@@ -88,17 +88,18 @@ async function create(context: Context, body: Static<typeof CreateBody>): Promis
     size: body.size_gigabytes,
     filesystem,
     label: body.filesystem_label ?? "",
+    ...(snapshot ? { filesystem: snapshot.filesystem, label: snapshot.label } : {}),
   };
   checkVolume(wanted);
   checkRoom(context, wanted);
-  await hosts.createVolume(wanted);
+  await hosts.createVolume({ ...wanted, copyOf: snapshot?.id });
   const volume: VolumeRecord = {
     ...wanted,
     description: body.description ?? "",
     tags: [...new Set(tags.map(name => ensureTag(store, name).name))],
     dropletId: null,
     nextDropletId: null,
-    mounted: false,
+    mounted: snapshot !== undefined,
     project: assignment(store),
     createdAt: timestamp(),
   };

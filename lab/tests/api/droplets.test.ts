@@ -174,7 +174,7 @@ test.each([
   ["an unknown VPC", { vpc_uuid: "1b0b8a3e-0000-4000-8000-000000000000" }],
   ["a bad tag", { tags: ["a b"] }],
   ["an unknown volume", { volumes: [{ id: "x" }] }],
-  ["no public network", { public_networking: false }],
+  ["IPv6 without a public network", { public_networking: false, ipv6: true }],
   ["a size that the region lacks", { size: "m-2vcpu-16gb", region: "tor1" }],
   ["a backup policy without backups", { backup_policy: { plan: "weekly", weekday: "SUN" } }],
   ["a backup policy without a plan", { backups: true, backup_policy: {} }],
