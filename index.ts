@@ -1,5 +1,3 @@
-import "./components/stack-traces";
-
 import { SwarmCluster } from "digitalocean-swarm";
 
 import { readConfig } from "./components/config";

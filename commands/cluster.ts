@@ -146,7 +146,7 @@ function isText(value: unknown): value is string {
 }
 
 function isNode(object: object): object is NodeOutput {
-  return has(object, "nodeId", "name", "hostname", "publicAddress", "role", "pool");
+  return has(object, "nodeId", "name", "hostname", "role", "pool") && "publicAddress" in object;
 }
 
 function isDockerApi(object: object): object is DockerApi {

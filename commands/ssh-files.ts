@@ -2,6 +2,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
+import { loginAddress } from "../components/nodes/node";
 import type { Bastion, Cluster } from "./cluster";
 
 /** The name for the manager that the control endpoint leads to. It can be used in place of a node's name. */
@@ -53,7 +54,7 @@ export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): strin
     ...nodes.map(node => ({
       ...common,
       alias: prefix + node.name,
-      address: node.publicAddress,
+      address: loginAddress(node),
       hostKeys: keysOf([node]),
     })),
   ];

@@ -1,5 +1,5 @@
 /** The public API of the package. `index.ts` adds what only earlier programs use. */
-export type { DockerApiOptions, RolloutOptions, SwarmClusterArgs } from "./args";
+export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
 export { type Fault, InvalidArgsError, UserError } from "./common/faults";
 export { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
@@ -21,7 +21,7 @@ export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
 export type { SwarmArgs, SwarmHosts, SwarmSsh } from "./swarm/args";
-export type { BackupOptions, RestoreOptions } from "./swarm/backup/args";
+export type { BackupOptions, RestoreOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 export type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 export { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./swarm/options";
 export { Swarm } from "./swarm/swarm";

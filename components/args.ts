@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ControlEndpoint, FirewallOptions, VpcOptions } from "./network/args";
 import type { DaemonOptions, ManagerPoolOptions, SecurityUpdates, WorkerPoolOptions } from "./nodes/args";
 import type { SshOptions } from "./ssh/args";
-import type { BackupOptions } from "./swarm/backup/args";
+import type { BackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import type { SwarmOptions, Timeouts } from "./swarm/options";
 
 /** Settings of the managers' Docker API over TLS. `firewall.dockerApiFrom` turns it on. */
@@ -23,6 +23,15 @@ export interface RolloutOptions {
    * @default one, or a twentieth of the pool if it has more than 20 workers
    */
   readonly parallel?: number;
+}
+
+/** Removal of images that no container uses any more. */
+export interface ImageCleanupOptions {
+  /**
+   * A node removes an image that none of its containers has used for so many days, if its registry still has it. 1 to 3650, or
+   * 0 to keep all images. Running nodes get a change in place, without a restart. @default 14
+   */
+  readonly days?: number;
 }
 
 /**
@@ -60,6 +69,12 @@ export interface SwarmClusterArgs {
    * cannot be replaced. Choose it before the first `up`, and do not change it later. @default "reservedIp"
    */
   readonly controlEndpoint?: ControlEndpoint;
+  /**
+   * A reserved IP that your account has in this region, as the control address. The first manager takes it from the droplet that
+   * holds it, and `pulumi destroy` leaves it in the account. In a running cluster you can name only its present control address.
+   * @default the cluster creates one
+   */
+  readonly reservedIp?: pulumi.Input<string>;
   /** Certificates of the Docker API over TLS, which `firewall.dockerApiFrom` turns on. */
   readonly dockerApi?: DockerApiOptions;
   /** Keys, port and user for SSH, and a bastion. */
@@ -68,6 +83,10 @@ export interface SwarmClusterArgs {
   readonly swarm?: SwarmOptions;
   /** Backups of the swarm's state. @default none */
   readonly backup?: BackupOptions;
+  /** Snapshots of all `volumes` on a schedule. @default none */
+  readonly volumeSnapshots?: VolumeSnapshotOptions;
+  /** Removal of old images from the nodes. */
+  readonly imageCleanup?: ImageCleanupOptions;
   /**
    * Version of the Docker engine: `any` (the engine that the image has, or else Docker's newest), `distribution` (the
    * package docker.io of Debian or Ubuntu), or a version such as `28.5.1`. With the last two, a new node replaces any

@@ -1,3 +1,5 @@
+import "./stack-traces";
+
 export * from "./api";
 // These replace the exports of the same names in `api.ts`, and also accept what earlier programs pass.
 export {

@@ -3,5 +3,7 @@
  * of `package.json`. Users of Node.js get the compiled package by its `exports`. `Swarm` is for programs in TypeScript only:
  * its arguments are resources.
  */
+import "./stack-traces";
+
 export { SwarmStack } from "./stack/swarm-stack";
 export { SwarmCluster } from "./swarm-cluster";

@@ -2,24 +2,22 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
-import { checkTrigger, integer, parseWord, Reader, type Report } from "./common/reader";
+import { checkTrigger, integer, Reader, type Report } from "./common/reader";
 import { type NetworkSettings, resolveNetwork } from "./network/resolve";
-import { SecurityUpdates } from "./nodes/args";
-import { parseCloudInit } from "./nodes/cloud-init";
-import { parseDaemon } from "./nodes/daemon";
 import type { WantedNode } from "./nodes/node";
-import { checkName, resolveNodes } from "./nodes/resolve";
-import { DOCKER_MIRROR, type HostSoftware } from "./nodes/user-data";
+import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
+import { resolvePoolSoftware, resolveSoftware } from "./nodes/software";
+import type { HostSoftware } from "./nodes/user-data";
 import { deadAgent } from "./ssh/agent";
 import { checkSsh } from "./ssh/keys";
 import { resolveSsh, type SshSettings } from "./ssh/resolve";
 import { type BackupSettings, resolveBackup } from "./swarm/backup/resolve";
+import { resolveSnapshots, type SnapshotSettings } from "./swarm/backup/snapshots";
+import type { CleanupSettings } from "./swarm/image-cleanup-state";
 import { resolveSwarm, type SwarmSettings } from "./swarm/resolve";
 import type { RolloutSettings } from "./swarm/software";
 import { CLUSTER } from "./table";
 
-/** The form of `dockerMirror`, which becomes part of a line of apt's sources. */
-const MIRROR = /^https?:\/\/([a-z0-9.-]+|\[[0-9a-f:.]+\])(:\d{1,5})?(\/[\w.~-]+)*$/i;
 const PROJECT = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const TAG = /^[a-zA-Z0-9_:-]{1,255}$/;
 
@@ -37,7 +35,11 @@ export interface ClusterSettings {
   readonly network: NetworkSettings;
   readonly swarm: SwarmSettings;
   readonly ssh: SshSettings;
-  readonly software: HostSoftware;
+  /** The software of each pool's hosts, by the pool's name. The managers come first. */
+  readonly software: Readonly<Record<string, HostSoftware>>;
+  readonly imageCleanup: CleanupSettings;
+  /** `undefined` without snapshots of volumes. */
+  readonly snapshots?: SnapshotSettings;
   /** The part of the software settings that is changed on running nodes, too. */
   readonly rollout: RolloutSettings;
   /** Further tags of the droplets, beside the cluster's own. */
@@ -80,6 +82,17 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   integer(renewal, [0, 1e9], reader.at("dockerApi.renewal"));
   const { maintenance, parallel } = resolveRollout(reader, args);
   const software = resolveSoftware(reader, args, maintenance);
+  const pools = Object.entries({ [MANAGERS]: args.managers, ...args.workers }).map(([key, pool]) => {
+    const path = key === MANAGERS ? "managers" : `workers.${key}`;
+    return [key, resolvePoolSoftware(reader, path, pool, software)] as const;
+  });
+  const differing = pools.filter(
+    ([, own]) => own.dockerVersion !== software.dockerVersion || own.daemon !== software.daemon,
+  );
+  const { days } = args.imageCleanup ?? {};
+  integer(days, [0, 3650], reader.at("imageCleanup.days"));
+  const snapshots = args.volumeSnapshots && resolveSnapshots(reader, args.volumeSnapshots);
+  checkPrivatePools(reader, args);
   reader.faults.push(...deadAgent());
   reader.raise();
   return {
@@ -92,8 +105,11 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     swarm,
     backup,
     ssh,
-    software,
+    software: Object.fromEntries(pools),
+    imageCleanup: { days: days ?? 14, isDefault: days === undefined },
+    snapshots,
     rollout: {
+      pools: Object.fromEntries(differing),
       dockerVersion: software.dockerVersion,
       dockerMirror: software.dockerMirror,
       daemon: software.daemon,
@@ -120,29 +136,23 @@ function resolveRollout(
   };
 }
 
-function resolveSoftware(reader: Reader, args: SwarmClusterArgs, maintenance: string): HostSoftware {
-  return {
-    maintenance,
-    dockerVersion: reader.read("dockerVersion", args.dockerVersion ?? "any", (version, report) => {
-      if (!/^(any|distribution|\d+\.\d+\.\d+)$/.test(version))
-        report(`"${version}" is none of \`any\`, \`distribution\` or a version such as \`28.5.1\``);
-      return version;
-    }),
-    dockerMirror: reader.read("dockerMirror", args.dockerMirror ?? DOCKER_MIRROR, (mirror, report) => {
-      if (!MIRROR.test(mirror))
-        report(
-          `"${mirror}" is not the address of a mirror of \`${DOCKER_MIRROR}\`: http or https, without credentials and without a slash at the end`,
-        );
-      return mirror;
-    }),
-    securityUpdates: reader.read(
-      "securityUpdates",
-      args.securityUpdates ?? "image",
-      parseWord(Object.values(SecurityUpdates)),
-    ),
-    daemon: reader.read("daemon", args.daemon ?? {}, parseDaemon),
-    cloudInit: reader.read("cloudInit", args.cloudInit ?? "", parseCloudInit),
-  };
+/** Reports settings that a pool without public addresses cannot have. */
+function checkPrivatePools(reader: Reader, { workers = {}, ssh, swarm = {} }: SwarmClusterArgs): void {
+  for (const [name, pool] of Object.entries(workers)) {
+    if (pool.publicAddress !== false) continue;
+    const report = reader.at(`workers.${name}.publicAddress`);
+    if (!ssh?.proxy)
+      report("is false, so this program cannot reach the nodes: name a bastion in their VPC in `ssh.proxy`");
+    const conflicts = {
+      reservedIps: pool.reservedIps,
+      ipv6: [pool, ...Object.values(pool.nodes ?? {})].some(({ ipv6 }) => ipv6 === true),
+      "swarm.advertise": swarm.advertise === "public",
+      "swarm.listen": swarm.listen === "public",
+      "swarm.dataPath": swarm.dataPath === "public",
+    };
+    for (const [key, isSet] of Object.entries(conflicts))
+      if (isSet) report(`is false, and \`${key}\` needs a public address: remove one of the two`);
+  }
 }
 
 function parseProject(id: string, report: Report): string {

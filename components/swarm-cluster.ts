@@ -9,7 +9,7 @@ import { warnOfSameNames } from "./nodes/droplet-names";
 import type { NodeOutput, SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
-import { MANAGERS } from "./nodes/resolve";
+import type { HostSoftware } from "./nodes/user-data";
 import { outputsOf } from "./outputs";
 import { resolve } from "./resolve";
 import { type AccessOutput, CLUSTERS_BY_ACCESS } from "./ssh/access";
@@ -86,8 +86,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
       if (ranges.some(isWorld))
         void pulumi.log.warn("firewall.sshFrom opens SSH to the world; your own address is enough", this);
     });
-    pulumi.output(software.daemon).apply(daemon => {
-      const warning = warningOf(daemon);
+    pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
+      const warning = daemons.map(warningOf).find(Boolean);
       if (warning) void pulumi.log.warn(warning, this);
     });
 
@@ -107,7 +107,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const sshKeys = pulumi
       .all([ssh.fingerprint, args.ssh?.additionalKeys ?? []])
       .apply(([own, others]) => [own, ...others.map(String)]);
-    const pool = (key: string) =>
+    const pool = ([key, ofPool]: [string, HostSoftware]) =>
       new NodePool(
         `${name}-${key}`,
         {
@@ -117,15 +117,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
           vpcId: network.vpcId,
           tags,
           sshKeys,
-          software,
+          software: ofPool,
           ports: swarmSettings.ports,
           user: settings.ssh.user,
           firewall: network.firewall,
         },
         child,
       );
-    const managers = pool(MANAGERS);
-    const workers = Object.keys(args.workers ?? {}).map(pool);
+    const [managers, ...workers] = Object.entries(software).map(pool) as [NodePool, ...NodePool[]];
     if (settings.project !== undefined)
       assignToProject(name, settings.project, [managers, ...workers], child);
     // `resolve` refuses a cluster without managers.
@@ -142,12 +141,18 @@ export class SwarmCluster extends pulumi.ComponentResource {
         deletedWith: network.tag,
         dockerApi: settings.dockerApi,
         backup: settings.backup,
+        snapshots: settings.snapshots && {
+          ...settings.snapshots,
+          volumes: workers.flatMap(({ volumes }) => volumes),
+        },
+        imageCleanup: settings.imageCleanup,
         settings: swarmSettings,
         rollout: settings.rollout,
         sshFrom: settings.network.firewall.sshFrom,
       },
       child,
     );
+    for (const address of workers.flatMap(({ addresses }) => addresses)) address.assign(swarm.settled);
 
     this.clusterId = swarm.clusterId;
     this.managers = swarm.managers;

@@ -2,10 +2,9 @@
  * Lists every argument: the kind of its value, and whether it must be a plain value. Those of nodes, SSH and the swarm
  * are in the table.ts of their folders. The code that uses an argument checks which values are valid.
  */
-import type { RolloutOptions, SwarmClusterArgs } from "./args";
+import type { ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 import {
   all,
-  anything,
   type Argument,
   type Keys,
   keys,
@@ -20,9 +19,10 @@ import {
   word,
 } from "./common/kinds";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
-import { type DaemonOptions, type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
-import { POOL, WORKERS } from "./nodes/table";
+import { type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
+import { POOL, SOFTWARE, WORKERS } from "./nodes/table";
 import { SSH } from "./ssh/table";
+import type { VolumeSnapshotOptions } from "./swarm/backup/args";
 import { SWARM } from "./swarm/table";
 
 /** A CIDR range. A single address becomes a range of one. */
@@ -63,25 +63,25 @@ export const CLUSTER = {
   ),
   vpc: keys(all(text, "id", "range") satisfies Keys<VpcOptions>),
   controlEndpoint: now(word(ControlEndpoint)),
+  reservedIp: text,
   dockerApi: SWARM.dockerApi,
   ssh: SSH,
   swarm: SWARM.options,
   backup: SWARM.backup,
-  dockerVersion: { ...slug, form: written => written.toLowerCase().replace(/^v(?=\d)/, "") },
+  volumeSnapshots: keys({
+    token: needed(text, "see docs/backups.md"),
+    ...all(text, "schedule", "apiEndpoint"),
+    keep: now(number),
+  } satisfies Keys<VolumeSnapshotOptions>),
+  imageCleanup: {
+    ...keys({ days: now(number) } satisfies Keys<ImageCleanupOptions>),
+    hint: "say after how many days by `{ days: 14 }`, or turn it off by `{ days: 0 }`",
+  },
+  ...SOFTWARE,
   dockerMirror: { ...text, form: written => written.replace(/\/+$/, "") },
   maintenance: now(text),
   rollout: keys({ parallel: now(number) } satisfies Keys<RolloutOptions>),
   securityUpdates: word(SecurityUpdates),
-  daemon: {
-    ...keys({
-      ...all(text, "logDriver", "metricsAddress"),
-      ...all(names(text), "logOptions", "labels"),
-      ...all(list(text), "registryMirrors", "insecureRegistries"),
-      raw: anything,
-    } satisfies Keys<DaemonOptions>),
-    isLate: true,
-  },
-  cloudInit: text,
   tags: list(text),
   project: text,
   timeouts: SWARM.timeouts,

@@ -97,7 +97,7 @@ async function checkPlaces(api: Api, { region, sizes }: Wanted): Promise<Check[]
 }
 
 /** Checks whether the account's limits leave room for the cluster. It skips a cluster that exists, as that has its droplets. */
-async function checkRoom(api: Api, account: Account, { droplets }: Wanted): Promise<Check[]> {
+async function checkRoom(api: Api, account: Account, { droplets, reservedIps }: Wanted): Promise<Check[]> {
   if (droplets === 0) return [];
   const [machines, addresses] = await Promise.all([
     api.ask("GET", "droplets"),
@@ -113,7 +113,7 @@ async function checkRoom(api: Api, account: Account, { droplets }: Wanted): Prom
     room("droplets", droplets, totalOf(machines), account.droplet_limit),
     ...(account.reserved_ip_limit === undefined
       ? []
-      : [room("reserved IPs", 1, totalOf(addresses), account.reserved_ip_limit)]),
+      : [room("reserved IPs", reservedIps, totalOf(addresses), account.reserved_ip_limit)]),
   ];
 }
 

@@ -12,6 +12,8 @@ export interface Wanted {
   readonly sizes: readonly string[];
   /** The number of droplets that are to be made. It is 0 if the cluster exists. */
   readonly droplets: number;
+  /** The number of reserved IPs that a new cluster creates. */
+  readonly reservedIps: number;
   readonly sshFrom?: readonly string[];
   readonly ssh: {
     readonly publicKey?: string;
@@ -24,6 +26,7 @@ export interface Wanted {
 interface Pool {
   readonly count?: number | string;
   readonly size?: string;
+  readonly reservedIps?: boolean;
   readonly nodes?: Readonly<Record<string, { readonly size?: string }>>;
 }
 
@@ -55,10 +58,17 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
     endpoint: text(config["digitalocean:apiEndpoint"]?.value) ?? env.DIGITALOCEAN_API_URL,
     region: text(own.region)?.trim().toLowerCase(),
     sizes: [...new Set(sizes.length > 0 ? sizes : [DEFAULT_SIZE])],
-    droplets: pools.reduce((sum, { count = 0 }) => sum + Number(count), 0),
+    droplets: nodesIn(pools),
+    reservedIps:
+      nodesIn(pools.filter(pool => pool.reservedIps)) +
+      (own.reservedIp || own.controlEndpoint === "firstManager" ? 0 : 1),
     sshFrom: sshFrom === undefined ? undefined : [sshFrom].flat().flatMap(rangesOf),
     ssh: own.ssh ?? {},
   };
+}
+
+function nodesIn(pools: readonly Pool[]): number {
+  return pools.reduce((sum, { count = 0 }) => sum + Number(count), 0);
 }
 
 /** Returns CIDR ranges as the program reads them: a single address is a range of one. */

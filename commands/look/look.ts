@@ -31,6 +31,8 @@ export interface SwarmView {
   readonly ended: readonly EngineTask[];
   /** The time by which there must be another backup: two turns of the schedule after the last one. Missing without backups. */
   readonly backupDue?: Date;
+  /** The same for the snapshots of volumes. */
+  readonly snapshotsDue?: Date;
 }
 
 /** The state of a host, as it was found over SSH. */
@@ -100,6 +102,7 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
     throw new Error(message.includes("leader") ? "the swarm has no leader" : message);
   };
   const due = told.get("backup-due");
+  const snapshotsDue = told.get("snapshots-due");
   const ingress = json(told, "ingress") as EngineNetwork | undefined;
   return {
     from,
@@ -110,6 +113,7 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
     ended: told.has("ended") ? (list("ended") as readonly EngineTask[]) : [],
     ingress: ingress?.IPAM?.Config?.[0]?.Subnet,
     ...(due ? { backupDue: new Date(due) } : {}),
+    ...(snapshotsDue ? { snapshotsDue: new Date(snapshotsDue) } : {}),
   };
 }
 

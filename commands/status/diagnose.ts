@@ -42,7 +42,9 @@ export function diagnose(cluster: Cluster, look: Look, now = new Date()): Findin
     ];
   return [
     ...ofSwarm(cluster, look),
-    ...(swarm ? [...ofBackups(swarm, now), ...ofIngress(swarm)] : []),
+    ...(swarm
+      ? [...ofBackups(swarm, "backup", now), ...ofBackups(swarm, "snapshots", now), ...ofIngress(swarm)]
+      : []),
     ...cluster.nodes.flatMap(node => {
       const host = look.hosts.get(node.name) ?? { fault: "nobody asked it" };
       const findings = "fault" in host ? [] : ofHost(node.name, host.view, now);
@@ -83,15 +85,21 @@ function ofSwarm({ clusterId, controlEndpoint }: Cluster, { swarm, controlFault,
   ];
 }
 
-function ofBackups(swarm: SwarmView, now: Date): Finding[] {
-  if (!swarm.backupDue || now <= swarm.backupDue) return [];
-  const last = backupOf(swarm);
+const MISSED = {
+  backup: "two turns of the backups' schedule went by without a backup",
+  snapshots: "two turns of the snapshots' schedule went by without a snapshot of each volume",
+};
+
+function ofBackups(swarm: SwarmView, kind: keyof typeof MISSED, now: Date): Finding[] {
+  const due = swarm[`${kind}Due`];
+  if (!due || now <= due) return [];
+  const last = backupOf(swarm, kind);
   const state = last ? `the last one is ${span(now.getTime() - last.getTime())} old` : "none is known";
   return [
     {
       about: "swarm",
-      what: `two turns of the backups' schedule went by without a backup: ${state}`,
-      todo: "`journalctl -u digitalocean-swarm-backup` on the managers names the reason",
+      what: `${MISSED[kind]}: ${state}`,
+      todo: `\`journalctl -u digitalocean-swarm-${kind}\` on the managers names the reason`,
     },
   ];
 }

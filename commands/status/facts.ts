@@ -2,9 +2,6 @@
 import type { EngineNode, EngineService, EngineTask } from "../look/engine-objects";
 import type { Share, SwarmView } from "../look/look";
 
-/** The label of a node with the time of the last backup of the swarm's state there, in ISO format. */
-const BACKUP_LABEL = "digitalocean-swarm.backup";
-
 /** The managers' raft. The swarm can only be changed while more than half of the voters are reachable. */
 export interface Raft {
   readonly voters: number;
@@ -65,10 +62,10 @@ export function ingressOf({ ingress = "/32", nodes, services }: SwarmView): Shar
   return { total, free: total - used };
 }
 
-/** Returns the time of the last backup of the swarm's state, or `undefined` if no node has the label. */
-export function backupOf({ nodes }: SwarmView): Date | undefined {
+/** Returns the time of the last backup of the swarm's state, or of the last snapshots of all volumes, if a node has noted one. */
+export function backupOf({ nodes }: SwarmView, kind: "backup" | "snapshots"): Date | undefined {
   const times = nodes
-    .map(({ Spec }) => Date.parse(Spec.Labels?.[BACKUP_LABEL] ?? ""))
+    .map(({ Spec }) => Date.parse(Spec.Labels?.[`digitalocean-swarm.${kind}`] ?? ""))
     .filter(time => !Number.isNaN(time));
   return times.length === 0 ? undefined : new Date(Math.max(...times));
 }

@@ -46,6 +46,8 @@ export interface StatusReport {
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
+  /** ISO time at which all volumes last got a snapshot. */
+  readonly snapshots?: string;
   readonly findings: readonly Finding[];
 }
 
@@ -58,7 +60,13 @@ export function reportOn(cluster: Cluster, look: Look, now = new Date()): Status
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
     services: swarm ? servicesOf(swarm) : [],
-    ...(swarm ? { raft: raftOf(swarm), backup: backupOf(swarm)?.toISOString() } : {}),
+    ...(swarm
+      ? {
+          raft: raftOf(swarm),
+          backup: backupOf(swarm, "backup")?.toISOString(),
+          snapshots: backupOf(swarm, "snapshots")?.toISOString(),
+        }
+      : {}),
     findings,
   };
 }
@@ -142,14 +150,17 @@ export function textOf(report: StatusReport, now = new Date()): string {
   ].join("\n");
 }
 
-function headOf({ nodes, raft, backup }: StatusReport, now: Date): string {
+function headOf({ nodes, raft, backup, snapshots }: StatusReport, now: Date): string {
   const count = (role: string) => nodes.filter(node => node.role === role).length;
   const some = (number: number, what: string) => `${number} ${what}${number === 1 ? "" : "s"}`;
   const state = backup
     ? `The swarm's state was backed up ${span(now.getTime() - Date.parse(backup))} ago.`
     : "No backup of the swarm's state is known.";
+  const volumes = snapshots
+    ? ` The volumes were saved ${span(now.getTime() - Date.parse(snapshots))} ago.`
+    : "";
   const members = `${some(count("manager"), "manager")} and ${some(count("worker"), "worker")}.`;
-  return raft ? `${members} ${quorum(raft)} ${state}` : members;
+  return raft ? `${members} ${quorum(raft)} ${state}${volumes}` : members;
 }
 
 function quorum({ voters, reachable, mayFail }: Raft): string {

@@ -2,9 +2,9 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
-import { formerly } from "../common/former-urns";
 import { isPlain, map } from "../common/reader";
 import { ControlEndpoint } from "./args";
+import { controlAddress } from "./control-address";
 import { type Firewall, inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
 import type { SwarmPorts } from "./ports";
 import type { NetworkSettings } from "./resolve";
@@ -49,15 +49,8 @@ export class Network extends pulumi.ComponentResource {
     this.isNew = this.tag.name.apply(tag => hasNoDroplet(tag, child));
     if (args.vpc) this.vpc = vpcFor(args.subject, name, { ...args, ...args.vpc }, child);
     this.vpcId = this.vpc?.id ?? vpcOfDroplets(name, this.tag.name, this.isNew, child);
-    if (args.controlEndpoint === ControlEndpoint.ReservedIp) {
-      const control = `${name}-control`;
-      this.reservedIp = new digitalocean.ReservedIp(
-        control,
-        { region: args.region },
-        // Another resource assigns the address to a droplet. This one must not take it away again.
-        { ...child, ignoreChanges: ["dropletId"], aliases: [formerly("reservedIp", control, this)] },
-      );
-    }
+    if (args.controlEndpoint === ControlEndpoint.ReservedIp)
+      this.reservedIp = controlAddress(`${name}-control`, args, this);
     const { firewall, ports } = args;
     const control = this.reservedIp && pulumi.interpolate`${this.reservedIp.ipAddress}/32`;
     needTags(args.subject, firewall, child);

@@ -1,3 +1,5 @@
+import { isIPv4 } from "node:net";
+
 import * as pulumi from "@pulumi/pulumi";
 
 import { map, oneOf, type Reader, type Report } from "../common/reader";
@@ -23,32 +25,45 @@ export interface NetworkSettings {
   readonly vpc?: VpcOptions;
   readonly firewall: Firewall;
   readonly controlEndpoint: ControlEndpoint;
+  /** A reserved IP of the account, if that is to be the control address. */
+  readonly reservedIp?: pulumi.Input<string>;
   /** Whether the Docker API is on, as `firewall.dockerApiFrom` lets somebody reach it. */
   readonly servesDockerApi: boolean;
 }
 
-/** Reads `firewall`, `vpc` and `controlEndpoint`. */
+/** Reads `firewall`, `vpc`, `controlEndpoint` and `reservedIp`. */
 export function resolveNetwork(
   reader: Reader,
   {
     firewall,
     vpc,
+    reservedIp,
     controlEndpoint = ControlEndpoint.ReservedIp,
   }: {
     readonly firewall: FirewallOptions;
     readonly vpc?: VpcOptions;
     readonly controlEndpoint?: ControlEndpoint;
+    readonly reservedIp?: pulumi.Input<string>;
   },
   ports: SwarmPorts,
   addressPools: pulumi.Input<readonly string[]>,
 ): NetworkSettings {
   oneOf(controlEndpoint, Object.values(ControlEndpoint), reader.at("controlEndpoint"));
+  if (reservedIp !== undefined && controlEndpoint === ControlEndpoint.FirstManager)
+    reader.fault("reservedIp", "is not used with `controlEndpoint: firstManager`: remove one of the two");
   return {
     controlEndpoint,
+    ...(reservedIp === undefined ? {} : { reservedIp: reader.read("reservedIp", reservedIp, parseAddress) }),
     firewall: resolveFirewall(reader, firewall, ports, controlEndpoint === ControlEndpoint.ReservedIp),
     ...(vpc ? { vpc: resolveVpc(reader, vpc, addressPools) } : {}),
     servesDockerApi: (firewall.dockerApiFrom ?? []).length > 0,
   };
+}
+
+function parseAddress(address: string, report: Report): string {
+  if (!isIPv4(address))
+    report(`"${address}" is not an IPv4 address: \`doctl compute reserved-ip list\` shows yours`);
+  return address;
 }
 
 function resolveVpc(

@@ -89,15 +89,37 @@ export interface PoolOptions extends NodeOptions {
   readonly skip?: number[];
   /** Settings of single nodes that differ from the pool's, by node number. @default {} */
   readonly nodes?: Record<string, NodeOptions>;
+  /** Version of this pool's engines. It takes the same values as the cluster's, and a change rolls likewise. @default the cluster's */
+  readonly dockerVersion?: pulumi.Input<string>;
+  /**
+   * Settings of this pool's engines, on top of the cluster's. `labels` and `raw` are merged by key. `logDriver` or `logOptions`
+   * replaces both of the cluster's. A change drains and restarts only this pool's nodes. @default none
+   */
+  readonly daemon?: DaemonOptions;
+  /**
+   * Steps for the first boot of this pool's nodes, after the cluster's `cloudInit`. Lists are appended, and other keys replace the
+   * cluster's. A change takes effect with the next `revision`. @default none
+   */
+  readonly cloudInit?: pulumi.Input<string>;
 }
 
 /** A block storage volume of each node of a pool. */
 export interface VolumeOptions {
   /**
    * Size in GiB, 1 to 16384. A volume can be made larger in place, but never smaller. Its file system gets the new size
-   * when the node is replaced, or if you run `resize2fs` on the node.
+   * when the node is replaced, or if you run `resize2fs` on the node. An empty volume needs it. @default that of `snapshot`
    */
-  readonly size: pulumi.Input<number>;
+  readonly size?: pulumi.Input<number>;
+  /**
+   * Id of a volume snapshot in this region. Each node's volume begins as a copy of it. Giving it to a volume that exists is
+   * refused, as that would lose its data. You may remove it later, if you give `size`. @default none
+   */
+  readonly snapshot?: pulumi.Input<string>;
+  /**
+   * Id of a volume that your account has in this region, for a pool of one node. It must have a file system, and no other droplet.
+   * It is never formatted or deleted. A change takes effect with the next `revision`. @default none
+   */
+  readonly existing?: pulumi.Input<string>;
 }
 
 /** A pool of workers. */
@@ -113,6 +135,16 @@ export interface WorkerPoolOptions extends PoolOptions {
    * `revision` in the same edit; `{}` removes all volumes. @default none
    */
   readonly volumes?: Record<string, VolumeOptions>;
+  /**
+   * Whether the nodes have a public address. Without one, they need `ssh.proxy` in their VPC, and a NAT gateway or a proxy to get
+   * packages and images. A change takes effect with the next `revision`. @default true
+   */
+  readonly publicAddress?: boolean;
+  /**
+   * Whether each node has a reserved IP, the output `reservedIp`. It belongs to the node's number: a new droplet gets it when it
+   * has joined. A change is applied in place. If you turn it off or scale the node away, the address is lost. @default false
+   */
+  readonly reservedIps?: boolean;
 }
 
 /** The pool of managers. */

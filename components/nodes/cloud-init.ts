@@ -1,4 +1,4 @@
-import { isMap, parseDocument, type Tags } from "yaml";
+import type * as Yaml from "yaml";
 
 import type { Report } from "../common/reader";
 
@@ -16,7 +16,7 @@ export interface Extra {
  */
 const YAML = {
   version: "1.1",
-  customTags: (tags: Tags) => tags.filter(tag => typeof tag !== "object" || !OTHER.test(tag.tag)),
+  customTags: (tags: Yaml.Tags) => tags.filter(tag => typeof tag !== "object" || !OTHER.test(tag.tag)),
 } as const;
 const OTHER = /:(binary|omap|pairs|set|timestamp)$/;
 /** DigitalOcean takes 64 KiB of user data. The program's own part has less than 16 KiB. */
@@ -62,7 +62,7 @@ export function cloudConfig(config: object): string {
  *
  * @throws if both have the same key and it is not a list. `parseCloudInit` refuses such keys before.
  */
-export function withExtra(own: Readonly<Record<string, unknown>>, extra: Extra["config"]): object {
+export function withExtra(own: Readonly<Record<string, unknown>>, extra: Extra["config"]): Extra["config"] {
   const added = Object.entries(extra).map(([key, value]) => {
     const ours = own[key];
     if (ours === undefined) return [key, value];
@@ -77,6 +77,31 @@ export function withExtra(own: Readonly<Record<string, unknown>>, extra: Extra["
 export function parseCloudInit(text: string, report: Report): Extra {
   const lines = text.replaceAll("\r\n", "\n");
   const extra = lines.startsWith("#!") ? { config: {}, script: lines } : parseConfig(lines, report);
+  return checkSize(extra, report);
+}
+
+/** Returns a cluster's steps, followed by a pool's own. Lists are appended, and other keys of the pool replace the cluster's. */
+export function mergeExtras(common: Extra, own: Extra, report: Report): Extra {
+  const kept = Object.entries(common.config).filter(
+    ([key, value]) => !(key in own.config) || (Array.isArray(value) && Array.isArray(own.config[key])),
+  );
+  const config = withExtra(Object.fromEntries(kept), own.config);
+  if (!common.script || !own.script)
+    return checkSize({ config, script: common.script || own.script }, report);
+  // Each script has a file of its own, as their interpreters may differ.
+  const files = Object.entries({ cluster: common.script, pool: own.script }).map(([name, content]) => ({
+    path: `/usr/local/sbin/digitalocean-swarm-extra-${name}`,
+    permissions: "0700",
+    content,
+  }));
+  const script = scriptOf(
+    files.map(({ path }) => path),
+    report,
+  );
+  return checkSize({ config: withExtra(config, { write_files: files }), script }, report);
+}
+
+function checkSize(extra: Extra, report: Report): Extra {
   const bytes = Buffer.byteLength(cloudConfig(extra));
   if (bytes > MOST_BYTES) report(`takes ${bytes} bytes of the user data, which has room for ${MOST_BYTES}`);
   return extra;
@@ -91,6 +116,9 @@ function parseConfig(text: string, report: Report): Extra {
     );
     return none;
   }
+  // Most programs have no cloud-config, and start sooner without the parser.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const { isMap, parseDocument } = require("yaml") as typeof Yaml;
   const document = parseDocument(text, YAML);
   const [error] = [...document.errors, ...document.warnings];
   if (error) {

@@ -87,6 +87,18 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
   return { defaults: asksForLogs ? {} : logs, wanted };
 }
 
+/** Returns a cluster's settings with a pool's own on top. Labels are merged by key. */
+export function mergeDaemons(common: Daemon, own: Daemon): Daemon {
+  const labels = [common, own].flatMap(({ wanted }) => (wanted.labels ?? []) as string[]);
+  const byKey = new Map(labels.map(label => [label.split("=")[0], label]));
+  const wanted = {
+    ...common.wanted,
+    ...own.wanted,
+    ...(byKey.size > 0 ? { labels: [...byKey.values()] } : {}),
+  };
+  return { defaults: "log-driver" in wanted ? {} : common.defaults, wanted };
+}
+
 /**
  * Returns a warning about settings that break only some versions of the engine. The program may not know which version a
  * node has, as the image can decide that.

@@ -26,8 +26,12 @@ export function warnOfIgnoredEdits(
     Object.fromEntries(KEPT.map(key => [key, settings[key]]));
   pulumi
     .all([
-      { ...of(droplet), ...(attached ? { volumes: attached } : {}) },
-      { ...of(wanted), ...(names ? { volumes: names } : {}) },
+      {
+        ...of(droplet),
+        publicAddress: droplet.ipv4Address.apply(Boolean),
+        ...(attached ? { volumes: attached } : {}),
+      },
+      { ...of(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
     ])
     .apply(([is, asked]) => {
       const edits = ignoredEdits(is, asked);
@@ -40,7 +44,7 @@ export function warnOfIgnoredEdits(
  * none. Only the user decides to replace or reboot a node, by a change of `revision`.
  */
 export function ignoredEdits(running: Settings, wanted: Settings): string | undefined {
-  const edits = [...KEPT, "volumes"]
+  const edits = [...KEPT, "publicAddress", "volumes"]
     .map(key => ({ key, is: inWords(running[key]), asked: inWords(wanted[key]) }))
     .filter(({ is, asked }) => is !== asked)
     .map(({ key, is, asked }) => `${key} ${is}, not ${asked}`);

@@ -6,11 +6,12 @@ import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SwarmPorts } from "../network/ports";
 import { KEPT, warnOfIgnoredEdits } from "./ignored-edits";
 import type { SwarmNode, WantedNode } from "./node";
+import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
-import { makeVolumes } from "./volumes";
+import { type Disk, makeVolumes } from "./volumes";
 
 /** Properties that a running droplet keeps, as a change would replace or reboot it, or take a volume from it. */
-const IGNORED = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds"];
+const IGNORED = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds", "publicNetworking"];
 
 /** Arguments of {@link NodePool}. */
 export interface NodePoolArgs {
@@ -35,6 +36,10 @@ export interface NodePoolArgs {
 export class NodePool extends pulumi.ComponentResource {
   /** The nodes, with the hosts that they are on. */
   public readonly nodes: readonly SwarmNode[];
+  /** The volumes of all nodes. */
+  public readonly volumes: readonly digitalocean.Volume[];
+  /** The reserved IPs of the nodes, which are still to be assigned. */
+  public readonly addresses: readonly ReservedAddress[];
   /** URNs of the pool's droplets and volumes at DigitalOcean, for a project. */
   public readonly urns: readonly pulumi.Output<string>[];
   /** OpenSSH public key by which every host of the pool is verified. */
@@ -46,22 +51,34 @@ export class NodePool extends pulumi.ComponentResource {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
     const key = new tls.PrivateKey(`${name}-host-key`, { algorithm: "ED25519" }, { parent: this });
     this.hostKey = key.publicKeyOpenssh;
-    const volumes = Object.keys(args.nodes[0]?.volumes ?? {});
-    const data = pulumi.secret(
-      pulumi
-        .all([key.privateKeyOpenssh, key.publicKeyOpenssh, pulumi.output(args.software), args.user])
-        .apply(([hostPrivateKey, hostPublicKey, software, user]) =>
-          userData({ ...software, ports: args.ports, user, hostPrivateKey, hostPublicKey, volumes }),
-        ),
-    );
+    const dataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
+      const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
+      return pulumi.secret(
+        pulumi
+          .all([key.privateKeyOpenssh, key.publicKeyOpenssh, pulumi.output(args.software), args.user, mounts])
+          .apply(([hostPrivateKey, hostPublicKey, software, user, volumes]) =>
+            userData({ ...software, ports: args.ports, user, hostPrivateKey, hostPublicKey, volumes }),
+          ),
+      );
+    };
+    const common = dataWith([]);
     const droplets = args.nodes.map(node => {
       const disks = makeVolumes(node, args, { parent: this });
-      return { node, disks, droplet: this.droplet(node, args, data, disks) };
+      const volumes = disks.map(({ volume }) => volume);
+      const droplet = this.droplet(node, args, disks.length > 0 ? dataWith(disks) : common, volumes);
+      const address = node.hasReservedIp
+        ? reserveAddress(`${name}-${node.index}`, args.region, droplet, this)
+        : undefined;
+      return { node, disks, volumes, droplet, address };
     });
-    this.nodes = droplets.map(({ node, droplet }) => this.onDroplet(node, droplet));
+    this.nodes = droplets.map(({ node, droplet, address }) =>
+      withAddress(this.onDroplet(node, droplet), address),
+    );
+    this.volumes = droplets.flatMap(({ volumes }) => volumes);
+    this.addresses = droplets.flatMap(({ address }) => address ?? []);
     this.urns = droplets.flatMap(({ droplet, disks }) => [
       droplet.dropletUrn,
-      ...disks.map(({ volumeUrn }) => volumeUrn),
+      ...disks.filter(({ isOwn }) => isOwn).map(({ volume }) => volume.volumeUrn),
     ]);
     this.vpcId = droplets[0]?.droplet.vpcUuid;
     this.registerOutputs({ hostKey: this.hostKey });

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Availability, NodeOptions } from "./args";
+import type { Availability, NodeOptions, VolumeOptions } from "./args";
 import type { DROPLET } from "./table";
 
 /** Role of a node in the swarm. */
@@ -32,8 +32,10 @@ export interface NodeSpec {
 export interface HostFacts {
   /** The droplet's name, and the node's hostname in `docker node ls`. */
   readonly hostname: string;
-  /** Address at which this program reaches it over SSH. */
+  /** Address at which this program reaches it over SSH. Empty if it has none: SSH then goes to the private one. */
   readonly publicAddress: string;
+  /** The address that stays if the node is replaced. Only with `reservedIps`. */
+  readonly reservedIp?: string;
   /** Its public IPv6 address, if it has one. */
   readonly publicIpv6?: string;
   /** Address at which the other nodes reach it, unless `swarm.advertise` is `public`. */
@@ -41,6 +43,9 @@ export interface HostFacts {
   /** The droplet's id, if the host is a droplet. */
   readonly dropletId?: string;
 }
+
+/** Returns the address at which a host takes SSH. */
+export const loginAddress = (host: HostFacts): string => host.publicAddress || host.privateAddress;
 
 /** A node in the outputs `managers` and `workers`. */
 export interface NodeOutput extends HostFacts {
@@ -69,12 +74,12 @@ export interface SwarmNode extends NodeSpec {
   readonly hostKey?: pulumi.Input<string>;
 }
 
-/** Sizes of volumes in GiB, by name. */
-export type Volumes = Readonly<Record<string, pulumi.Input<number>>>;
+/** Volumes by name. */
+export type Volumes = Readonly<Record<string, VolumeOptions>>;
 
 /** Arguments of a node that are passed to its droplet unchanged. */
 export type DropletSettings = Pick<NodeOptions, keyof typeof DROPLET> &
-  Required<Pick<NodeOptions, "size" | "image">>;
+  Required<Pick<NodeOptions, "size" | "image">> & { readonly publicNetworking?: false };
 
 /** A node of a cluster, with the pool's and its own settings merged. */
 export interface WantedNode extends NodeSpec {
@@ -82,8 +87,10 @@ export interface WantedNode extends NodeSpec {
   readonly index: number;
   /** Settings that are passed to its droplet unchanged. A truth value that is left out is false. */
   readonly droplet: DropletSettings;
-  /** Sizes of its volumes in GiB, by name. @default none */
+  /** Its volumes by name. @default none */
   readonly volumes?: Volumes;
+  /** Whether its number has a reserved IP. @default false */
+  readonly hasReservedIp?: boolean;
   /** Another value replaces the droplet. Empty for none. */
   readonly revision: string;
 }

@@ -110,7 +110,7 @@ export function resolvePool(
     if (!/^\d+$/.test(key)) reader.fault(at, `"${key}" is not a node's number; use "0" for the first`);
     else if (isCount && !numbers.includes(Number(key))) reader.fault(at, "there is no such node in the pool");
   }
-  const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes);
+  const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);
   return numbers.map(index => {
     const { droplet, labels, availability, revision = common.revision } = own.get(index) ?? {};
     return {
@@ -120,7 +120,14 @@ export function resolvePool(
       role,
       pool,
       index,
-      droplet: { size: DEFAULT_SIZE, image: DEFAULT_IMAGE, ...common.droplet, ...droplet },
+      droplet: {
+        size: DEFAULT_SIZE,
+        image: DEFAULT_IMAGE,
+        ...common.droplet,
+        ...droplet,
+        ...(args.publicAddress === false ? { publicNetworking: false } : {}),
+      },
+      ...(args.reservedIps ? { hasReservedIp: true } : {}),
       labels: merge(common.labels, labels),
       availability: availability ?? common.availability ?? "active",
       ...(volumes ? { volumes } : {}),

@@ -1,6 +1,7 @@
 /** Lists the arguments of nodes and their pools, for ../table.ts. */
 import {
   all,
+  anything,
   type Keys,
   keys,
   list,
@@ -15,6 +16,7 @@ import {
 } from "../common/kinds";
 import {
   Availability,
+  type DaemonOptions,
   type NodeOptions,
   type PoolOptions,
   type VolumeOptions,
@@ -34,11 +36,30 @@ const NODE = {
   availability: word(Availability),
   revision: now(slug),
 } satisfies Keys<NodeOptions>;
+/** Arguments that both a cluster and its pools have. */
+export const SOFTWARE = {
+  dockerVersion: { ...slug, form: written => written.toLowerCase().replace(/^v(?=\d)/, "") },
+  daemon: {
+    ...keys({
+      ...all(text, "logDriver", "metricsAddress"),
+      ...all(names(text), "logOptions", "labels"),
+      ...all(list(text), "registryMirrors", "insecureRegistries"),
+      raw: anything,
+    } satisfies Keys<DaemonOptions>),
+    isLate: true,
+  },
+  cloudInit: text,
+} satisfies Partial<Keys<PoolOptions>>;
 export const POOL = {
+  ...SOFTWARE,
   ...NODE,
   count: needed(now(number), COUNT),
   skip: now(list(now(number))),
   nodes: names(keys(NODE)),
 } satisfies Keys<PoolOptions>;
-const VOLUME = { size: needed(number, "say how many GiB it has") } satisfies Keys<VolumeOptions>;
-export const WORKERS = { ...POOL, volumes: names(keys(VOLUME)) } satisfies Keys<WorkerPoolOptions>;
+const VOLUME = { size: number, ...all(text, "snapshot", "existing") } satisfies Keys<VolumeOptions>;
+export const WORKERS = {
+  ...POOL,
+  volumes: names(keys(VOLUME)),
+  ...all(now(truth), "publicAddress", "reservedIps"),
+} satisfies Keys<WorkerPoolOptions>;

@@ -29,7 +29,7 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
   readonly ports: SwarmPorts;
   /** User who logs in. */
   readonly user: string;
-  /** Names of the droplet's volumes. @default none */
+  /** The droplet's volumes, each as `FOLDER=VOLUME`. @default none */
   readonly volumes?: readonly string[];
   /** The host's SSH key, ed25519 in OpenSSH's form. As it is known beforehand, the host can be verified at the first login. */
   readonly hostPrivateKey: string;

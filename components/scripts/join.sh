@@ -3,7 +3,7 @@
 # unless check_membership has it leave and join again.
 # In: CLUSTER (the swarm's ID), ROLE (manager or worker), MANAGERS (ip:port, as words in order of preference), TOKEN (secret),
 #     ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, BOOT_SECONDS, JOIN_SECONDS, GENERATION,
-#     RECONCILE, KNOWN.
+#     RECONCILE, KNOWN. On droplets also IMAGE_DAYS, as for image-cleanup.sh.
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
 #     KNOWN is what the managers know of this host: "ID:ROLE ..." or "nothing"; empty if they were not asked. It is "manager" for
 #       the first manager, whose own engine must say that it is one.
@@ -13,6 +13,7 @@
 . shared/port-responder.sh
 . shared/expired.sh
 . shared/api-server.sh
+. shared/units.sh
 
 main() {
   # shellcheck disable=SC2153 # from stdin
@@ -48,6 +49,7 @@ main() {
   # Only managers know which swarm they are in. reconcile-pool.py checks the workers.
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
     fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. Take it out with 'docker swarm leave --force', then run the update again"
+  [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   printf '%s\n' "$SWARM_NODE"
 }
 

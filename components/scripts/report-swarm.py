@@ -6,12 +6,13 @@ Out: JSON, with the join tokens, which are secret.
 """
 
 import json
+from typing import Optional
 
 from shared.engine import Json
 from shared.progress import retry, run_step
 from shared.rotation import ROOT_CA, TOKENS, UNLOCK_KEY, recorded, with_labels
 from shared.settings import update_swarm
-from shared.swarm import DAEMON_LABEL, MAINTENANCE_LABEL, labels_of, look_at_swarm
+from shared.swarm import DAEMON_LABEL, MAINTENANCE_LABEL, POOL_DAEMON_LABEL, labels_of, look_at_swarm
 from shared.tokens import join_token
 
 
@@ -25,6 +26,7 @@ def main(
     unlock_rotation: int,
     daemon: str,
     maintenance: str,
+    pool_daemons: Optional[Json] = None,
 ) -> None:
     labels = {
         TOKENS["worker"].label: str(worker_rotation),
@@ -33,6 +35,7 @@ def main(
         UNLOCK_KEY.label: str(unlock_rotation),
         MAINTENANCE_LABEL: maintenance,
         **({DAEMON_LABEL: daemon} if daemon else {}),
+        **{POOL_DAEMON_LABEL + pool: word for pool, word in (pool_daemons or {}).items()},
     }
 
     def keep() -> Json:

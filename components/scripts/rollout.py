@@ -4,20 +4,21 @@ their tasks back, and drains the next ones. Runs on the control endpoint.
 In: cluster: the swarm's ID. names: the nodes of the next batch, as words; empty at the end. version: the
     engine's version, or "any" to keep it. daemon, maintenance: another word than the last time asks for other
     settings of the engine, or for a maintenance; empty for none. ready_seconds: for a node to come back.
-    drain_seconds: for its tasks to stop, and as long again to run elsewhere.
+    drain_seconds: for its tasks to stop, and as long again to run elsewhere. pool: that of the batch.
+    pool_daemons: the words of pools that have settings of their own, in place of daemon.
 """
 
 import json
+from typing import Optional
 
 from shared.engine import Json
 from shared.listing import is_ready, reachability
 from shared.ports import GOSSIP_PORT, answers
 from shared.progress import WAIT_SECONDS, fail, retry, run_step, say, wait_until
-from shared.rotation import with_labels
 from shared.settings import update_swarm
 from shared.swarm import AVAILABILITY_LABEL, DAEMON_LABEL, MAINTENANCE_LABEL, change_node, is_manager
 from shared.swarm import labels_of, list_nodes, look_at_node, look_at_swarm, membership_lock, name_of
-from shared.swarm import require_manager_of, update_node, without_label
+from shared.swarm import POOL_DAEMON_LABEL, require_manager_of, update_node, without_label
 from shared.tasks import engine_clients, global_services, left_worse_off, run_with, runs_nothing, services
 from shared.tasks import waiting, worse_off
 
@@ -34,13 +35,19 @@ def main(
     ready_seconds: int,
     drain_seconds: int,
     daemon: str = "",
+    pool: str = "",
+    pool_daemons: Optional[Json] = None,
 ) -> None:
     if not wait_until(node, WAIT_SECONDS // 4, "this host to be a manager", look_at_swarm):
         # This very host may have been changed last.
         wait_until(node, ready_seconds, "this host to be a manager again", look_at_swarm)
     swarm = require_manager_of(node, cluster)
     noted = labels_of(swarm["Spec"])
-    words = {DAEMON_LABEL: daemon, MAINTENANCE_LABEL: maintenance}
+    own = {POOL_DAEMON_LABEL + name: word for name, word in (pool_daemons or {}).items()}
+    # A pool that no longer has settings of its own keeps its label until the rollout has ended.
+    former = [label for label in noted if label.startswith(POOL_DAEMON_LABEL) and label not in own]
+    label = POOL_DAEMON_LABEL + pool if POOL_DAEMON_LABEL + pool in [*own, *former] else DAEMON_LABEL
+    words = {label: own.get(label, daemon), MAINTENANCE_LABEL: maintenance, **({} if names else own)}
     others = {label: word for label, word in words.items() if word != noted.get(label, "")}
     is_asked_for = any(others.values())
     with membership_lock(node):
@@ -56,11 +63,11 @@ def main(
             drain(one, drain_seconds)
         # Forgets the last change while this one runs. Some hosts have had this one by now: if somebody asks
         # for the last one again, they need it again.
-        if is_asked_for and batch and any(noted.get(label) for label in others):
-            note(node, dict.fromkeys(others, ""))
+        if is_asked_for and batch and any(noted.get(one, one in own) for one in others):
+            note(node, dict.fromkeys(others, ""), [])
         # An empty word is noted, too: nodes that join while it is empty have not had the last change.
-        if others and not names:
-            note(node, others)
+        if (others or former) and not names:
+            note(node, others, former)
 
 
 def latest(names: list[str]) -> list[Json]:
@@ -263,10 +270,11 @@ def require_all_managers(name: str) -> None:
         )
 
 
-def note(node: str, words: dict[str, str]) -> None:
+def note(node: str, words: dict[str, str], removed: list[str]) -> None:
     def change() -> None:
         swarm = look_at_swarm()
-        update_swarm(swarm, with_labels(swarm["Spec"], words))
+        kept = {label: word for label, word in labels_of(swarm["Spec"]).items() if label not in removed}
+        update_swarm(swarm, {**swarm["Spec"], "Labels": {**kept, **words}})
 
     retry(node, change)
 

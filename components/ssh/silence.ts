@@ -82,13 +82,22 @@ export function publicAddresses(interfaces = networkInterfaces()): string[] {
 }
 
 /** Returns whether a host gives no answer at all, not even that the port is closed. */
-export function dropsPackets(host: string, port: number, milliseconds = LOOK): Promise<boolean> {
+export async function dropsPackets(host: string, port: number, milliseconds = LOOK): Promise<boolean> {
+  return (await knock(host, port, milliseconds)) === "timeout";
+}
+
+/** Returns whether a port is open. */
+export async function answers(host: string, port: number): Promise<boolean> {
+  return (await knock(host, port, LOOK)) === "connect";
+}
+
+function knock(host: string, port: number, timeout: number): Promise<"timeout" | "connect" | "error"> {
   return new Promise(resolve => {
-    const socket = connect({ host, port, timeout: milliseconds });
-    const end = (silent: boolean) => () => {
-      socket.destroy();
-      resolve(silent);
-    };
-    socket.once("timeout", end(true)).once("connect", end(false)).once("error", end(false));
+    const socket = connect({ host, port, timeout });
+    for (const event of ["timeout", "connect", "error"] as const)
+      socket.once(event, () => {
+        socket.destroy();
+        resolve(event);
+      });
   });
 }

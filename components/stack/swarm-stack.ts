@@ -8,7 +8,7 @@ import { answerOf } from "../swarm/answer";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
-import { planOf } from "./plan";
+import type * as Plans from "./plan";
 import { removal } from "./removal";
 
 /** A service of a stack, as the last deployment left it. */
@@ -59,6 +59,9 @@ export class SwarmStack extends pulumi.ComponentResource {
       connection: connectionTo(read.cluster),
       seconds: read.timeoutSeconds ?? 600,
     };
+    // A program without a stack does not load the reader of compose files, which takes a tenth of a second.
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const { planOf } = require("./plan") as typeof Plans;
     const deployed = deploy(context, planOf(reader.subject, context), removal(context));
     this.services = pulumi
       .unsecret(answerOf(deployed, "list of services"))

@@ -5,7 +5,7 @@ import { engineAddresses } from "./addresses";
 import { answerOf } from "./answer";
 import type { SwarmContext } from "./context";
 import { BOUNDS, input, type Inputs } from "./script";
-import { digest, NO_SOFTWARE } from "./software";
+import { digest, NO_SOFTWARE, poolDaemons } from "./software";
 
 /** The report of `report-swarm.py`. It stays the same as long as the swarm lives. */
 export interface Bootstrap {
@@ -57,8 +57,9 @@ export function bootstrap(context: SwarmContext): Initialised {
       settings.addressPools,
       context.args.backup?.restore,
       context.software?.wanted ?? NO_SOFTWARE,
+      pulumi.output(context.software?.pools ?? {}),
     ])
-    .apply(([facts, OTHERS, pools, backup, software]) => {
+    .apply(([facts, OTHERS, pools, backup, software, ofPools]) => {
       const engine = engineAddresses(facts, settings);
       const report = input({
         HOST: facts.hostname,
@@ -68,6 +69,7 @@ export function bootstrap(context: SwarmContext): Initialised {
         CA_ROTATION: settings.caRotation,
         UNLOCK_ROTATION: settings.unlockKeyRotation,
         DAEMON: digest(software.DAEMON),
+        ...poolDaemons(ofPools),
         MAINTENANCE: software.MAINTENANCE,
       } satisfies Inputs["report-swarm"]);
       return input({

@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SwarmNode } from "../nodes/node";
+import { loginAddress, type SwarmNode } from "../nodes/node";
 import type { SshSettings } from "../ssh/resolve";
 
 /**
@@ -35,11 +35,7 @@ export class Connections {
 
   /** Returns the connection to a node. */
   public toNode({ host, hostKey }: SwarmNode, seconds?: number): pulumi.Output<Connection> {
-    return this.to(
-      host.apply(({ publicAddress }) => publicAddress),
-      hostKey,
-      seconds,
-    );
+    return this.to(host.apply(loginAddress), hostKey, seconds);
   }
 
   /** Returns the connection to an address whose host has this key. */

@@ -7,8 +7,10 @@ import type { SshSettings } from "../ssh/resolve";
 import { SilenceWatch, type SshAddress } from "../ssh/silence";
 import type { SwarmHosts } from "./args";
 import type { BackupSettings } from "./backup/resolve";
+import type { Snapshots } from "./backup/snapshots";
 import { type Connection, Connections } from "./connections";
 import { copyScripts } from "./copied-scripts";
+import { cleanupOf, type CleanupSettings, type NeededCleanup } from "./image-cleanup-state";
 import { type FindLast, lastCommands } from "./last-commands";
 import { DEFAULT_TIMEOUTS, type SwarmSettings } from "./resolve";
 import { command, commandAtDeletion, type ScriptName } from "./script";
@@ -22,6 +24,9 @@ export interface ResolvedSwarmArgs extends SwarmHosts {
   /** Software that running hosts get in place. @default none */
   readonly rollout?: RolloutSettings;
   readonly backup?: BackupSettings;
+  readonly snapshots?: Snapshots;
+  /** @default hosts keep all images */
+  readonly imageCleanup?: CleanupSettings;
   /** Whether the cluster has no host yet, so that the reserved IP leads nowhere. @default false */
   readonly isNew?: pulumi.Output<boolean>;
   /** Value of `firewall.sshFrom`, if there is such a firewall. */
@@ -71,6 +76,8 @@ export class SwarmContext {
   public readonly software?: SoftwareChange;
   /** Finds the Commands of the last `up`. */
   public readonly lastOf: FindLast;
+  /** The Command for `imageCleanup` that each node needs. */
+  public readonly cleanups: ReadonlyMap<SwarmNode, NeededCleanup>;
   /** Where SSH connections arrive: at the bastion, or else at the SSH port of each host. */
   private readonly sshAddress: pulumi.Output<Omit<SshAddress, "host"> & { readonly host?: string }>;
   /** The connection to the control address. It is made once, because every node has Commands that use it. */
@@ -101,6 +108,7 @@ export class SwarmContext {
     this.connections = new Connections(args.ssh, this.settings.timeouts.ssh);
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     this.software = changeOf(args.rollout, first, this);
+    this.cleanups = new Map(args.nodes.map(node => [node, cleanupOf(node, args, this.lastOf, parent)]));
     this.copies = new Map(args.nodes.map(node => [node, this.copyTo(node)]));
     const ofManagers = this.managers.map(node => this.copies.get(node) ?? []);
     this.copiesOfManagers = pulumi.all(ofManagers).apply(all => all.flat());

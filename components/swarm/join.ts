@@ -38,6 +38,7 @@ export interface JoinDetails {
 export function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
   const { settings } = context;
   const { timeouts } = settings;
+  const { imageCleanup } = context.args;
   const { admission, known, asked, server } = details;
   const stdin = (files?: ServerFiles) =>
     admission.apply(({ clusterId, token, peers: addresses }) =>
@@ -59,6 +60,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
             GENERATION: settings.generation,
             RECONCILE: settings.reconcile,
             KNOWN,
+            ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
             ...files,
           } satisfies Inputs["join"]);
         }),

@@ -1,5 +1,3 @@
-import * as pulumi from "@pulumi/pulumi";
-
 import { lastResources } from "../common/last-state";
 
 /** A Command as it was in the last `up`. */
@@ -16,13 +14,10 @@ export interface LastCommand {
 export type FindLast = (
   name: string,
   kind?: "remote:Command" | "remote:CopyToRemote" | "local:Command",
-) => pulumi.Output<LastCommand | undefined>;
+) => Promise<LastCommand | undefined>;
 
 /** Returns a function that finds the Commands of the last `up`. */
 export function lastCommands(stem: string): FindLast {
   const last = lastResources();
-  return (name, kind = "remote:Command") =>
-    pulumi.output(
-      last.then(find => find(`command:${kind}`, `${stem}-${name}`)) as Promise<LastCommand | undefined>,
-    );
+  return async (name, kind = "remote:Command") => (await last)(`command:${kind}`, `${stem}-${name}`);
 }

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 
 import { remote } from "@pulumi/command";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import type { Connection } from "./connections";
 import type { FindLast, LastCommand } from "./last-commands";
@@ -84,7 +84,7 @@ export function retireRotations(
   parent: pulumi.Resource,
 ): void {
   for (const name of ["ca-rotation", "worker-token-rotated", "manager-token-rotated"])
-    lastOf(name).apply(last => {
+    pulumi.output(lastOf(name)).apply(last => {
       // Commands of later versions have an `update`, and can be deleted.
       if (last && last.update === undefined)
         new remote.Command(`${stem}-${name}`, { connection: toControl }, { parent, protect: false });

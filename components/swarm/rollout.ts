@@ -6,7 +6,7 @@ import type { Run, SwarmContext } from "./context";
 import type { Member } from "./join";
 import type { Pool } from "./reconcile-pool";
 import { BOUNDS, input, type Inputs } from "./script";
-import { digest, NO_SOFTWARE, type Software, type SoftwareChange, softwareText } from "./software";
+import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange, softwareText } from "./software";
 
 /** Time to fetch and install packages, and for the engine to start. */
 const UPDATE_SECONDS = 1200;
@@ -21,7 +21,7 @@ export interface Rollout {
   /** Whether the cluster has no host yet. */
   readonly isNew: pulumi.Output<boolean>;
   /** Resources that must be ready before engines are restarted. */
-  readonly after: readonly pulumi.Resource[];
+  readonly after: pulumi.Output<pulumi.Resource[]>;
   /** Unlocks managers after their engines were restarted, if the swarm is locked. Secret. */
   readonly unlockKey?: pulumi.Output<string>;
 }
@@ -52,8 +52,8 @@ export function rollOut(context: SwarmContext, rollout: Rollout): void {
  */
 function giveUp(context: SwarmContext, { clusterId, after }: Rollout): remote.Command {
   return context.run(
-    { name: "rollout", at: "delete", ...leading(context, clusterId, [], NO_SOFTWARE) },
-    { dependsOn: [...after], deletedWith: context.args.deletedWith },
+    { name: "rollout", at: "delete", ...leading(context, clusterId, [], { wanted: NO_SOFTWARE, pools: {} }) },
+    { dependsOn: after, deletedWith: context.args.deletedWith },
   );
 }
 
@@ -68,7 +68,7 @@ function drain(
   const name = first ? `${first.node.name}-rollout` : "rollout-end";
   return updateCommand(context, rollout, after, {
     name,
-    ...leading(context, rollout.clusterId, batch, rollout.change.wanted),
+    ...leading(context, rollout.clusterId, batch, rollout.change),
     triggers: [batch.map(({ node }) => node.name).join(" ")],
   });
 }
@@ -78,24 +78,28 @@ function leading(
   { settings: { timeouts } }: SwarmContext,
   clusterId: pulumi.Output<string>,
   batch: readonly Member[],
-  wanted: pulumi.Input<Software>,
+  { wanted, pools }: Pick<SoftwareChange, "wanted" | "pools">,
 ): Omit<Run, "name" | "at"> {
-  const about = batch[0]?.node.name ?? "swarm";
+  const { name: about = "swarm", pool = "" } = batch[0]?.node ?? {};
   return {
     script: "rollout",
     about,
     on: "control",
-    stdin: pulumi.all([clusterId, wanted]).apply(([CLUSTER, { DOCKER_VERSION, DAEMON, MAINTENANCE }]) =>
-      input({
-        CLUSTER,
-        VERSION: DOCKER_VERSION,
-        DAEMON: digest(DAEMON),
-        MAINTENANCE,
-        NAMES: batch.map(({ node }) => node.name).join(" "),
-        READY_SECONDS: timeouts.boot,
-        DRAIN_SECONDS: timeouts.drain,
-      } satisfies Inputs["rollout"]),
-    ),
+    stdin: pulumi
+      .all([clusterId, wanted, pulumi.output(pools)])
+      .apply(([CLUSTER, { DOCKER_VERSION, DAEMON, MAINTENANCE }, own]) =>
+        input({
+          CLUSTER,
+          POOL: pool,
+          ...poolDaemons(own),
+          VERSION: own[pool]?.DOCKER_VERSION ?? DOCKER_VERSION,
+          DAEMON: digest(DAEMON),
+          MAINTENANCE,
+          NAMES: batch.map(({ node }) => node.name).join(" "),
+          READY_SECONDS: timeouts.boot,
+          DRAIN_SECONDS: timeouts.drain,
+        } satisfies Inputs["rollout"]),
+      ),
     seconds: BOUNDS.LOCK_SECONDS + (timeouts.boot + 3 * timeouts.drain) * Math.max(1, batch.length) + 300,
   };
 }
@@ -111,7 +115,9 @@ function update(
     script: "update-host",
     about: node.name,
     on: node,
-    stdin: pulumi.output(rollout.change.wanted).apply(wanted => input(wanted)),
+    stdin: pulumi
+      .output(rollout.change.pools[node.pool] ?? rollout.change.wanted)
+      .apply(wanted => input(wanted)),
     seconds: UPDATE_SECONDS,
     triggers: [node.identity],
   });
@@ -125,13 +131,15 @@ function unlock(
   after: readonly pulumi.Resource[],
 ): remote.Command {
   const { boot } = context.settings.timeouts;
-  const stdin = pulumi.all([unlockKey, rollout.change.wanted]).apply(([UNLOCK_KEY, wanted]) =>
-    input({
-      UNLOCK_KEY,
-      AFTER: `its host was updated (${softwareText(wanted)})`,
-      BOOT_SECONDS: boot,
-    } satisfies Inputs["unlock"]),
-  );
+  const stdin = pulumi
+    .all([unlockKey, rollout.change.pools[node.pool] ?? rollout.change.wanted])
+    .apply(([UNLOCK_KEY, wanted]) =>
+      input({
+        UNLOCK_KEY,
+        AFTER: `its host was updated (${softwareText(wanted)})`,
+        BOOT_SECONDS: boot,
+      } satisfies Inputs["unlock"]),
+    );
   return updateCommand(context, rollout, after, {
     name: `${node.name}-unlock`,
     script: "unlock",

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../nodes/node";
 import { PLACE } from "./copied-scripts";
+import type { NeededCleanup } from "./image-cleanup-state";
 import type { FindLast } from "./last-commands";
 import { hasRunFor } from "./released-states";
 import type { SwarmSettings } from "./resolve";
@@ -15,6 +16,7 @@ export interface Asked {
   readonly settings: SwarmSettings;
   readonly software?: SoftwareChange;
   readonly lastOf: FindLast;
+  readonly cleanups: ReadonlyMap<SwarmNode, NeededCleanup>;
 }
 
 /**
@@ -25,7 +27,7 @@ export interface Asked {
  */
 export function copiesFor(
   node: SwarmNode,
-  { settings, software, lastOf }: Asked,
+  { settings, software, lastOf, cleanups }: Asked,
   copy: (triggers: pulumi.Input<string>[]) => pulumi.Resource,
 ): Copies {
   const asked = [node.identity, `${settings.generation} ${settings.reconcile}`];
@@ -33,16 +35,16 @@ export function copiesFor(
   const { id, isThere = false } = software ?? {};
   const change = id ? [id] : [];
   const copyNow = () => [copy([...asked, ...change])];
-  const last = pulumi.all([
-    lastOf(`${node.name}-scripts`, "remote:CopyToRemote"),
-    lastOf(`${node.name}-join`),
-    lastOf(`${node.name}-update`),
-  ]);
-  return last.apply(([copied, joined, updated]) => {
-    if (!joined || copied?.remotePath === PLACE) return pulumi.output(copyNow());
-    return pulumi.all([asked, change, isThere]).apply(([join, update, hasChange]) => {
+  const decide = async (): Promise<Copies | pulumi.Resource[]> => {
+    const copied = await lastOf(`${node.name}-scripts`, "remote:CopyToRemote");
+    const joined = await lastOf(`${node.name}-join`);
+    if (!joined || copied?.remotePath === PLACE) return copyNow();
+    const updated = await lastOf(`${node.name}-update`);
+    const cleanup = await cleanups.get(node);
+    return pulumi.all([asked, change, isThere, cleanup]).apply(([join, update, hasChange, cleaning]) => {
       const isUpdated = hasChange || update.every(one => updated?.triggers?.includes(one));
-      return hasRunFor(joined, join) && isUpdated ? [] : copyNow();
+      return hasRunFor(joined, join) && isUpdated && !cleaning?.runs ? [] : copyNow();
     });
-  });
+  };
+  return pulumi.output(decide());
 }

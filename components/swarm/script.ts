@@ -33,6 +33,7 @@ export interface Inputs {
     readonly MANAGER_ROTATION: number;
     readonly CA_ROTATION: number;
     readonly UNLOCK_ROTATION: number;
+    readonly POOL_DAEMONS?: Readonly<Record<string, string>>;
     readonly DAEMON: string;
     readonly MAINTENANCE: string;
   };
@@ -59,7 +60,10 @@ export interface Inputs {
     readonly GENERATION: number;
     readonly RECONCILE: string;
     readonly KNOWN: string;
+    readonly IMAGE_DAYS?: number;
   } & Partial<ServerFiles>;
+  readonly "image-cleanup": { readonly IMAGE_DAYS: number };
+  readonly "clean-images": { readonly DAYS: number };
   readonly members: { readonly CLUSTER: string; readonly ASKED: string; readonly JOIN_SECONDS: number };
   readonly "reconcile-pool": {
     readonly CLUSTER: string;
@@ -84,6 +88,8 @@ export interface Inputs {
     readonly DAEMON: string;
     readonly MAINTENANCE: string;
     readonly NAMES: string;
+    readonly POOL?: string;
+    readonly POOL_DAEMONS?: Readonly<Record<string, string>>;
     readonly READY_SECONDS: number;
     readonly DRAIN_SECONDS: number;
   };
@@ -107,7 +113,7 @@ export interface Inputs {
     /** Secret. */
     readonly UNLOCK_KEY: string;
   } & Partial<ServerFiles>;
-  readonly backup:
+  readonly backup: { readonly SNAPSHOT_SCHEDULE?: string; readonly SNAPSHOTS?: string } & (
     | { readonly WANTED: "off"; readonly CHANGE: string }
     | {
         readonly WANTED: "on";
@@ -116,7 +122,17 @@ export interface Inputs {
         readonly SCHEDULE: string;
         /** Secret. */
         readonly SETTINGS: string;
-      };
+      }
+  );
+  readonly "take-snapshots": {
+    readonly CLUSTER: string;
+    readonly ENDPOINT: string;
+    /** Secret. */
+    readonly TOKEN: string;
+    readonly KEEP: number;
+    /** Ids by name. */
+    readonly VOLUMES: Readonly<Record<string, string>>;
+  };
   readonly "take-backup": {
     readonly CLUSTER: string;
     readonly RECIPIENT: string;
@@ -155,6 +171,9 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   rotate: "python3",
   "unlock-key": "python3",
   join: "bash",
+  "image-cleanup": "bash",
+  "clean-images": "python3",
+  "take-snapshots": "python3",
   members: "python3",
   "reconcile-pool": "python3",
   leave: "python3",

@@ -15,6 +15,8 @@ export interface RolloutSettings {
   readonly dockerVersion: pulumi.Input<string>;
   readonly dockerMirror: pulumi.Input<string>;
   readonly daemon: pulumi.Input<Daemon>;
+  /** The settings of pools that differ from the cluster, by the pool's name. */
+  readonly pools: Readonly<Record<string, Pick<RolloutSettings, "dockerVersion" | "daemon">>>;
   /** Empty: no maintenance. */
   readonly maintenance: string;
   /** How many workers of a pool are changed at a time. */
@@ -27,6 +29,8 @@ export type Software = Inputs["update-host"];
 /** A change of the software of running hosts. */
 export interface SoftwareChange {
   readonly wanted: pulumi.Input<Software>;
+  /** The software of pools that differ from the cluster, by the pool's name. */
+  readonly pools: Readonly<Record<string, pulumi.Input<Software>>>;
   /** Each change has its own id. */
   readonly id: pulumi.Output<string>;
   /** Whether running hosts already have it, as far as the state shows. */
@@ -47,8 +51,14 @@ export function changeOf(
   { name }: SwarmNode,
   context: { note(name: string, settings: readonly unknown[]): pulumi.Output<string>; lastOf: FindLast },
 ): SoftwareChange | undefined {
-  const wanted = settings && softwareOf(settings);
-  if (wanted === undefined) return undefined;
+  if (!settings) return undefined;
+  const wanted = softwareOf(settings);
+  const pools = Object.entries(settings.pools).map(
+    ([pool, { dockerVersion, daemon }]) =>
+      [pool, softwareOf({ ...settings, dockerVersion, daemon })] as const,
+  );
+  if (isNothing(wanted) && pools.every(([, own]) => isNothing(own))) return undefined;
+  const ofPools = pools.map(([pool, own]) => map(own, known => `${pool} ${softwareText(known)}`));
   const last = [
     context.lastOf(`${name}-join`),
     context.lastOf(`${name}-scripts`, "remote:CopyToRemote"),
@@ -56,28 +66,41 @@ export function changeOf(
   ] as const;
   return {
     wanted,
-    id: context.note("rollout", [map(wanted, softwareText)]),
+    pools: Object.fromEntries(pools),
+    id: context.note("rollout", [map(wanted, softwareText), ...ofPools]),
     isThere: pulumi.unsecret(
       pulumi
         .all([wanted, ...last])
-        .apply(([software, joined, copied, noted]) =>
-          cameWithDaemon({ joined, copied, noted }, softwareText({ ...software, DAEMON: "" })),
+        .apply(
+          ([software, joined, copied, noted]) =>
+            pools.length === 0 &&
+            cameWithDaemon({ joined, copied, noted }, softwareText({ ...software, DAEMON: "" })),
         ),
     ),
   };
 }
 
-/** Returns the software that running hosts must have, or `undefined` if the program asks for nothing. */
-function softwareOf(settings: RolloutSettings): pulumi.Input<Software> | undefined {
+/** Returns the software that running hosts must have. */
+function softwareOf(settings: RolloutSettings): pulumi.Input<Software> {
   const { dockerVersion, dockerMirror, daemon, maintenance } = settings;
-  const wanted = map({ dockerVersion, dockerMirror, daemon }, known => ({
+  return map({ dockerVersion, dockerMirror, daemon }, known => ({
     DOCKER_VERSION: /^\d/.test(known.dockerVersion) ? known.dockerVersion : NO_SOFTWARE.DOCKER_VERSION,
     DOCKER_MIRROR: known.dockerMirror,
     DAEMON: daemonText(known.daemon),
     MAINTENANCE: maintenance,
   }));
-  const isNothing = isPlain(wanted) && softwareText(wanted as Software) === softwareText(NO_SOFTWARE);
-  return isNothing ? undefined : wanted;
+}
+
+function isNothing(wanted: pulumi.Input<Software>): boolean {
+  return isPlain(wanted) && softwareText(wanted as Software) === softwareText(NO_SOFTWARE);
+}
+
+/** Returns the digests of the engine settings of pools that differ from the cluster, as the scripts take them. */
+export function poolDaemons(
+  pools: Readonly<Record<string, Software>>,
+): Pick<Inputs["rollout"], "POOL_DAEMONS"> {
+  const digests = Object.entries(pools).map(([pool, { DAEMON }]) => [pool, digest(DAEMON)] as const);
+  return digests.length > 0 ? { POOL_DAEMONS: Object.fromEntries(digests) } : {};
 }
 
 /** Returns the settings that daemon.json must have, as `daemon.py` takes them. Empty if there are none. */

@@ -15,6 +15,7 @@ import { type ResolvedSwarmArgs, SwarmContext } from "./context";
 import { leadToFirstManager } from "./control-endpoint";
 import { joinTokens, unlockKey } from "./credentials";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
+import { changeImageCleanup } from "./image-cleanup";
 import { join, type Member } from "./join";
 import { knownMembers } from "./known-members";
 import { leave } from "./leave";
@@ -146,12 +147,14 @@ export class Swarm extends pulumi.ComponentResource {
       this.unlockKey = unlockKey(context, this.clusterId, managersReconciled);
     // No engine is restarted while nodes are being joined and reconciled.
     this.settled = allReconciled;
-    const { backup, dockerApi } = resolved;
+    const { backup, snapshots, dockerApi } = resolved;
     const change = context.note("managers", [
       dockerApi?.renewal ?? "off",
       ...(backup ? [backup.schedule, backup.recipient, backup.storage] : ["off"]),
+      ...(snapshots ? [snapshots.schedule, snapshots.keep, snapshots.token, snapshots.apiEndpoint] : []),
     ]);
     const served = api.reconcile(change, allReconciled, this.unlockKey);
+    const cleanups = changeImageCleanup(context, members);
     backUp(context, this.clusterId, change, allReconciled);
     if (context.software)
       rollOut(context, {
@@ -160,7 +163,7 @@ export class Swarm extends pulumi.ComponentResource {
         parallel: resolved.rollout?.parallel,
         clusterId: this.clusterId,
         isNew,
-        after: served,
+        after: cleanups.apply(made => [...served, ...made]),
         unlockKey: this.unlockKey,
       });
     if (api.output) this.dockerApi = whenServed(api.output, served);

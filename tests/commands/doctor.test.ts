@@ -6,7 +6,14 @@ import { checkAddress } from "../../commands/doctor/machine";
 import { type Wanted, wantedOf } from "../../commands/doctor/wanted";
 import { Lab } from "../../lab/tests/api/helpers";
 
-const WANTED: Wanted = { region: "fra1", sizes: ["s-1vcpu-2gb"], droplets: 5, sshFrom: [], ssh: {} };
+const WANTED: Wanted = {
+  region: "fra1",
+  sizes: ["s-1vcpu-2gb"],
+  droplets: 5,
+  reservedIps: 1,
+  sshFrom: [],
+  ssh: {},
+};
 
 async function account(lab: Lab, wanted: Partial<Wanted> = {}): Promise<string[]> {
   const { port } = lab.api.app.server.address() as AddressInfo;
@@ -62,6 +69,7 @@ test("the configuration is read as this package's program and its template have 
     "digitalocean-swarm:firewall": plain({ sshFrom: ["192.0.2.0/24"] }),
   };
   expect(wantedOf(config, {})).toEqual({
+    reservedIps: 1,
     token: "the-token",
     endpoint: undefined,
     region: "nyc3",

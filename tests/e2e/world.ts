@@ -23,6 +23,7 @@ export interface OutputNode {
   readonly hostname: string;
   readonly nodeId: string;
   readonly publicAddress: string;
+  readonly reservedIp?: string;
   readonly publicIpv6?: string;
   readonly privateAddress: string;
 }

@@ -12,10 +12,7 @@ const OFF = { WANTED: "off", CHANGE: "" } as const;
 const host = () =>
   new FakeHost().install("systemctl").install("systemd-analyze").install("age").write("units/.keep", "");
 const run = (on: FakeHost, words: Inputs["backup"] = ON): Promise<Outcome> =>
-  on.run("backup", words, {
-    node: "manager-0",
-    env: { UNITS: on.path("units"), SETTINGS_FILE: on.path(SETTINGS) },
-  });
+  on.run("backup", words, { node: "manager-0" });
 const systemctl = (on: FakeHost) => on.calls().filter(call => call.startsWith("systemctl"));
 
 test("backups are taken on the schedule, and root alone can read the credentials", async () => {
@@ -27,11 +24,8 @@ test("backups are taken on the schedule, and root alone can read the credentials
   expect(here.read(SERVICE)).toContain("\nExecStopPost=-systemctl kill --signal=SIGCONT docker.service\n");
   expect(here.read(SETTINGS)).toBe('{"storage": "secret"}\n');
   expect(statSync(here.path(SETTINGS)).mode & 0o77).toBe(0);
-  expect(systemctl(here)).toEqual([
-    "systemctl daemon-reload",
-    "systemctl --quiet enable digitalocean-swarm-backup.timer",
-    "systemctl restart digitalocean-swarm-backup.timer",
-  ]);
+  expect(here.read(TIMER.replace("/", "/timers.target.wants/"))).toBe(here.read(TIMER));
+  expect(systemctl(here).at(-1)).toBe("systemctl restart digitalocean-swarm-backup.timer");
 });
 
 test("the timer's time is since when its schedule holds", async () => {

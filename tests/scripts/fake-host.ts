@@ -21,7 +21,7 @@ import { gossip, routesText } from "./machine";
 
 /** All that a host has for the scripts, besides docker, curl and hostname, which are fakes. */
 const TOOLS =
-  "awk base64 bash cat chmod cp cut date dirname env grep gzip head install ls mkdir mv paste python3 rm rmdir sed sha256sum sleep stat sync tail tee timeout tr";
+  "awk base64 bash cat chmod cp cut date dirname env grep gzip head install ln ls mkdir mv paste python3 rm rmdir sed sha256sum sleep stat sync tail tee timeout tr";
 
 /** The scripts, as they are copied to hosts. */
 export const SCRIPTS = path.join(__dirname, "../../components/scripts");
@@ -206,6 +206,7 @@ export class FakeHost {
         MEMBERSHIP: this.path("membership"),
         INITIALISING: this.path("initialising"),
         CLOUD: this.path("cloud"),
+        TIMER_INPUTS: this.path("etc"),
         UNITS: this.path("units"),
         LOCK: this.path("lock"),
         GOSSIP_PORT: await gossip(),

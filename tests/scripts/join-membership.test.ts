@@ -135,7 +135,7 @@ describe("the mark", () => {
   test("does not keep a host that was in another swarm from answering the port checks of this one", async () => {
     const host = new FakeHost().write("membership", "0 again\n");
     expect((await join(host)).code).toBe(0);
-    expect(host.read("units/digitalocean-swarm-ports.service")).toMatch(/the-cluster" 7946 4789$/m);
+    expect(host.read("port-checks")).toMatch(/the-cluster\nPORT=4789$/m);
     expect(host.calls()).toContain("systemctl restart digitalocean-swarm-ports.service");
   });
 

@@ -15,7 +15,8 @@ export const confined = (text: string, host: FakeHost) =>
 /** A stock host. Its /etc is in the fake's directory. */
 export function stockHost(): FakeHost {
   const host = new FakeHost().uninstall("curl").uninstall("docker");
-  for (const program of ["apt-cache", "dpkg", "dpkg-query", "curl", "iptables", "nft"]) host.install(program);
+  for (const program of ["apt-cache", "apt-config", "dpkg", "dpkg-query", "curl", "iptables", "nft"])
+    host.install(program);
   for (const fake of ["apt-get", "apt-mark", "systemctl"]) host.install(fake, fake);
   for (const [name, script] of [
     ["apt", "shared/apt.sh"],

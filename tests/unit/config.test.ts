@@ -33,9 +33,14 @@ const EVERYTHING = {
       nodes: {
         "1": { size: "s-2", image: "a", labels: { b: "c" }, availability: "drain", revision: "x" },
       },
-      volumes: { data: { size: 10 } },
+      volumes: { data: { size: 10, snapshot: "an-id" }, old: { existing: "an-id" } },
+      publicAddress: true,
+      reservedIps: true,
     },
   },
+  reservedIp: "192.0.2.20",
+  volumeSnapshots: { token: "TOKEN", apiEndpoint: "https://api.example", keep: 3 },
+  imageCleanup: { days: 30 },
   firewall: {
     sshFrom: ["192.0.2.7/32"],
     dockerApiFrom: ["192.0.2.8/32"],

@@ -27,9 +27,9 @@ async function copiedTo(args: Partial<SwarmClusterArgs>, state: State): Promise<
 
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
 const WORKERS = ["web-0", "web-1"];
-const joined = (asked?: string) => ({
-  "web-0-join": { triggers: ["7060", ...(asked === undefined ? [] : [asked])] },
-  "web-1-join": { triggers: ["7061", ...(asked === undefined ? [] : [asked])] },
+const joined = (asked?: string, stdin = '"image_days": 14') => ({
+  "web-0-join": { stdin, triggers: ["7060", ...(asked === undefined ? [] : [asked])] },
+  "web-1-join": { stdin, triggers: ["7061", ...(asked === undefined ? [] : [asked])] },
 });
 const copied = (remotePath: string) => ({
   "web-0-scripts": { remotePath },
@@ -51,6 +51,7 @@ test.each<[string, Partial<SwarmClusterArgs>, State, string[]]>([
     { ...joined("0 "), "web-1-join": { triggers: ["1", "0 "] } },
     ["web-1"],
   ],
+  ["other days for old images", { imageCleanup: { days: 7 } }, joined("0 "), WORKERS],
   ["a maintenance", { maintenance: "spring" }, joined("0 "), WORKERS],
   [
     "a maintenance that one worker has had",
@@ -70,4 +71,32 @@ test("another edition is copied to managers again, beside the earlier one", asyn
   expect(inputs).toMatchObject({ remotePath: PLACE, triggers: ["7010", "0 ", PLACE] });
   // After a refresh the state has no path of the folder, which the provider needs.
   expect(ignoreChanges).not.toContain("source");
+});
+
+const BASTION = { ssh: { proxy: { host: "192.0.2.9" } } };
+const CHANGED = {
+  ...joined("0 "),
+  "web-0-image-cleanup": { stdin: '"image_days": 7', triggers: ["7060", "7"] },
+};
+
+test.each<[string, Partial<SwarmClusterArgs>, State, boolean, string[], RegExp]>([
+  ["nodes that joined with them", {}, joined("0 "), false, [], /^$/],
+  ["nodes of a released commit", {}, joined("0 ", ""), false, ["7060,14", "7061,14"], /^$/],
+  ["such nodes that are off", {}, joined("0 ", ""), true, [], /web-0 does not answer SSH/],
+  ["such nodes behind a bastion", BASTION, joined("0 ", ""), false, [], /until you set `imageCleanup.days`/],
+  [
+    "the same with days",
+    { ...BASTION, imageCleanup: { days: 3 } },
+    joined("0 ", ""),
+    true,
+    ["7060,3", "7061,3"],
+    /^$/,
+  ],
+  ["a change that is taken back", {}, CHANGED, false, ["7060,14"], /^$/],
+  ["the same while the node is off", {}, CHANGED, true, ["7060,7"], /web-0 does not answer SSH/],
+])("the days for old images: %s", async (_, args, state, areOff, triggers, warning) => {
+  const world = await makeCluster(args, { answers: after(state), areOff });
+  const made = world.commands().filter(({ name }) => name.endsWith("-image-cleanup"));
+  expect(made.map(({ inputs }) => String(inputs.triggers)).sort()).toEqual(triggers);
+  expect(world.warnings.join()).toMatch(warning);
 });

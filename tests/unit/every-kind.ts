@@ -14,7 +14,7 @@ const { publicKey, privateKey } = ED25519;
 /** Arguments that together make a resource of every kind, and call every function. */
 const EVERY_KIND: readonly Partial<SwarmClusterArgs>[] = [
   { vpc: {}, firewall: { ...CLUSTER.firewall, dockerApiFrom: ["192.0.2.0/24"] }, swarm: { autolock: true } },
-  { vpc: { id: "an-id" }, ssh: { existingKey: "512190", privateKey } },
+  { vpc: { id: "an-id" }, reservedIp: "198.51.100.1", ssh: { existingKey: "512190", privateKey } },
   // In the region's default VPC.
   {
     project: "4e1bfbc3-dc3e-41f2-a18f-1b4d7ba71679",

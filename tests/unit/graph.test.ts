@@ -115,6 +115,7 @@ describe("resource options", () => {
       expect(droplet.ignoreChanges).toEqual([
         ...["region", "size", "image", "monitoring", "ipv6", "vpcUuid", "sshKeys", "userData"],
         "volumeIds",
+        "publicNetworking",
       ]);
     }
   });

@@ -2,6 +2,8 @@ import { unwrap } from "./unwrap";
 
 export interface MockOptions {
   readonly preview?: boolean;
+  /** Whether no host answers SSH. */
+  readonly areOff?: boolean;
   /** Another number is another droplet (id, addresses) under the same name. */
   readonly generations?: Readonly<Record<string, number>>;
   /** The droplets' properties that differ from what the program asks for. */
@@ -42,6 +44,7 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   getVpc: ({ id = "the-default" }) => ({ id, region: "fra1", ipRange: "10.114.0.0/20" }),
   // The cluster is new.
   getTag: () => ({ dropletsCount: 0 }),
+  getReservedIp: () => ({ region: "fra1" }),
   getDroplets: () => ({ droplets: [] }),
   readStackOutputs: () => ({ outputs: {} }),
   readStackResourceOutputs: () => ({ outputs: {} }),
@@ -83,7 +86,7 @@ export function outputs(
     case "digitalocean:index/sshKey:SshKey":
       return { fingerprint: `fingerprint-${name}`, name };
     case "digitalocean:index/volume:Volume":
-      return { volumeUrn: `do:volume:${name}` };
+      return { name, volumeUrn: `do:volume:${name}` };
     case "digitalocean:index/tag:Tag":
       return { name: `${name}-tag` };
     case "digitalocean:index/vpc:Vpc":

@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import * as silence from "../../components/ssh/silence";
 import { ANSWERS, COMMAND, idOf, type MockOptions, outputs } from "./mock-cloud";
 import { Stillness } from "./stillness";
 import { unwrap } from "./unwrap";
@@ -117,6 +118,7 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
     "organization",
   );
   record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, stillness);
+  jest.spyOn(silence, "answers").mockResolvedValue(!options.areOff);
   const warnings: string[] = [];
   jest.spyOn(pulumi.log, "warn").mockImplementation(message => {
     warnings.push(message);

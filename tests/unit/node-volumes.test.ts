@@ -14,12 +14,17 @@ test("each node has volumes of its own, by its number, and its droplet is made w
     ...{ initialFilesystemType: "ext4", initialFilesystemLabel: "data" },
   });
   // Another one would be empty.
-  expect(world.get("demo-db-1-data").ignoreChanges).toEqual(["region"]);
+  expect(world.get("demo-db-1-data").ignoreChanges).toEqual([
+    "region",
+    "snapshotId",
+    "initialFilesystemType",
+    "initialFilesystemLabel",
+  ]);
   const { inputs } = world.get("demo-db-1", DROPLET);
   expect(inputs).toMatchObject({
     volumeIds: ["demo-db-1-data-id", "demo-db-1-logs-id"],
     gracefulShutdown: true,
-    userData: expect.stringContaining("VOLUMES=data logs") as string,
+    userData: expect.stringContaining("VOLUMES=data=demo-db-1-data logs=demo-db-1-logs") as string,
   });
   const other = world.get("demo-web-0", DROPLET).inputs;
   expect([other.volumeIds, other.gracefulShutdown]).toEqual([undefined, undefined]);

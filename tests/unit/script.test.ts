@@ -132,8 +132,17 @@ const EVERYTHING = {
   },
 };
 
-/** These are run by others: by the bootstrap, and on the managers' schedule. A new cluster's hosts are not updated. */
-const OTHERS: ScriptName[] = ["report-swarm", "restore-backup", "take-backup", "update-host", "unlock"];
+/** These are run by others: by the bootstrap, and on a schedule. A new cluster's hosts are not updated. */
+const OTHERS: ScriptName[] = [
+  "report-swarm",
+  "restore-backup",
+  "take-backup",
+  "take-snapshots",
+  "clean-images",
+  "image-cleanup",
+  "update-host",
+  "unlock",
+];
 
 test("no command line holds a secret or an address: they are shown when a Command fails", async () => {
   const world = await makeCluster(EVERYTHING);

@@ -17,15 +17,15 @@ async function stackIn(line: string, env: Record<string, string> = {}): Promise<
 }
 
 test("the error that Pulumi's SDK makes for each promise has no trace, unless leaks are looked for", async () => {
-  expect(await stackIn("console.log(new Error().stack)")).toBe("Error");
+  const line =
+    'console.log(require("@pulumi/pulumi/runtime/debuggable").debuggablePromise(Promise.resolve(), "") && [...require("@pulumi/pulumi/runtime/state").getStore().leakCandidates].at(-1)._debugStackTrace)';
+  expect(await stackIn(line)).toBe("");
   const debug = { PULUMI_DEBUG_PROMISE_LEAKS: "true" };
-  expect(await stackIn("console.log(new Error().stack)", debug)).toContain("\n    at ");
+  expect(await stackIn(line, debug)).toContain("\n    at ");
 });
 
-test("an error that says something has its trace", async () => {
-  expect(await stackIn("try { undefined.x } catch (error) { console.log(error.stack) }")).toContain(
-    "\n    at ",
-  );
+test("any other error has its trace", async () => {
+  expect(await stackIn("console.log(new Error().stack)")).toContain("\n    at ");
 });
 
 test("an error in an Output's function can be coloured: no file of its trace lies in node_modules itself", async () => {

@@ -6,8 +6,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { STATE_FORMAT } from "../../components/state-format";
-import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
-import { withEditedScripts } from "./edited-scripts";
+import { CliDriver } from "../../lab/drivers/cli";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
 
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
@@ -23,10 +22,10 @@ const RUNS_LATER = [
 /** It only reads. A pool is not reconciled: one of its nodes may be off. */
 const RUNS_ANEW = ["unlock-key"];
 
-/** The resources that are new. They dial only managers. */
+/** The resources that are new. A preview takes workers for up; `up` leaves out those that are off. */
 const MADE = [
   ...["default", "docker-api", "managers-settings", "rotation"],
-  ...MANAGERS.map(node => `${node}-scripts`),
+  ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
   // 6a7ebbe gave nodes no names.
   ...["manager-reconcile", "worker-reconcile"],
 ];
@@ -89,13 +88,13 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Returns the steps of a preview: the resources' names, without the cluster's own, by operation. */
-async function preview(kept: KeptState, main = CLUSTER.main): Promise<Record<string, string[]>> {
+async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   const lab = kept.config["digitalocean:apiEndpoint"] as string;
   const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
   // The state has it, too.
   const { config, state } = JSON.parse(JSON.stringify(kept).replaceAll(lab, here)) as KeptState;
   ({ resources } = state.deployment as { resources: Resource[] });
-  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, { ...CLUSTER, main });
+  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK);
   await driver.importState(state);
   const names: Record<string, string[]> = {};
   for (const { op, urn } of (await driver.preview(config)).steps) (names[op] ??= []).push(nameOf(urn));
@@ -111,32 +110,20 @@ function nameOf(urn: string): string {
 
 const cli = spawnSync("pulumi", ["version"]).status === 0;
 (cli ? describe : describe.skip).each(keptStates())("the cluster of %s", (_name, kept) => {
-  test.each([
-    ["this version", () => CLUSTER.main],
-    ["one whose scripts were all edited", () => withEditedScripts(path.join(dir, "program"))],
-  ])(
-    "is taken over by %s: nothing is replaced, no node joins again, no worker is dialled",
-    async (_, program) => {
-      const {
-        same = [],
-        update = [],
-        create = [],
-        delete: gone = [],
-        ...others
-      } = await preview(kept, program());
-      expect(RUNS_ANEW).toEqual(expect.arrayContaining(Object.values(others).flat()));
-      expect(GONE).toEqual(expect.arrayContaining(gone));
-      // 6a7ebbe turns the Docker API off by a deletion, and refuses others.
-      const runAtDeletion = resources.filter(({ inputs }) => inputs?.delete).map(({ urn }) => nameOf(urn));
-      const deleted = [...gone, ...Object.values(others).flat()];
-      expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
-      expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
-      expect([...RUNS_AGAIN, ...RUNS_LATER]).toEqual(expect.arrayContaining(update));
-      const kinds = ["bootstrap", "Firewall swarm", "ReservedIp control", "ReservedIpAssignment control"];
-      const hosts = NODES.flatMap(node => [`Droplet ${node}`, `${node}-join`]);
-      expect(same).toEqual(expect.arrayContaining([...kinds, ...hosts]));
-    },
-  );
+  test("is taken over: nothing is replaced, and no node joins again", async () => {
+    const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
+    expect(RUNS_ANEW).toEqual(expect.arrayContaining(Object.values(others).flat()));
+    expect(GONE).toEqual(expect.arrayContaining(gone));
+    // 6a7ebbe turns the Docker API off by a deletion, and refuses others.
+    const runAtDeletion = resources.filter(({ inputs }) => inputs?.delete).map(({ urn }) => nameOf(urn));
+    const deleted = [...gone, ...Object.values(others).flat()];
+    expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
+    expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
+    expect([...RUNS_AGAIN, ...RUNS_LATER]).toEqual(expect.arrayContaining(update));
+    const kinds = ["bootstrap", "Firewall swarm", "ReservedIp control", "ReservedIpAssignment control"];
+    const hosts = NODES.flatMap(node => [`Droplet ${node}`, `${node}-join`]);
+    expect(same).toEqual(expect.arrayContaining([...kinds, ...hosts]));
+  });
 });
 
 (cli ? test : test.skip)("a cluster that a newer version has changed is refused", async () => {

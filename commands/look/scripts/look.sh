@@ -23,19 +23,20 @@ tell_host() {
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
-# Prints by when there must be another backup: two turns of the schedule after the last one. $1: the engine's answer to /nodes.
-tell_backup() {
-  local timer=${UNITS:-/etc/systemd/system}/digitalocean-swarm-backup.timer since
+# Prints by when a timer must have succeeded again: two turns of its schedule after the last time.
+# $1: the engine's answer to /nodes. $2: backup or snapshots.
+tell_due() {
+  local timer=${UNITS:-/etc/systemd/system}/digitalocean-swarm-$2.timer since
   [ -e "$timer" ] || return 0
   # The time of the timer's file counts, too: the schedule was changed or turned on then.
   since=$(
     {
       date --utc --reference="$timer" '+%F %T'
-      grep -o '"digitalocean-swarm.backup":"[-0-9T:]*' <<<"$1" | cut -d '"' -f 4 | tr T ' '
+      grep -o "\"digitalocean-swarm.$2\":\"[-0-9T:]*" <<<"$1" | cut -d '"' -f 4 | tr T ' '
     } | sort | tail -n 1
   )
   # systemd-analyze prints the forms of the expression, and for each turn one time in UTC, whatever the host's time zone is.
-  tell backup-due "$(
+  tell "$2-due" "$(
     systemd-analyze calendar --base-time="$since UTC" --iterations=2 "$(sed -n 's/^OnCalendar=//p' "$timer")" |
       grep -v form: | grep -o '[-0-9]* [:0-9]* UTC$' | sed -n 2p
   )"
@@ -51,7 +52,8 @@ main() {
   fi
   nodes=$(ask /nodes)
   tell nodes "$nodes"
-  tell_backup "$nodes"
+  tell_due "$nodes" backup
+  tell_due "$nodes" snapshots
   tell ingress "$(ask /networks/ingress)"
   services=$(ask '/services?status=true')
   tell services "$services"

@@ -10,7 +10,7 @@
 #     MAINTENANCE: the last one that was asked for (update-host.sh), which a new host does not need; empty for none.
 #     DAEMON: file with the wanted daemon.json, as daemon.py takes it.
 #     EXTRA: the user's program, which runs before Docker is installed, until it has succeeded once; empty for none.
-#     VOLUMES: labels of the file systems on its block storage volumes, as volumes.sh takes them; empty for none.
+#     VOLUMES: its block storage volumes, as volumes.sh takes them; empty for none.
 #     PATIENCE: seconds from the start for which it retries temporary failures: apt's and dpkg's locks, which agents and apt-daily
 #       hold at the first boot, or a repository that does not answer.
 # Out: MARKER, which the first Command reads: "ok", or the reason of the failure. Until then PROGRESS says what is being done, or
@@ -49,7 +49,7 @@ main() {
   # The output of the user's program may be secret.
   (umask 077 && : >>"$LOG")
   exec >>"$LOG" 2>&1
-  # shellcheck disable=SC2086 # labels, a word each
+  # shellcheck disable=SC2086 # volumes, a word each
   [[ -z ${VOLUMES:-} ]] || step "mounting its volumes" "$SBIN/digitalocean-swarm-volumes" $VOLUMES
   step "waiting for cloud-init" await_cloud_init
   repeat_modules

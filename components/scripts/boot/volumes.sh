@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Mounts the block storage volumes that a new droplet came with, now and at each boot, before the Docker engine starts.
 # The engine does not start without them: tasks would write to the droplet's own disk.
-# In: the labels of their file systems; each is mounted at /mnt/LABEL.
+# In: FOLDER=VOLUME for each: the volume with that name at DigitalOcean is mounted at /mnt/FOLDER.
 set -euo pipefail
 DEVICES=${DEVICES:-/dev/disk/by-id}
 FSTAB=${FSTAB:-/etc/fstab}
@@ -10,22 +10,25 @@ PATIENCE=${PATIENCE:-60}
 OPTIONS=noatime,nofail,x-systemd.before=docker.service,x-systemd.required-by=docker.service
 
 main() {
-  local label device
-  for label in "$@"; do
-    until device=$(device_of "$label"); do
-      wait_or_fail "there is no volume whose file system has the label $label"
+  local pair folder device type options
+  for pair in "$@"; do
+    folder=$MNT/${pair%%=*} device=$DEVICES/scsi-0DO_Volume_${pair#*=} options=$OPTIONS
+    until type=$(blkid --probe --output value --match-tag TYPE "$device") && [[ $type ]]; do
+      wait_or_fail "the volume ${pair#*=} is not attached, or has no file system on the whole device. Nothing was written to it"
     done
     # DigitalOcean's images mount a new volume for a moment, to look into it.
     until [[ ! $(mount_points "$device") =~ /\.do-first-mount ]]; do
       wait_or_fail "$device stays mounted at $(mount_points "$device")"
     done
-    [[ $(mount_points "$device") ]] || grow "$device"
-    mkdir -p "$MNT/$label"
-    grep -q " $MNT/$label " "$FSTAB" || echo "$device $MNT/$label ext4 $OPTIONS 0 2" >>"$FSTAB"
+    # A copy from a snapshot has the UUID of its original, which XFS refuses.
+    [[ $type != xfs ]] || options+=,nouuid
+    [[ $type != ext4 || $(mount_points "$device") ]] || grow "$device"
+    mkdir -p "$folder"
+    grep -q " $folder " "$FSTAB" || echo "$device $folder $type $options 0 2" >>"$FSTAB"
   done
   systemctl daemon-reload
-  for label in "$@"; do
-    mountpoint -q "$MNT/$label" || mount "$MNT/$label"
+  for folder in "${@%%=*}"; do
+    mountpoint -q "$MNT/$folder" || mount "$MNT/$folder"
   done
 }
 
@@ -33,15 +36,6 @@ wait_or_fail() {
   ((SECONDS < PATIENCE)) && sleep 1 && return
   echo "$*" >&2
   exit 1
-}
-
-# device_of LABEL: the path with the volume's name, which stays the same.
-device_of() {
-  local device
-  for device in "$DEVICES"/scsi-0DO_Volume_*; do
-    [[ $(blkid --probe --output value --match-tag LABEL "$device") != "$1" ]] || { echo "$device" && return; }
-  done
-  return 1
 }
 
 mount_points() { findmnt --noheadings --output TARGET --source "$(readlink -f "$1")" || true; }

@@ -1,6 +1,6 @@
 # Tells the first manager which UDP ports of this host it reaches (newcomers.py): answer-port-checks.pl WORD PORT...
 # A raw socket receives every packet that passes the host's own firewall, whether the engine, the kernel or nobody has the port.
-# The program ends a minute after it has answered on each port, or after six hours. Then it removes its unit, so that no boot
+# The program ends a minute after it has answered on each port, or after six hours. Then it disables its unit, so that no boot
 # starts it again.
 use strict;
 use warnings;
@@ -9,7 +9,7 @@ use Socket;
 my ($word, @ports) = @ARGV;
 my %waiting = map { $_ => 1 } @ports;
 $SIG{ALRM} = sub {
-  unlink map { "/etc/systemd/system/${_}digitalocean-swarm-ports.service" } "multi-user.target.wants/", "";
+  unlink "/etc/systemd/system/multi-user.target.wants/digitalocean-swarm-ports.service";
   exit;
 };
 socket my $socket, PF_INET, SOCK_RAW, getprotobyname("udp") // 17 or die "no raw socket: $!";

@@ -20,11 +20,13 @@ release_engine() {
 add_docker_repository() {
   # shellcheck source=/dev/null
   . /etc/os-release
-  local key=/etc/apt/keyrings/docker.asc
+  local key=/etc/apt/keyrings/docker.asc proxy
   remove_docker_repositories
   patiently install_requirements
   install -d -m 0755 /etc/apt/keyrings
-  patiently curl --fail --silent --show-error --location --connect-timeout 20 --max-time 60 \
+  # The key takes the same way as the packages. The proxy's address may have a password, so it is no argument.
+  proxy=$(apt-config dump --format '%v%n' "Acquire::${DOCKER_MIRROR%%:*}::Proxy" | sed -n '1{/^http/p}')
+  ALL_PROXY=$proxy patiently curl --fail --silent --show-error --location --connect-timeout 20 --max-time 60 \
     "$DOCKER_MIRROR/linux/$ID/gpg" -o "$key"
   echo "deb [arch=$(dpkg --print-architecture) signed-by=$key] $DOCKER_MIRROR/linux/$ID $VERSION_CODENAME stable" \
     >"$DOCKER_LIST"

@@ -25,6 +25,8 @@ LEAVING_LABEL = "digitalocean-swarm.leaving"
 MAINTENANCE_LABEL = "digitalocean-swarm.maintenance"
 # On the swarm: a digest of the engine's settings that all nodes have.
 DAEMON_LABEL = "digitalocean-swarm.daemon"
+# On the swarm, followed by a pool's name: the same for a pool that has settings of its own.
+POOL_DAEMON_LABEL = f"{DAEMON_LABEL}."
 
 
 def look_at_swarm() -> Json:

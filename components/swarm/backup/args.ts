@@ -43,3 +43,18 @@ export interface BackupOptions {
    */
   readonly restore?: RestoreOptions;
 }
+
+/**
+ * Snapshots of the workers' volumes, which the leader asks DigitalOcean for. A snapshot has what a power cut would leave on the
+ * volume. A change is applied in place. Snapshots stay if you remove this argument, the volume or the cluster.
+ */
+export interface VolumeSnapshotOptions {
+  /** An API token for nothing but snapshots: docs/backups.md lists its scopes. Secret. On the managers, only root can read it. */
+  readonly token: pulumi.Input<string>;
+  /** When to take them: a time in the format of systemd's `OnCalendar`, by the managers' clocks. @default "daily" */
+  readonly schedule?: pulumi.Input<string>;
+  /** How many snapshots of each volume stay, 1 to 24. Those that you took yourself do not count, and always stay. @default 7 */
+  readonly keep?: number;
+  /** Address at which the managers reach DigitalOcean's API. They send the token there. @default "https://api.digitalocean.com" */
+  readonly apiEndpoint?: pulumi.Input<string>;
+}

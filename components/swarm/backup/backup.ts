@@ -2,9 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmContext } from "../context";
 import { input, type Inputs } from "../script";
+import { snapshotValues } from "./snapshots";
 
 /**
- * Turns scheduled backups on or off on the managers. Each manager always has a Command for this, whose input says `on` or
+ * Turns scheduled backups and snapshots of volumes on or off. Each manager always has a Command for this, whose input says `on` or
  * `off`. So turning backups off changes a Command. Deleting the Command instead would need a connection to its host, which may
  * be gone.
  *
@@ -17,25 +18,29 @@ export function backUp(
   change: pulumi.Output<string>,
   after: readonly pulumi.Resource[],
 ): void {
-  const { backup } = context.args;
+  const { backup, snapshots } = context.args;
+  const ofVolumes = snapshots ? snapshotValues(snapshots, clusterId) : {};
   for (const node of context.managers) {
     const stdin = backup
       ? pulumi
-          .all([change, clusterId, backup.schedule, backup.recipient, backup.storage])
-          .apply(([CHANGE, CLUSTER, SCHEDULE, RECIPIENT, STORAGE]) =>
+          .all([change, clusterId, backup.schedule, backup.recipient, backup.storage, ofVolumes])
+          .apply(([CHANGE, CLUSTER, SCHEDULE, RECIPIENT, STORAGE, more]) =>
             input({
               WANTED: "on",
               CHANGE,
               SCHEDULE,
               SETTINGS: input({ CLUSTER, RECIPIENT, STORAGE } satisfies Inputs["take-backup"]),
+              ...more,
             } satisfies Inputs["backup"]),
           )
-      : change.apply(CHANGE => input({ WANTED: "off", CHANGE } satisfies Inputs["backup"]));
+      : pulumi
+          .all([change, ofVolumes])
+          .apply(([CHANGE, more]) => input({ WANTED: "off", CHANGE, ...more } satisfies Inputs["backup"]));
     context.run(
       {
         name: `${node.name}-backup`,
         script: "backup",
-        at: backup ? "create" : "update",
+        at: (backup ?? snapshots) ? "create" : "update",
         about: node.name,
         on: node,
         stdin,

@@ -2,27 +2,17 @@ import * as assert from "node:assert/strict";
 import { createServer } from "node:net";
 import * as path from "node:path";
 
-import { generatePrivateKey } from "sshpk";
-
-import { ssh, type SshTarget } from "../../../lab/ssh";
+import { ssh } from "../../../lab/ssh";
 import { ask } from "../account-api";
 import { AppStack, sleeper } from "../app-stack";
+import { makeBastion, pair } from "../bastion";
 import type { Scenario } from "../scenario";
-import { gone, wellFormed } from "../swarm";
+import { wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
 const LATE_KEYS = path.resolve(__dirname, "../programs/late-keys.ts");
-
-function pair(): { publicKey: string; privateKey: string; fingerprint: string } {
-  const key = generatePrivateKey("ed25519");
-  return {
-    publicKey: key.toPublic().toString("ssh"),
-    privateKey: key.toString("openssh"),
-    fingerprint: key.toPublic().fingerprint("md5").toString("hex"),
-  };
-}
 
 /** Scenarios about SSH: keys, agents, users, ports and bastions. */
 export const ACCESS: readonly Scenario[] = [
@@ -193,40 +183,4 @@ async function deploysAndRemoves(world: World): Promise<void> {
   const app = new AppStack(world);
   await app.up({ services: { one: sleeper() } });
   await app.destroy();
-}
-
-/** Makes a droplet that others go through, with a key of its own. */
-async function makeBastion(
-  world: World,
-): Promise<{ readonly target: SshTarget & { hostKey: string }; readonly remove: () => Promise<void> }> {
-  const { publicKey, privateKey } = pair();
-  const { ssh_key: key } = await ask<{ ssh_key: { id: number } }>(world, "POST", "account/keys", {
-    name: "bastion",
-    public_key: publicKey,
-  });
-  const { droplet } = await ask<{ droplet: { id: number; name: string } }>(world, "POST", "droplets", {
-    ...{
-      name: "bastion",
-      region: "fra1",
-      size: "s-1vcpu-1gb",
-      image: "ubuntu-24-04-x64",
-      ssh_keys: [key.id],
-    },
-  });
-  let host = "";
-  let hostKey = "";
-  await world.eventually(120, "the bastion to have its host key, and sshd", async () => {
-    host = (await world.lab.droplets()).find(({ id }) => id === droplet.id)?.publicAddress ?? "";
-    const { stdout } = await world.lab.exec(droplet.name, ["cat", "/etc/ssh/ssh_host_ed25519_key.pub"]);
-    hostKey = stdout.trim();
-    await ssh({ host, user: "root", privateKey, hostKey }, "true");
-  });
-  return {
-    target: { host, user: "root", privateKey, hostKey },
-    async remove() {
-      await world.lab.deleteDroplet(droplet.name);
-      await gone(world, droplet.name);
-      await ask(world, "DELETE", `account/keys/${key.id}`);
-    },
-  };
 }

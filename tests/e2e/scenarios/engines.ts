@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { DockerApiOutput as Outputs } from "../../../components/swarm/docker-api/docker-api";
+import { AppStack, sleeper } from "../app-stack";
 import { imageKey, versions } from "../prepared-droplet";
 import { lastOfItsCluster, type Scenario } from "../scenario";
 import { askEngine } from "../security/docker-api";
@@ -38,6 +39,7 @@ export const ENGINES: readonly Scenario[] = [
       assert.match(log, /warning: it has Docker [\d.]+.*, and this manager/);
       const clusterId = world.output("clusterId");
       await haveTheirs(world);
+      await deploysAndRollsBack(world);
       const load = await underLoad(world, 9);
       await world.up(pools(2), { replace: ["swarm-manager-0"] });
       await wellFormed(world, clusterId);
@@ -57,6 +59,15 @@ export const ENGINES: readonly Scenario[] = [
     },
   }),
 ];
+
+/** Deploys a stack to all engines. The first manager has the oldest one. */
+async function deploysAndRollsBack(world: World): Promise<void> {
+  const app = new AppStack(world);
+  const compose = (more: object) => ({ services: { one: sleeper({ deploy: { mode: "global" }, ...more }) } });
+  await app.up(compose({}));
+  assert.match(await app.upFails(compose({ command: "false" })), /The stack was rolled back/);
+  await app.destroy();
+}
 
 /** Every node has the engine of its image. */
 async function haveTheirs(world: World): Promise<void> {

@@ -7,10 +7,10 @@ import { ask } from "../account-api";
 import { startingApp, THIS_CLUSTER, withApp } from "../example-app";
 import { awaiting, provide, provideBusybox } from "../images/images";
 import { say } from "../make-world";
-import { createDroplet } from "../plain-droplet";
 import { BalancedClient, poll } from "../poller";
-import { inside, removeDroplets } from "../prepared-droplet";
+import { removeDroplets } from "../prepared-droplet";
 import { UserProject } from "../project";
+import { privateRegistry } from "../registry";
 import type { Scenario } from "../scenario";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
@@ -227,30 +227,6 @@ async function images(world: World): Promise<string[]> {
     "docker stack ps --filter desired-state=running --format '{{.Image}}' --no-trunc app",
   );
   return tasks.split("\n").map(image => image.replace(/@.*/, ""));
-}
-
-/** A registry that needs a login, on a droplet of its own, with an image in three versions. @returns its address. */
-async function privateRegistry(world: World): Promise<string> {
-  await provide(world, "registry", "3");
-  await createDroplet(world, "registry", {});
-  const push = ["LABEL version=1", "LABEL version=2", 'ENTRYPOINT ["false"]'].map((change, i) => {
-    const image = `localhost:5000/web:${["1", "2", "broken"][i]}`;
-    return `docker commit --change '${change}' web ${image} && docker push ${image}`;
-  });
-  await world.eventually(120, "the registry to start", () =>
-    succeeds(world, "docker run --detach --name registry --publish 5000:5000 registry:3"),
-  );
-  await world.eventually(30, "the registry to take a login", () =>
-    succeeds(world, "docker login --username me --password lab localhost:5000"),
-  );
-  await succeeds(world, ["docker create --name web lab/workload:1", ...push].join(" && "));
-  const droplet = (await world.lab.droplets()).find(({ hostname }) => hostname === "registry");
-  return `${droplet?.publicAddress}:5000`;
-}
-
-async function succeeds(world: World, command: string): Promise<void> {
-  const { code, stderr } = await inside(world, "registry", command);
-  assert.equal(code, 0, stderr);
 }
 
 /** The ids of all droplets, by the cluster that their hostnames begin with. */

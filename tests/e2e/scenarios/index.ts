@@ -14,6 +14,7 @@ import { FORMS } from "./forms";
 import { GENERATION } from "./generation";
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { HOSTS } from "./hosts";
+import { IMAGE_CLEANUP } from "./image-cleanup";
 import { STRUCK } from "./injected";
 import { INSTALLED } from "./installed";
 import { INTERRUPTED_BOOTS } from "./interrupted-boots";
@@ -21,6 +22,7 @@ import { KILLS } from "./kills";
 import { LOAD_BALANCERS } from "./load-balancers";
 import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
 import { NODE_VOLUMES } from "./node-volumes";
+import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
 import { RECONCILE } from "./reconcile";
@@ -38,6 +40,7 @@ import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
 import { STOCK_CLUSTERS } from "./stock-clusters";
 import { UPGRADE } from "./upgrade";
+import { VOLUME_SNAPSHOTS } from "./volume-snapshots";
 import { VOLUMES } from "./volumes";
 import { WALKS } from "./walks";
 import { WORSE_OFF } from "./worse-off";
@@ -59,6 +62,9 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FAULTS,
   STACKS,
   UPGRADE,
+  ...inParts(POOLS, 1),
+  VOLUME_SNAPSHOTS,
+  IMAGE_CLEANUP,
   ...inParts(SURVIVED, 4),
   ...inParts(STRUCK, 4),
   WALKS,

@@ -81,10 +81,9 @@ export const INTERRUPTED_BOOTS: readonly Scenario[] = [
   scenario(
     "a stock image",
     {
-      // Each of these hosts installs an engine, which takes long.
-      "power cut": ["files", "packages"],
-      reboot: ["own", "packages"],
-      kill: ["repository", "packages"],
+      "power cut": ["cloudInit", "files", "own", "repository", "packages", "guard"],
+      reboot: ["cloudInit", "files", "own", "repository", "packages", "guard"],
+      kill: ["own", "settings", "repository", "packages", "guard", "engine"],
     },
     async world => {
       await versions(world);

@@ -5,6 +5,7 @@ import * as path from "node:path";
 
 import { withEditedScripts } from "../../upgrade/edited-scripts";
 import { clustersOf, hasReleased, RELEASED, releasedProgram } from "../../upgrade/released-program";
+import { must } from "../faults/fault";
 import { powerOff } from "../faults/host";
 import { say } from "../make-world";
 import { type Scenario, Skipped } from "../scenario";
@@ -12,6 +13,8 @@ import { secured } from "../security/cluster";
 import { operatorAddress } from "../security/hosts";
 import { underLoad } from "../service";
 import type { World } from "../world";
+
+const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";
 
 /** The process that is each node's engine, by the node's name. */
 async function engines(world: World): Promise<Record<string, string>> {
@@ -55,6 +58,7 @@ const TAKEOVERS = RELEASED.flatMap(commit =>
         const after = await identity(world);
         say(`     ${commit}, ${cluster}, after: ${JSON.stringify(after)}`);
         assert.deepEqual(after, found);
+        for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
         await world.unchanged(config);
         await load.check();
         await world.destroy();
@@ -80,12 +84,13 @@ export const UPGRADE: readonly Scenario[] = [
       try {
         await world.upgrade(releasedProgram(commit, released), config);
         const heal = await powerOff(world, world.node("worker-1"));
-        await world.up(config);
+        assert.match((await world.up(config)).log, /worker-1 does not answer SSH, so it gets `imageCleanup`/);
         await world.unchanged(config);
         await world.upgrade(withEditedScripts(edited), config);
         await heal();
         // The worker gets the scripts when something is to run there.
         await world.up({ ...config, swarm: { reconcile: "1" } });
+        await must(world, world.node("worker-1"), CLEANS_IMAGES);
       } finally {
         for (const dir of [released, edited]) await rm(dir, { recursive: true, force: true });
       }

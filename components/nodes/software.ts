@@ -1,0 +1,70 @@
+import type * as pulumi from "@pulumi/pulumi";
+
+import { map, parseWord, type Reader, type Report } from "../common/reader";
+import { type PoolOptions, SecurityUpdates } from "./args";
+import { mergeExtras, parseCloudInit } from "./cloud-init";
+import { mergeDaemons, parseDaemon } from "./daemon";
+import type { SOFTWARE } from "./table";
+import { DOCKER_MIRROR, type HostSoftware } from "./user-data";
+
+/** The form of `dockerMirror`, which becomes part of a line of apt's sources. */
+const MIRROR = /^https?:\/\/([a-z0-9.-]+|\[[0-9a-f:.]+\])(:\d{1,5})?(\/[\w.~-]+)*$/i;
+
+interface SoftwareArgs extends Pick<PoolOptions, keyof typeof SOFTWARE> {
+  readonly dockerMirror?: pulumi.Input<string>;
+  readonly securityUpdates?: pulumi.Input<SecurityUpdates>;
+}
+
+/** Reads the software of all hosts of a cluster. */
+export function resolveSoftware(reader: Reader, args: SoftwareArgs, maintenance: string): HostSoftware {
+  return {
+    maintenance,
+    dockerVersion: reader.read("dockerVersion", args.dockerVersion ?? "any", parseVersion),
+    dockerMirror: reader.read("dockerMirror", args.dockerMirror ?? DOCKER_MIRROR, (mirror, report) => {
+      if (!MIRROR.test(mirror))
+        report(
+          `"${mirror}" is not the address of a mirror of \`${DOCKER_MIRROR}\`: http or https, without credentials and without a slash at the end`,
+        );
+      return mirror;
+    }),
+    securityUpdates: reader.read(
+      "securityUpdates",
+      args.securityUpdates ?? "image",
+      parseWord(Object.values(SecurityUpdates)),
+    ),
+    daemon: reader.read("daemon", args.daemon ?? {}, parseDaemon),
+    cloudInit: reader.read("cloudInit", args.cloudInit ?? "", parseCloudInit),
+  };
+}
+
+/** Reads the software of a pool's hosts: the cluster's, with the pool's own settings on top. */
+export function resolvePoolSoftware(
+  reader: Reader,
+  path: string,
+  { dockerVersion, daemon, cloudInit }: PoolOptions,
+  cluster: HostSoftware,
+): HostSoftware {
+  const software = { ...cluster };
+  if (dockerVersion !== undefined)
+    software.dockerVersion = reader.read(`${path}.dockerVersion`, dockerVersion, parseVersion);
+  if (daemon !== undefined) {
+    const both = { common: cluster.daemon, own: reader.read(`${path}.daemon`, daemon, parseDaemon) };
+    software.daemon = map(both, ({ common, own }) => mergeDaemons(common, own));
+  }
+  if (cloudInit !== undefined) {
+    const both = {
+      common: cluster.cloudInit,
+      own: reader.read(`${path}.cloudInit`, cloudInit, parseCloudInit),
+    };
+    software.cloudInit = reader.read(`${path}.cloudInit`, both, ({ common, own }, report) =>
+      mergeExtras(common, own, report),
+    );
+  }
+  return software;
+}
+
+function parseVersion(version: string, report: Report): string {
+  if (!/^(any|distribution|\d+\.\d+\.\d+)$/.test(version))
+    report(`"${version}" is none of \`any\`, \`distribution\` or a version such as \`28.5.1\``);
+  return version;
+}

@@ -1,0 +1,81 @@
+"""Removes images that no container has used for some days, if they can be pulled again. Runs every hour,
+because the engine does not note when an image was last used.
+
+In: days.
+"""
+
+import json
+import os
+import pathlib
+import re
+import time
+
+from shared.engine import EngineError, Json, ask
+from shared.progress import run_step, say
+
+# Has an empty file for each unused image. Its time is when the image was first seen unused.
+UNUSED = pathlib.Path(os.environ.get("UNUSED", "/var/lib/digitalocean-swarm/unused-images"))
+NEEDS_LOGIN = "unauthorized|denied|no basic auth credentials|authentication required"
+
+
+def main(node: str, days: int) -> None:
+    used = {one["ImageID"] for one in ask("GET", "/containers/json", all=1)}
+    unused = {one["Id"]: one for one in ask("GET", "/images/json") if one["Id"] not in used}
+    UNUSED.mkdir(parents=True, exist_ok=True)
+    for mark in UNUSED.iterdir():
+        if mark.name not in unused:
+            mark.unlink()
+    for image_id, image in unused.items():
+        mark = UNUSED / image_id
+        if not mark.exists():
+            mark.touch()
+        elif time.time() - mark.stat().st_mtime >= days * 86400:
+            clean(node, image)
+            # An image that stays is looked at again a day later: registries count requests.
+            again = time.time() - (days - 1) * 86400
+            os.utime(mark, (again, again))
+
+
+def clean(node: str, image: Json) -> None:
+    tags = [one for one in image["RepoTags"] or [] if "<none>" not in one and "@" not in one]
+    digests = [one for one in image["RepoDigests"] or [] if "<none>" not in one]
+    names = tags + digests
+    reason = why_it_stays(tags, digests) or remove(names)
+    about = ", ".join(names) or image["Id"]
+    say(node, f"keeps {about}: {reason}" if reason else f"removed {about}")
+
+
+def why_it_stays(tags: list[str], digests: list[str]) -> str:
+    """Returns an empty text if the image can be pulled again."""
+    sources = {one.partition("@")[0] for one in digests}
+    if not digests or any(one.rpartition(":")[0] not in sources for one in tags):
+        return "it was built, loaded or named on this node"
+    for digest in digests:
+        try:
+            ask("GET", f"/distribution/{digest}/json")
+        except EngineError as error:
+            # A node has no login of its own. So it is enough that the image came from that registry.
+            if not (re.search(NEEDS_LOGIN, str(error), re.IGNORECASE) and was_pulled(tags)):
+                return f"its registry does not confirm that it has it: {error}"
+    return ""
+
+
+def was_pulled(tags: list[str]) -> bool:
+    """Returns whether an image's digest proves that it is from a registry. With containerd's image store
+    every image has a digest, but only one that was pulled by it, as a swarm does, has no tag."""
+    return not tags or "io.containerd.snapshotter" not in json.dumps(ask("GET", "/info")["DriverStatus"])
+
+
+def remove(names: list[str]) -> str:
+    """Returns the engine's reason if it refuses, as it does if a container uses the image by now."""
+    for name in names:
+        try:
+            ask("DELETE", f"/images/{name}")
+        except EngineError as error:
+            # The digests go with the last tag.
+            if error.status != 404:
+                return str(error)
+    return ""
+
+
+run_step(main)
