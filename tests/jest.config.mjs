@@ -14,6 +14,7 @@ export default {
   moduleNameMapper: {
     // tsconfig.json has the same path.
     "^digitalocean-swarm$": "<rootDir>/components/index.ts",
+    "^\\./(automation|closure/codePaths|v8Hooks)$": "<rootDir>/tests/left-out.ts",
     ...(sdk ? { "^@pulumi/pulumi$": sdk, "^@pulumi/pulumi/(.*)$": `${sdk}/$1` } : {}),
   },
   testMatch: ["<rootDir>/{tests,lab/tests}/**/*.test.ts"],

@@ -37,7 +37,7 @@ export interface SshOptions {
 
 /**
  * A bastion that SSH goes through. Its address must be in `firewall.sshFrom`. The program opens many connections at once,
- * so its sshd should have a `MaxStartups` of 200. After a change of these settings, the program connects to every node
+ * so its sshd should have a `MaxStartups` of 200. After a change of these settings, the program connects to the managers
  * again.
  */
 export interface SshProxyOptions {

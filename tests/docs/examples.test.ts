@@ -51,6 +51,14 @@ const CHANGES = [...PAGES]
   }))
   .filter(({ changes }) => changes.length > 0);
 
+/** The values that a reader, the shell or a prompt puts in place of some words. */
+const TYPED: Readonly<Record<string, string>> = {
+  '"$(curl -s https://api.ipify.org)/32"': "203.0.113.7/32",
+  "<install-drivers.sh": "#!/bin/sh",
+  "SNAPSHOT-ID": "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab",
+  "": "secret",
+};
+
 test("there are commands that change a part of the configuration", () => {
   expect(CHANGES.length).toBeGreaterThan(5);
 });
@@ -64,7 +72,7 @@ test.each(CHANGES)(
     );
     setPath(values, "firewall.sshFrom[0]", "203.0.113.7/32");
     for (const [key = "", value = ""] of changes)
-      setPath(values, key, value.replace(/^"\$\(curl .*\)\/32"$/, "203.0.113.7/32"));
+      setPath(values, key, TYPED[value] ?? value.replace(/^'(.*)'$/, "$1"));
     await configure(values);
     const { name, args } = readConfig();
     // The pages have only placeholders for the keys and the bucket of backups.

@@ -1,6 +1,8 @@
-import { existsSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
+import { scripts } from "../../package.json";
 import { anchorsOf, fencesOf, linksOf } from "../../tools/markdown";
 import { pageAt, PAGES, ROOT } from "./pages";
 
@@ -43,6 +45,24 @@ test("every `console` block says how it is tested: `run`, or `not run: REASON`",
   const silent = COMMANDS.filter(({ info }) => !/^(run$|not run: \S)/.test(info));
   expect(silent.map(({ place }) => place)).toEqual([]);
 });
+
+test.each(COMMANDS)(
+  "$place is valid in a shell, and the scripts, commands and flags of ours in it exist",
+  ({ text }) => {
+    expect(spawnSync("bash", ["-n"], { input: text, encoding: "utf8" }).stderr).toBe("");
+    const calls = text
+      .replaceAll("npx digitalocean-swarm", "npm run swarm --")
+      .matchAll(/npm run (?:--silent )?([\w:-]+)(?: -- (.*))?/g);
+    for (const [, script = "", args = ""] of calls) {
+      expect(Object.keys(scripts)).toContain(script);
+      const file = /\S+\.ts\b/.exec(scripts[script as keyof typeof scripts])?.[0];
+      // The words after another `--`, or after `ssh NODE`, are for another program.
+      const own = args.replace(/ -- .*|(?<=^ssh) .*/, "").match(/^\w+|--[a-z][\w-]*/g) ?? [];
+      for (const word of own)
+        expect(readFileSync(path.join(ROOT, file ?? ""), "utf8")).toMatch(new RegExp(`("|, )${word}[" ]`));
+    }
+  },
+);
 
 test("the tests that a block names exist", () => {
   const named = COMMANDS.flatMap(({ info }) => info.match(/\S*tests\/\S+\w/g) ?? []);

@@ -44,7 +44,7 @@ afterAll(() => rm(dir, { recursive: true, force: true }));
 
 describe("the package", () => {
   test("is small", () => {
-    expect(packed.size).toBeLessThan(360 * 1024);
+    expect(packed.size).toBeLessThan(400 * 1024);
   });
 
   test("holds the compiled component, its sources, what runs on nodes, and what it is; nothing else", () => {

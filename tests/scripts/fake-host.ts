@@ -197,7 +197,7 @@ export class FakeHost {
       cwd: this.directory,
       env: {
         PATH: this.bin,
-        PYTHONDONTWRITEBYTECODE: "1",
+        PYTHONPYCACHEPREFIX: path.join(__dirname, "../../node_modules/.cache/python"),
         HOME: this.directory,
         FAKE: this.directory,
         DOCKER_SOCKET: this.path("socket"),

@@ -86,8 +86,9 @@ interface Monitor {
 
 /** Starts a new recording of the resources that are made from now on. */
 export async function startRecording(options: MockOptions = {}): Promise<Recording> {
-  // Pulumi takes a stack trace for every promise, and jest maps each to its source: two thirds of the time.
+  // Pulumi takes a stack trace for every promise and resource, and jest maps each to its source: two thirds of the time.
   Error.stackTraceLimit = 0;
+  Object.assign(pulumi.Resource, { callsites: () => [] });
   // The machine of the tests may name an SSH agent that is gone.
   delete process.env.SSH_AUTH_SOCK;
   const resources: Recorded[] = [];
