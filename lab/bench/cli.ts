@@ -15,11 +15,17 @@ import { measureWhole } from "./whole/measure";
 const SCRATCH = path.resolve(__dirname, "../..", ".bench");
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 
+/** Returns the number of runs by the number of nodes: the usual ones, or three of the size that `--nodes` names. */
+function chosen(usual: Readonly<Record<number, number>>): Readonly<Record<number, number>> {
+  const { nodes } = program.opts<{ nodes?: number }>();
+  return nodes ? { [nodes]: 3 } : usual;
+}
+
 /** The questions, each with what returns its table. */
 const QUESTIONS = {
-  stock: () => measureStock({ 5: 3, 20: 1 }, SCRATCH, say),
-  readiness: () => measureReadiness({ 5: 3, 20: 3, 50: 3 }, SCRATCH, say),
-  whole: () => measureWhole({ 5: 3, 50: 1 }, SCRATCH, say),
+  stock: () => measureStock(chosen({ 5: 3, 20: 1 }), SCRATCH, say),
+  readiness: () => measureReadiness(chosen({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
+  whole: () => measureWhole(chosen({ 5: 3, 50: 1 }), SCRATCH, say),
 };
 const NAMES = Object.keys(QUESTIONS) as (keyof typeof QUESTIONS)[];
 
@@ -35,6 +41,7 @@ program
     "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy",
   )
   .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
+  .option("--nodes <count>", "only clusters of this size", Number)
   .action(async (only?: keyof typeof QUESTIONS) => {
     for (const name of only ? [only] : NAMES)
       process.stdout.write(`\n${await QUESTIONS[name]()}\n${name}: ${await machine()}\n`);

@@ -27,7 +27,7 @@ def errors(program: ast.Module) -> list[list[str]]:
         # Reasons that a function finds for its callers to fail with.
         if isinstance(node, ast.FunctionDef) and node.name.startswith("why_"):
             found += [parts(one.value) for one in ast.walk(node) if isinstance(one, ast.Return) and one.value]
-    return [error for error in found if error]
+    return [error for error in found if any(error)]
 
 
 print(json.dumps([error for file in sys.argv[1:] for error in errors(ast.parse(open(file).read()))]))

@@ -58,7 +58,7 @@ const inTurns: Contender["install"] = async (hosts, mirror) => {
   for (const host of hosts.hosts) await installOn(hosts, host, mirror);
 };
 
-/** The program's Commands, from the first one's start to the last one's end. */
+/** The program's copies and Commands, from the first one's start to the last one's end. */
 const program: Contender = {
   name: "this program",
   async run({ dir }) {
@@ -66,7 +66,7 @@ const program: Contender = {
     await rm(state, { recursive: true, force: true });
     const driver = new CliDriver(state, "bench", { name: "bench", main: path.join(FILES, "swarm.ts") });
     const up = await driver.up({ "bench:hosts": path.join(dir, "hosts.json") }, { parallel: PARALLEL });
-    const steps = up.steps.filter(({ urn }) => urn.includes("command:remote:Command"));
+    const steps = up.steps.filter(({ urn }) => urn.includes("command:remote:"));
     return {
       from: Math.min(...steps.map(({ started }) => started)),
       to: Math.max(...steps.map(({ ended }) => ended)),

@@ -3,11 +3,12 @@ import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import { labConfig } from "../../drivers";
-import { CliDriver } from "../../drivers/cli";
+import { CliDriver, CLUSTER } from "../../drivers/cli";
 import type { Lab } from "../../lab";
 import { withLab } from "../../with-lab";
 import { markdownTable, spread } from "../table";
 
+const ONE_RESOURCE = path.join(__dirname, "../contenders/one-resource.ts");
 const MANAGERS = 3;
 /** Steps at a time. */
 const PARALLEL = 100;
@@ -34,16 +35,27 @@ export async function measureWhole(
         say(`${nodes} nodes: ${JSON.stringify(lives.at(-1))}`);
       }
       const all = (phase: keyof Life) => spread(lives.flatMap(life => life[phase]));
-      rows.push([nodes, all("up"), all("unchanged"), all("destroy")]);
+      rows.push([nodes, all("up"), all("unchanged"), all("floor"), all("destroy")]);
     }
   });
-  return markdownTable(["nodes", "`up` from nothing, s", "`up`, nothing changed, s", "`destroy`, s"], rows);
+  return markdownTable(
+    [
+      "nodes",
+      "`up` from nothing, s",
+      "`up`, nothing changed, s",
+      "the same of one resource, s",
+      "`destroy`, s",
+    ],
+    rows,
+  );
 }
 
 /** Seconds of each run. */
 interface Life {
   readonly up: readonly number[];
   readonly unchanged: readonly number[];
+  /** An unchanged `up` of a program with one resource. */
+  readonly floor: readonly number[];
   readonly destroy: readonly number[];
 }
 
@@ -58,13 +70,17 @@ async function liveOnce(lab: Lab, nodes: number, scratch: string): Promise<Life>
   await rm(dir, { recursive: true, force: true });
   const stack = new CliDriver(dir, "bench");
   const up = await stack.up(config, { parallel: nodes > MANY ? MANY : PARALLEL });
+  const small = new CliDriver(path.join(dir, "floor"), "bench", { ...CLUSTER, main: ONE_RESOURCE });
+  await small.up(config);
   const unchanged: number[] = [];
+  const floor: number[] = [];
   for (let i = 0; i < 3; i++) {
     const { changes, seconds } = await stack.up(config, { parallel: PARALLEL });
     if (changes.create + changes.update + changes.replace + changes.delete > 0)
       throw new Error("an up that was to change nothing did");
     unchanged.push(seconds);
+    floor.push((await small.up(config)).seconds);
   }
   const destroy = await stack.destroy({ parallel: PARALLEL });
-  return { up: [up.seconds], unchanged, destroy: [destroy.seconds] };
+  return { up: [up.seconds], unchanged, floor, destroy: [destroy.seconds] };
 }
