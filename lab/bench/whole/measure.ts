@@ -43,7 +43,7 @@ export async function measureWhole(
       "nodes",
       "`up` from nothing, s",
       "`up`, nothing changed, s",
-      "the same of one resource, s",
+      "one unchanged resource, s",
       "`destroy`, s",
     ],
     rows,
