@@ -22,7 +22,7 @@ export function requireVolume(store: Store, id: string): VolumeRecord {
 }
 
 /** Returns the volume with this name in a region; `undefined` if there is none. */
-export function volumeNamed(store: Store, name: string, region: string): VolumeRecord | undefined {
+function volumeNamed(store: Store, name: string, region: string): VolumeRecord | undefined {
   return store.volumes.all().find(volume => volume.name === name && volume.region === region);
 }
 

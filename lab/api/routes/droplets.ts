@@ -2,11 +2,10 @@
 import { Type } from "@fastify/type-provider-typebox";
 
 import { type App, baseOf, type Context } from "../context";
-import { ApiError, notFound } from "../errors";
-import { applies } from "../firewall-rules";
+import { notFound } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { DropletRecord } from "../records";
-import { dropletShape, firewallShape } from "../shapes";
+import { dropletShape } from "../shapes";
 import type { Store } from "../store";
 
 /** The parameters of a path with a droplet's id. */
@@ -52,24 +51,4 @@ export function dropletRoutes(app: App, context: Context): void {
     remove(requireDroplet(store, request.params.id));
     return reply.code(204).send();
   });
-
-  const DeleteQuery = Type.Object({ tag_name: Type.Optional(Type.String()) });
-  app.delete("/v2/droplets", { schema: { querystring: DeleteQuery } }, (request, reply) => {
-    const { tag_name } = request.query;
-    // Without a tag, this would delete all droplets of the account.
-    if (tag_name === undefined || tag_name === "") throw new ApiError(400, "tag_name is required");
-    withTag(tag_name).forEach(remove);
-    return reply.code(204).send();
-  });
-
-  app.get(
-    "/v2/droplets/:id/firewalls",
-    { schema: { params: DropletParams, querystring: PageQuery } },
-    request => {
-      const droplet = requireDroplet(store, request.params.id);
-      const all = store.firewalls.all().filter(firewall => applies(firewall, droplet));
-      const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-      return { firewalls: items.map(firewall => firewallShape(context, firewall)), links, meta };
-    },
-  );
 }

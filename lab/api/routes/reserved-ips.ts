@@ -116,12 +116,6 @@ export function reservedIpRoutes(app: App, context: Context): void {
     return reply.code(201).send({ action: actionShape(start(reserved, to)) });
   });
 
-  app.get("/v2/reserved_ips/:ip/actions", { schema: { params, querystring: PageQuery } }, request => {
-    const all = actions.of(target(find(request.params.ip)));
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { actions: items.map(actionShape), links, meta };
-  });
-
   const actionParams = Type.Object({ ...params.properties, actionId: Type.Integer() });
   app.get("/v2/reserved_ips/:ip/actions/:actionId", { schema: { params: actionParams } }, request => {
     const { resourceType, resourceId } = target(find(request.params.ip));

@@ -1,9 +1,8 @@
-/** `/v2/volumes/:id/actions`: attach, detach and resize. `/v2/volumes/actions`: attach and detach a volume by its name. */
+/** `/v2/volumes/:id/actions`: attach, detach and resize. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
-import { type App, baseOf, type Context } from "../context";
+import type { App, Context } from "../context";
 import { notFound, unprocessable } from "../errors";
-import { PageQuery, paginate } from "../paging";
 import type { ActionRecord, DropletRecord, VolumeRecord } from "../records";
 import { actionShape } from "../shapes";
 import { ensureTag } from "../tagging";
@@ -14,7 +13,6 @@ import {
   hostVolumes,
   noteMounted,
   requireVolume,
-  volumeNamed,
   volumesOf,
 } from "../volumes";
 import { requireDroplet } from "./droplets";
@@ -31,7 +29,7 @@ type ActionRequest = Static<typeof ActionBody>;
 
 /** A volume's actions. */
 export function volumeActionRoutes(app: App, context: Context): void {
-  const { store, actions } = context;
+  const { store } = context;
 
   app.post(
     "/v2/volumes/:id/actions",
@@ -39,32 +37,6 @@ export function volumeActionRoutes(app: App, context: Context): void {
     (request, reply) => {
       const action = act(context, requireVolume(store, request.params.id), request.body);
       return reply.code(202).send({ action: actionShape(action) });
-    },
-  );
-
-  const ByName = Type.Object({
-    ...ActionBody.properties,
-    volume_name: Type.String(),
-    region: Type.String(),
-  });
-  app.post("/v2/volumes/actions", { schema: { body: ByName } }, (request, reply) => {
-    const { volume_name, ...body } = request.body;
-    const volume = volumeNamed(store, volume_name, body.region);
-    if (volume === undefined) throw notFound();
-    if (body.type === "resize") throw unprocessable("A volume is resized by its id.");
-    return reply.code(202).send({ action: actionShape(act(context, volume, body)) });
-  });
-
-  app.get(
-    "/v2/volumes/:id/actions",
-    { schema: { params: VolumeParams, querystring: PageQuery } },
-    request => {
-      const all = actions.of({
-        resourceType: "volume",
-        resourceId: requireVolume(store, request.params.id).id,
-      });
-      const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-      return { actions: items.map(actionShape), links, meta };
     },
   );
 

@@ -6,13 +6,13 @@ import { type Static, Type } from "@fastify/type-provider-typebox";
 import { timestamp } from "../actions";
 import { requireRegion } from "../catalog";
 import { type App, baseOf, type Context } from "../context";
-import { ApiError, notFound, unprocessable } from "../errors";
+import { ApiError, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import { assignment } from "../projects";
 import type { VolumeRecord } from "../records";
 import { volumeShape } from "../shapes";
 import { checkTagName, ensureTag } from "../tagging";
-import { checkRoom, checkVolume, isTaken, requireVolume, volumeNamed } from "../volumes";
+import { checkRoom, checkVolume, isTaken, requireVolume } from "../volumes";
 
 /** The parameters of a path with a volume's id. */
 export const VolumeParams = Type.Object({ id: Type.String() });
@@ -60,14 +60,6 @@ export function volumeRoutes(app: App, context: Context): void {
 
   app.delete("/v2/volumes/:id", { schema: { params: VolumeParams } }, async (request, reply) => {
     await remove(context, requireVolume(store, request.params.id));
-    return reply.code(204).send();
-  });
-
-  const ByName = Type.Object({ name: Type.String(), region: Type.String() });
-  app.delete("/v2/volumes", { schema: { querystring: ByName } }, async (request, reply) => {
-    const volume = volumeNamed(store, request.query.name, request.query.region);
-    if (volume === undefined) throw notFound();
-    await remove(context, volume);
     return reply.code(204).send();
   });
 }

@@ -23,7 +23,7 @@ const UpdateBody = Type.Object({
   default: Type.Optional(Type.Boolean()),
 });
 
-/** VPCs: create, list, get, change, delete, and list the members. */
+/** VPCs: create, list, get, change, delete. */
 export function vpcRoutes(app: App, context: Context): void {
   const { store, hosts, lanes, behaviour, addresses } = context;
   const params = Type.Object({ id: Type.String() });
@@ -90,24 +90,5 @@ export function vpcRoutes(app: App, context: Context): void {
       store.changed();
     });
     return reply.code(204).send();
-  });
-
-  const MembersQuery = Type.Object({
-    ...PageQuery.properties,
-    resource_type: Type.Optional(Type.String()),
-  });
-  app.get("/v2/vpcs/:id/members", { schema: { params, querystring: MembersQuery } }, request => {
-    const { resource_type = "droplet" } = request.query;
-    const all = resource_type === "droplet" ? members(find(request.params.id)) : [];
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return {
-      members: items.map(droplet => ({
-        urn: `do:droplet:${droplet.id}`,
-        name: droplet.name,
-        created_at: droplet.createdAt,
-      })),
-      links,
-      meta,
-    };
   });
 }

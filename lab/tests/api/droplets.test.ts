@@ -141,8 +141,7 @@ describe("many at once", () => {
     const one = await lab.get<{ droplets: DropletBody[] }>("/v2/droplets?name=node-3");
     expect(one.body.droplets.map(droplet => droplet.name)).toEqual(["node-3"]);
 
-    expect((await lab.delete<ErrorBody>("/v2/droplets")).status).toBe(400);
-    await lab.delete("/v2/droplets?tag_name=swarm");
+    for (const { id } of body.droplets) await lab.delete(`/v2/droplets/${id}`);
     await lab.settled();
     expect(await list()).toEqual([]);
     // Eleven were used, by these and by none before them.

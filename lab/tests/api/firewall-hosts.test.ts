@@ -122,8 +122,6 @@ describe("the rules on the hosts", () => {
     expect(lab.inbound(id)).toBeUndefined();
     const other = await lab.firewall({ name: "other", droplet_ids: [id] });
     expect(lab.inbound(id)).toBeDefined();
-    const applying = await lab.get<{ firewalls: FirewallBody[] }>(`/v2/droplets/${id}/firewalls`);
-    expect(applying.body.firewalls.map(firewall => firewall.name)).toEqual(["other"]);
     await lab.delete(`/v2/firewalls/${other.id}`);
     await lab.settled();
     expect(lab.inbound(id)).toBeUndefined();

@@ -55,24 +55,9 @@ describe("attach and detach", () => {
     expect((await done(lab, volume, { type: "detach", droplet_id: droplet.id })).status).toBe("completed");
     expect((await find(lab, volume)).droplet_ids).toEqual([]);
     expect(namesOn(lab, droplet)).toEqual([]);
-    const { actions } = (await lab.get<{ actions: ActionBody[] }>(`/v2/volumes/${volume.id}/actions`)).body;
-    expect(actions.map(({ type }) => type)).toEqual(["detach_volume", "attach_volume"]);
     // Mounted once, by whoever had it first.
     await done(lab, volume, { type: "attach", droplet_id: droplet.id });
     expect(lab.hosts.hosts.get(droplet.id)?.volumes).toEqual([{ id: volume.id, name: "data" }]);
-  });
-
-  test("by name and region", async () => {
-    const lab = await Lab.start();
-    const volume = await volumeIn(lab);
-    const { id } = await lab.droplet();
-    const byName = (body: object) => lab.post<Acted>("/v2/volumes/actions", { volume_name: "data", ...body });
-    const attach = { type: "attach", droplet_id: id, region: "fra1", tags: ["db"] };
-    expect((await byName({ ...attach, region: "nyc3" })).status).toBe(404);
-    expect((await byName({ type: "resize", size_gigabytes: 20, region: "fra1" })).status).toBe(422);
-    expect((await byName(attach)).status).toBe(202);
-    await lab.settled();
-    expect(await find(lab, volume)).toMatchObject({ droplet_ids: [id], tags: ["db"] });
   });
 
   test("one droplet at a time, and one thing at a time on a droplet", async () => {

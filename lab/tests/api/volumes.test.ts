@@ -47,7 +47,7 @@ describe("volumes", () => {
     expect(lab.hosts.volumes.size).toBe(0);
   });
 
-  test("listed by name, by region, and by both; deleted by both", async () => {
+  test("listed by name, by region, and by both", async () => {
     const lab = await Lab.start();
     await create(lab);
     await create(lab, { region: "nyc3" });
@@ -60,10 +60,6 @@ describe("volumes", () => {
     expect(await list("?name=data")).toEqual(["data@fra1", "data@nyc3"]);
     expect(await list("?region=fra1")).toEqual(["data@fra1", "other@fra1"]);
     expect(await list("?name=data&region=nyc3")).toEqual(["data@nyc3"]);
-    expect((await lab.delete("/v2/volumes?name=data")).status).toBe(400);
-    expect((await lab.delete("/v2/volumes?name=data&region=ams3")).status).toBe(404);
-    expect((await lab.delete("/v2/volumes?name=data&region=fra1")).status).toBe(204);
-    expect(await list("")).toEqual(["data@nyc3", "other@fra1"]);
   });
 
   test.each([

@@ -41,8 +41,6 @@ test("403 while it has members, which is what the provider waits on; then 204", 
   const { id } = (await lab.post<Vpc>("/v2/vpcs", vpcRequest())).body.vpc;
   const droplet = await lab.droplet({ vpc_uuid: id });
   expect(addressOf(droplet, "private")).toBe("10.140.0.2");
-  const members = await lab.get<{ members: { urn: string }[] }>(`/v2/vpcs/${id}/members`);
-  expect(members.body.members.map(member => member.urn)).toEqual([`do:droplet:${droplet.id}`]);
   await lab.delete(`/v2/droplets/${droplet.id}`);
   expect((await lab.delete<ErrorBody>(`/v2/vpcs/${id}`)).body.id).toBe("forbidden");
   await lab.settled();
