@@ -7,12 +7,21 @@
  * Node.js 20.20 fills gigabytes when it colours their lines for the CLI.
  */
 const IN_NO_PACKAGE = /(\/node_modules\/(?:@[^/]+\/)?)([^/\s]+:\d+:\d+)/g;
+/** Index of the frame that creates a resource, after those of the SDK and of the constructors. */
+const CREATOR = 5;
 const { prepareStackTrace: mapped } = Error as {
   readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;
 };
 if (mapped && !process.env.PULUMI_DEBUG_PROMISE_LEAKS) {
   Error.prepareStackTrace = (error, frames) =>
-    frames[0]?.getFunctionName() === "debuggablePromise" ? "" : withFolders(mapped(error, frames));
+    frames[0]?.getFunctionName() === "debuggablePromise" ? "" : withFolders(mapped(error, toKeep(frames)));
+}
+
+/** Cuts the trace of this package's resources after the line that creates them. Pulumi would keep all of it in the state. */
+function toKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
+  const isOurs =
+    frames[0]?.getFunctionName() === "callsites" && frames[CREATOR]?.getFileName()?.startsWith(__dirname);
+  return isOurs ? frames.slice(0, CREATOR + 1) : frames;
 }
 
 function withFolders(trace: unknown): unknown {

@@ -42,3 +42,13 @@ test("a resource's position in the source is found", async () => {
     'console.log(require("@pulumi/pulumi").Resource.callsites().some(({ file = "" }) => file.includes("resource")))';
   expect(await stackIn(line)).toBe("true");
 });
+
+test("the state gets one line of the trace of this package's resources, and the whole trace of others", async () => {
+  const said = await stackIn(`
+    require("@pulumi/pulumi/runtime/resource").registerResource = (...args) => console.log(args[10].length);
+    require("./components/swarm/copied-scripts").copyScripts("ours", { connection: {}, triggers: [] }, {});
+    new (require("@pulumi/command").local.Command)("theirs", {})`);
+  const [ours, theirs] = said.split("\n").map(Number);
+  expect(ours).toBe(1);
+  expect(theirs).toBeGreaterThan(1);
+});
