@@ -11,6 +11,14 @@ export interface LoginSetup {
   readonly bootcmd: readonly (readonly string[])[];
 }
 
+/**
+ * Makes sshd end connections that carry nothing, as `@pulumi/command` keeps each of its own until `pulumi up` ends. An sshd before
+ * 9.2 does not know the setting, and would not start with it.
+ */
+export const END_UNUSED_CONNECTIONS =
+  "! grep -qis UnusedConnectionTimeout /usr/sbin/sshd || " +
+  "echo UnusedConnectionTimeout 10m >/etc/ssh/sshd_config.d/90-digitalocean-swarm.conf";
+
 /** Returns the content of a file that sshd reads before its own. If a setting is in both, the first one counts. */
 export function sshdConfig({ user }: HostLogin): string {
   return [

@@ -8,7 +8,7 @@ import type { SwarmPorts } from "../network/ports";
 import type { SecurityUpdates } from "./args";
 import { cloudConfig, type Extra, withExtra } from "./cloud-init";
 import type { Daemon } from "./daemon";
-import { loginSetup, sshdConfig } from "./ssh-daemon";
+import { END_UNUSED_CONNECTIONS, loginSetup, sshdConfig } from "./ssh-daemon";
 
 /** The software of a new host; see `SwarmClusterArgs`. */
 export interface HostSoftware {
@@ -100,6 +100,7 @@ export function userData(args: UserData): string {
         ...["cloud-init-per", "instance", "digitalocean-swarm-daemon", "sh", "-c", FIRST],
         ...["/etc/docker/daemon.json", JSON.stringify({ ...args.daemon.defaults, ...args.daemon.wanted })],
       ],
+      ["sh", "-c", END_UNUSED_CONNECTIONS],
       ["sh", "-c", AGAIN],
     ],
     write_files: [

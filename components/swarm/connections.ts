@@ -34,7 +34,10 @@ export class Connections {
   ) {}
 
   /** Returns the connection to a node. */
-  public toNode({ host, hostKey }: SwarmNode, seconds?: number): pulumi.Output<Connection> {
+  public toNode(
+    { host, hostKey }: SwarmNode,
+    seconds?: number | pulumi.Output<number>,
+  ): pulumi.Output<Connection> {
     return this.to(host.apply(loginAddress), hostKey, seconds);
   }
 
@@ -42,8 +45,9 @@ export class Connections {
   public to(
     address: pulumi.Input<string>,
     hostKey: SwarmNode["hostKey"],
-    seconds = this.seconds,
+    seconds: number | pulumi.Output<number> = this.seconds,
   ): pulumi.Output<Connection> {
+    if (typeof seconds !== "number") return seconds.apply(known => this.to(address, hostKey, known));
     const patience = patienceFor(seconds);
     return pulumi.output(address).apply(host =>
       this.login(hostKey).apply(({ proxy, ...who }) => ({

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { map } from "../common/reader";
 import type { SwarmNode } from "../nodes/node";
+import { type Redial, redial } from "../ssh/redial";
 import type { SshSettings } from "../ssh/resolve";
 import { SilenceWatch, type SshAddress } from "../ssh/silence";
 import type { SwarmHosts } from "./args";
@@ -84,6 +85,8 @@ export class SwarmContext {
   public readonly toControl: pulumi.Output<Connection>;
   private readonly silence: SilenceWatch;
   private readonly connections: Connections;
+  /** Only behind a bastion. */
+  private readonly redial?: Redial;
   /** The copies of the scripts for each node. The Commands on its host wait for them. */
   private readonly copies: ReadonlyMap<SwarmNode, Copies>;
   private readonly copiesOfManagers: Copies;
@@ -106,6 +109,7 @@ export class SwarmContext {
     this.firstManager = first;
     this.controlAddress = args.controlAddress;
     this.connections = new Connections(args.ssh, this.settings.timeouts.ssh);
+    this.redial = proxy && redial(stem, this.settings.timeouts.ssh);
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     this.software = changeOf(args.rollout, first, this);
     this.cleanups = new Map(args.nodes.map(node => [node, cleanupOf(node, args, this.lastOf, parent)]));
@@ -138,7 +142,7 @@ export class SwarmContext {
       {
         parent: this.parent,
         // The cluster's `protect` is only for Commands that take something away when they are deleted.
-        ...(at === "delete" ? {} : { protect: false, dependsOn: copied }),
+        ...(at === "delete" ? {} : { protect: false, dependsOn: copied, ...this.redial?.options }),
         ...(run.secret ? { additionalSecretOutputs: ["stdout"] } : {}),
         ...opts,
       },
@@ -178,8 +182,9 @@ export class SwarmContext {
 
   private copyTo(node: SwarmNode): Copies {
     return copiesFor(node, this, triggers => {
-      const connection = this.connections.toNode(node);
-      const made = copyScripts(`${this.stem}-${node.name}-scripts`, { connection, triggers }, this.parent);
+      const connection = this.to(node, "create");
+      const opts = { parent: this.parent, ...this.redial?.options };
+      const made = copyScripts(`${this.stem}-${node.name}-scripts`, { connection, triggers }, opts);
       this.watch(node, made);
       return made;
     });
@@ -207,7 +212,8 @@ export class SwarmContext {
    * Otherwise a new value of it would change their input, and they would run.
    */
   private to(on: Run["on"], at: Run["at"]): pulumi.Output<Connection> {
-    const seconds = at === "update" ? DEFAULT_TIMEOUTS.ssh : this.settings.timeouts.ssh;
+    const all = at === "update" ? DEFAULT_TIMEOUTS.ssh : this.settings.timeouts.ssh;
+    const seconds = this.redial && at !== "delete" ? this.redial.round(all) : all;
     if (on !== "control") return this.connections.toNode(on, seconds);
     if (seconds === this.settings.timeouts.ssh) return this.toControl;
     return this.connections.to(this.controlAddress, this.firstManager.hostKey, seconds);

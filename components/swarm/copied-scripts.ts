@@ -39,7 +39,7 @@ export interface CopyArgs {
 export function copyScripts(
   name: string,
   { connection, triggers }: CopyArgs,
-  parent: pulumi.Resource,
+  opts: pulumi.CustomResourceOptions,
 ): remote.CopyToRemote {
   return new remote.CopyToRemote(
     name,
@@ -51,6 +51,6 @@ export function copyScripts(
       triggers,
     },
     // `source` cannot be ignored: a refresh takes the folder's path from the state.
-    { parent, protect: false, ignoreChanges: ["connection"] },
+    { ...opts, protect: false, ignoreChanges: ["connection"] },
   );
 }

@@ -138,9 +138,18 @@ export class UserProject {
 
   /** Gives the cluster of the project's index.ts a `cloudInit`. */
   public async addCloudInit(script: string): Promise<void> {
-    const file = path.join(this.dir, "index.ts");
-    const text = await readFile(file, "utf8");
-    await writeFile(file, text.replace(/new SwarmCluster\(.*\{/, `$& cloudInit: ${JSON.stringify(script)},`));
+    await this.insert("index.ts", /new SwarmCluster\(.*\{/, ` cloudInit: ${JSON.stringify(script)},`);
+  }
+
+  /** Adds text to a file of the project, after the first match. */
+  public async insert(name: string, after: RegExp, text: string): Promise<void> {
+    const file = path.join(this.dir, name);
+    const before = await readFile(file, "utf8");
+    assert.match(before, after);
+    await writeFile(
+      file,
+      before.replace(after, match => match + text),
+    );
   }
 
   /** Runs commands in the project's folder, with the lab's token for whatever asks for one. */

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { isToBeRepeated } from "../../components/ssh/redial";
 import { makeCluster } from "./cluster";
 import { COMMAND, valueOf } from "./mocks";
 import { PROXY } from "./validate-access-cases";
@@ -58,4 +59,18 @@ describe("connections", () => {
       });
     }
   });
+});
+
+const BROKEN = "proxy: after 18 failed attempts: ssh: handshake failed: EOF";
+test.each([
+  ["a login that was broken off", [BROKEN], true],
+  ["the fourth one", Array<string>(4).fill(BROKEN), true],
+  ["the fifth one", Array<string>(5).fill(BROKEN), false],
+  [
+    "a script that failed with the same words",
+    [`exited with status 1: running "a":\n${BROKEN}`, BROKEN],
+    false,
+  ],
+])("whether it is repeated behind a bastion, within five minutes: %s", (_what, errors, isRepeated) => {
+  expect(isToBeRepeated(errors, 300)).toBe(isRepeated);
 });

@@ -8,6 +8,7 @@ import { parse } from "yaml";
 
 import { parseDaemon } from "../../components/nodes/daemon";
 import { ignoredEdits } from "../../components/nodes/ignored-edits";
+import { END_UNUSED_CONNECTIONS } from "../../components/nodes/ssh-daemon";
 import { userData } from "../../components/nodes/user-data";
 import { asText, makeCluster } from "./cluster";
 
@@ -139,6 +140,17 @@ describe("user data", () => {
     expect(readFileSync(own, "utf8")).toBe("Port 2222\n#Port 22\nInclude /etc/ssh/sshd_config.d/*.conf\n");
     expect(readFileSync(image, "utf8")).toBe("X11Forwarding no\n");
     rmSync(folder, { recursive: true });
+  });
+
+  test.each([
+    ["unusedconnectiontimeout", true],
+    ["clientaliveinterval", false],
+  ])("an sshd that knows %s is told to end unused connections: %s", (known, isTold) => {
+    const cwd = mkdtempSync(path.join(tmpdir(), "sshd-"));
+    writeFileSync(path.join(cwd, "sshd"), `\0${known}\0`);
+    execFileSync("sh", ["-c", END_UNUSED_CONNECTIONS.replaceAll(/\/\S+\//g, "")], { cwd });
+    expect(existsSync(path.join(cwd, "90-digitalocean-swarm.conf"))).toBe(isTold);
+    rmSync(cwd, { recursive: true });
   });
 
   test("is the same for all nodes of a pool, and has the pool's own key", async () => {

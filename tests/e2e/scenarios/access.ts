@@ -1,17 +1,21 @@
 import * as assert from "node:assert/strict";
+import { once } from "node:events";
 import { createServer } from "node:net";
 import * as path from "node:path";
 
-import { ssh } from "../../../lab/ssh";
+import { execute, login, ssh } from "../../../lab/ssh";
 import { ask } from "../account-api";
 import { AppStack, sleeper } from "../app-stack";
 import { makeBastion, pair } from "../bastion";
-import type { Scenario } from "../scenario";
+import { lastOfItsCluster, type Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
+/** Takes the place of sshd for one connection, and closes it, as an sshd does that restarts. */
+const BREAK_NEXT_LOGIN = `systemctl stop ssh.socket ssh.service
+  systemd-run --property 'ExecStopPost=systemctl --no-block start ssh' python3 -c 'import socket; socket.create_server(("", 22)).accept()'`;
 const LATE_KEYS = path.resolve(__dirname, "../programs/late-keys.ts");
 
 /** Scenarios about SSH: keys, agents, users, ports and bastions. */
@@ -176,6 +180,42 @@ export const ACCESS: readonly Scenario[] = [
       assert.deepEqual(await world.lab.leftovers(), []);
     },
   },
+  {
+    name: "behind a bastion, a node breaks a login off: `up` logs in anew, and ends well",
+    async run(world) {
+      await world.destroy();
+      const bastion = await makeBastion(world);
+      const { host, hostKey, privateKey } = bastion.target;
+      const firewall = { sshFrom: [`${host}/32`] };
+      const config = { ...SMALL, firewall, ssh: { proxy: { host, hostKey, privateKey } } };
+      await world.up(config);
+      world.bastion = bastion.target;
+      const worker = world.node("worker-0");
+      assert.equal((await world.inside(worker, BREAK_NEXT_LOGIN)).code, 0);
+      const { log } = await world.up({ ...config, swarm: { reconcile: "again" } });
+      assert.match(log, /worker-0.*retrying/);
+      await wellFormed(world);
+      await world.destroy();
+      await bastion.remove();
+    },
+  },
+  lastOfItsCluster({
+    name: "a manager ends connections that a Command has left open, and keeps those that run one",
+    async run(world) {
+      await world.destroy();
+      await world.up(SMALL);
+      assert.equal(await world.onControl("sshd -T | grep ^unused"), "unusedconnectiontimeout 600");
+      await world.onControl("sed -i s/10m/10s/ /etc/ssh/sshd_config.d/90-*.conf && systemctl restart ssh");
+      const client = await login(world.target());
+      try {
+        const closed = once(client, "close", { signal: AbortSignal.timeout(180_000) });
+        assert.equal((await execute(client, "sleep 15", "")).code, 0);
+        await closed;
+      } finally {
+        client.destroy();
+      }
+    },
+  }),
 ];
 
 /** Asserts that a stack of another project gets in the same way. */

@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
+import { makeBastion } from "../bastion";
 import { provideBusybox } from "../images/images";
 import { UserProject } from "../project";
 import { type Scenario, Skipped } from "../scenario";
@@ -14,6 +15,21 @@ export const PROJECTS: readonly Scenario[] = [
     run: world =>
       UserProject.example(world, language, project => comesAndGoes(world, project, `swarm-${language}`)),
   })),
+  {
+    name: "a project in YAML reaches its cluster through a bastion",
+    async run(world) {
+      const bastion = await makeBastion(world);
+      await UserProject.example(world, "yaml", async project => {
+        await project.insert(
+          "Pulumi.yaml",
+          /properties:\n/,
+          `      ssh: ${JSON.stringify({ proxy: bastion.target })}\n`,
+        );
+        await comesAndGoes(world, project, "swarm-yaml");
+      });
+      await bastion.remove();
+    },
+  },
   {
     name: "the component's SDK for Go is made, and compiles",
     async run(world) {
