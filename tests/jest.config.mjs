@@ -6,11 +6,23 @@ const { PULUMI_SDK: sdk } = process.env;
 /** @type {import("jest").Config} */
 export default {
   rootDir: "..",
-  testEnvironment: "node",
+  testEnvironment: "<rootDir>/tests/environment.mjs",
   // Jest itself would leave one core idle.
   maxWorkers: "100%",
   // For what hangs: how long a test takes is the machine's business.
   testTimeout: 120_000,
+  // Each look at a global name of Jest's sandbox is slow, and Pulumi's SDK uses these all the time.
+  sandboxInjectedGlobals: [
+    "Array",
+    "Object",
+    "Promise",
+    "Set",
+    "Math",
+    "Error",
+    "Proxy",
+    "Uint8Array",
+    "global",
+  ],
   moduleNameMapper: {
     // tsconfig.json has the same path.
     "^digitalocean-swarm$": "<rootDir>/components/index.ts",

@@ -17,8 +17,11 @@ import {
 
 const CLI = path.resolve(__dirname, "..", "rehearsal", "cli.ts");
 const PROGRAM = path.resolve(__dirname, "../..", "index.ts");
-/** The same arguments as in Pulumi.yaml. */
-const NODE_ARGS = ["--require", "ts-node/register/transpile-only", "--conditions=digitalocean-swarm-source"];
+const NODE_ARGS = [
+  "--require",
+  path.join(__dirname, "quick-start.js"),
+  "--conditions=digitalocean-swarm-source",
+];
 /** The longest time that a run may take, in ms: 20 minutes, as with the Pulumi CLI. */
 const LONGEST_RUN = 20 * 60_000;
 

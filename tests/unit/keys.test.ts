@@ -4,7 +4,8 @@ import { output } from "@pulumi/pulumi";
 import { InvalidArgsError, SwarmCluster } from "../../components";
 import { keyFaults, unknownToAccount } from "../../components/ssh/keys";
 import { asText, CLUSTER, faultsOf, makeCluster } from "./cluster";
-import { ECDSA, ED25519, OTHER, UNUSABLE, USABLE } from "./key-pairs";
+import { UNUSABLE, USABLE } from "./key-forms";
+import { ECDSA, ED25519, OTHER } from "./key-pairs";
 import { quiet, startRecording } from "./mocks";
 
 const { publicKey, privateKey, fingerprint } = ED25519;
