@@ -136,7 +136,7 @@ function objectsIn(value: unknown): Values[] {
   return [own, ...Object.values(own).flatMap(objectsIn)];
 }
 
-/** Whether an object has a text under each of these keys. An empty text does not count: it is no address and no key. */
+/** Returns whether an object has a text under each of these keys. An empty text does not count: it is no address and no key. */
 function has(object: object, ...keys: readonly string[]): boolean {
   return keys.every(key => isText((object as Values)[key]));
 }

@@ -50,7 +50,7 @@ class ConfigReader extends Reader {
   }
 }
 
-/** Pulumi hands structured values over as JSON, and plain ones as they are. */
+/** Parses a value of the configuration. Pulumi hands structured values over as JSON, and plain ones as they are. */
 function parse(text: string, argument?: Argument): unknown {
   if (argument?.takes === "text") return text;
   try {

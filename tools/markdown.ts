@@ -11,7 +11,7 @@ export interface Fence {
   readonly line: number;
 }
 
-/** All blocks of code, also those in lists, without their indentation. */
+/** Returns all blocks of code, also those in lists, without their indentation. */
 export function fencesOf(page: string): Fence[] {
   return [...page.matchAll(/^( *)```([\w-]*) ?(.*)\n([^]*?)^\1```$/gm)].map(
     ([, indent = "", language = "", info = "", text = ""], i, all) => ({
@@ -22,7 +22,7 @@ export function fencesOf(page: string): Fence[] {
   );
 }
 
-/** A page without its blocks of code. */
+/** Returns a page without its blocks of code. */
 function proseOf(page: string): string {
   return page.replaceAll(/^( *)```[^]*?^\1```$/gm, "");
 }

@@ -163,7 +163,7 @@ function ofNode(
   return [];
 }
 
-/** Whether a host has a manager that waits for its unlock key, as after each start of its engine. */
+/** Returns whether a host has a manager that waits for its unlock key, as after each start of its engine. */
 function isLocked(host: Seen<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }

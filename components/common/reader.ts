@@ -55,7 +55,7 @@ export class Reader {
   }
 }
 
-/** Whether a value is known now: no part of it is an Output or a promise. */
+/** Returns whether a value is known now: no part of it is an Output or a promise. */
 export function isPlain(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return true;
   if (pulumi.Output.isInstance(value) || value instanceof Promise) return false;

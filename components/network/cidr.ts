@@ -16,7 +16,7 @@ export function parseCidr(text: string): Cidr | undefined {
   return { address, prefix };
 }
 
-/** Whether the address part is the network's own (`10.0.0.0/8`), not an address inside it (`10.1.2.3/8`). */
+/** Returns whether the address part is the network's own (`10.0.0.0/8`), not an address inside it (`10.1.2.3/8`). */
 export function isNetworkAddress(cidr: Cidr): boolean {
   const text = `${cidr.address.toString()}/${cidr.prefix}`;
   const network =
@@ -26,7 +26,7 @@ export function isNetworkAddress(cidr: Cidr): boolean {
   return network.toString() === cidr.address.toString();
 }
 
-/** Whether `outer` holds all of `inner`. */
+/** Returns whether `outer` holds all of `inner`. */
 export function contains(outer: Cidr, inner: Cidr): boolean {
   return (
     outer.address.kind() === inner.address.kind() &&
@@ -35,7 +35,7 @@ export function contains(outer: Cidr, inner: Cidr): boolean {
   );
 }
 
-/** Whether an address is in one of the ranges. */
+/** Returns whether an address is in one of the ranges. */
 export function isIn(address: string, ranges: readonly string[]): boolean {
   const single = parseCidr(`${address}/${address.includes(":") ? 128 : 32}`);
   return ranges.some(text => {
@@ -44,12 +44,12 @@ export function isIn(address: string, ranges: readonly string[]): boolean {
   });
 }
 
-/** Whether two ranges share an address. Ranges are nested or disjoint. */
+/** Returns whether two ranges share an address. Ranges are nested or disjoint. */
 export function overlap(one: Cidr, other: Cidr): boolean {
   return contains(one, other) || contains(other, one);
 }
 
-/** Whether a range has every address: `0.0.0.0/0` or `::/0`. */
+/** Returns whether a range has every address: `0.0.0.0/0` or `::/0`. */
 export function isWorld(text: string): boolean {
   return parseCidr(text)?.prefix === 0;
 }

@@ -24,7 +24,7 @@ const NO_PAIR_OF_ACCOUNT = "is another key than `privateKey`: the two are no pai
 const fromFile = (path: string) =>
   `give the key itself: \`pulumi config set --secret --path ${path} < FILE\``;
 
-/** Whether it is a fingerprint, not an id. */
+/** Returns whether it is a fingerprint, not an id. */
 export function isFingerprint(key: string | number): boolean {
   return FINGERPRINT.test(String(key));
 }

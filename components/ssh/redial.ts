@@ -13,11 +13,11 @@ const CLI = ">=3.244.0";
 export interface Redial {
   /** They are not for deletions: `pulumi destroy` runs no program, and so no hook. */
   readonly options: pulumi.CustomResourceOptions;
-  /** Returns how many of so many seconds the provider tries by itself. */
+  /** Returns how long the provider tries before it is started anew, given the whole time limit. */
   readonly round: (seconds: number) => pulumi.Output<number>;
 }
 
-/** Repeats logins for about so many seconds. With an older CLI, the provider has all the time to itself. */
+/** Repeats logins for about so many seconds. With a CLI before 3.244, the provider's own tries take the whole time. */
 export function redial(name: string, seconds: number): Redial | undefined {
   // A program's tests have mocks in place of an engine.
   if (!pulumi.runtime.getEngine()) return undefined;
@@ -37,7 +37,7 @@ export function redial(name: string, seconds: number): Redial | undefined {
   };
 }
 
-/** Returns whether there is time left, and the newest error, the first one, is from a login. A script is never repeated. */
+/** Returns whether a login has failed, and there is time left. A script is never repeated. The newest error comes first. */
 export function isToBeRepeated(errors: readonly string[], seconds: number): boolean {
   const [beforeScript = ""] = (errors[0] ?? "").split(': running "');
   return /proxy: after \d+ failed attempts/.test(beforeScript) && errors.length * ROUND_SECONDS < seconds;

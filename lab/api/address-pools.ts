@@ -15,7 +15,7 @@ export const PUBLIC_POOL = "public";
 /** The name of the pool of reserved IPs, if they have a range of their own. */
 export const RESERVED_POOL = "reserved";
 
-/** All addresses in use, public and private. */
+/** Returns all addresses in use, public and private. */
 export function takenAddresses({ droplets, loadBalancers, reservedIps }: Store): Set<string> {
   const both = [...droplets.all(), ...loadBalancers.all()];
   return new Set([

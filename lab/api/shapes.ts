@@ -26,12 +26,14 @@ import type {
 /** A JSON object of an answer. */
 export type Shape = Readonly<Record<string, unknown>>;
 
-/** An SSH key. */
+/** Returns the API's answer for an SSH key. */
 export function keyShape(key: KeyRecord): Shape {
   return { id: key.id, fingerprint: key.fingerprint, public_key: key.publicKey, name: key.name };
 }
 
-/** A tag, with the number of resources that have it. `base` is the scheme and authority for links. */
+/**
+ * Returns the API's answer for a tag, with the number of resources that have it. `base` is the scheme and authority for links.
+ */
 export function tagShape(context: Context, tag: TagRecord, base: string): Shape {
   const { store } = context;
   const countOf = (kind: string, all: readonly { id: number | string; tags: readonly string[] }[]) => {
@@ -57,7 +59,7 @@ export function tagShape(context: Context, tag: TagRecord, base: string): Shape 
   };
 }
 
-/** A VPC. */
+/** Returns the API's answer for a VPC. */
 export function vpcShape(vpc: VpcRecord): Shape {
   return {
     id: vpc.id,
@@ -71,7 +73,7 @@ export function vpcShape(vpc: VpcRecord): Shape {
   };
 }
 
-/** A droplet. Its user data and keys are never part of an answer. */
+/** Returns the API's answer for a droplet. Its user data and keys are never part of an answer. */
 export function dropletShape(context: Context, droplet: DropletRecord): Shape {
   const size = findSize(droplet.size);
   return {
@@ -105,7 +107,7 @@ export function dropletShape(context: Context, droplet: DropletRecord): Shape {
   };
 }
 
-/** The window in which a droplet's next backup would be made; `null` if backups are not enabled. */
+/** Returns the window in which a droplet's next backup would be made; `null` if backups are not enabled. */
 function backupWindowShape({ backupPolicy }: DropletRecord): Shape | null {
   if (backupPolicy === undefined) return null;
   const { start, end } = nextWindow(backupPolicy, new Date());
@@ -142,7 +144,7 @@ function networksShape(context: Context, droplet: DropletRecord): Shape {
   return { v4: droplet.isPrivate ? v4.slice(0, 1) : v4, v6: droplet.features.includes("ipv6") ? [v6] : [] };
 }
 
-/** A firewall, with the droplets on which its rules are not in force yet. */
+/** Returns the API's answer for a firewall, with the droplets on which its rules are not in force yet. */
 export function firewallShape(context: Context, firewall: FirewallRecord): Shape {
   const { status, pending } = context.firewalls.progress(firewall);
   return {
@@ -162,7 +164,7 @@ function ruleShape(rule: FirewallRule, side: "sources" | "destinations"): Shape 
   return { protocol: rule.protocol, ports: rule.ports, [side]: rule.target };
 }
 
-/** A reserved IP, with the whole droplet that holds it. */
+/** Returns the API's answer for a reserved IP, with the whole droplet that holds it. */
 export function reservedIpShape(context: Context, reserved: ReservedIpRecord): Shape {
   const droplet = reserved.dropletId === null ? undefined : context.store.droplets.get(reserved.dropletId);
   return {
@@ -177,7 +179,7 @@ export function reservedIpShape(context: Context, reserved: ReservedIpRecord): S
 /** The owner of the account and of all projects. */
 export const OWNER = { id: 1, uuid: "00000000-0000-4000-8000-000000000000" } as const;
 
-/** A project. */
+/** Returns the API's answer for a project. */
 export function projectShape(project: ProjectRecord): Shape {
   return {
     id: project.id,
@@ -193,7 +195,7 @@ export function projectShape(project: ProjectRecord): Shape {
   };
 }
 
-/** A volume. */
+/** Returns the API's answer for a volume. */
 export function volumeShape(volume: VolumeRecord): Shape {
   return {
     id: volume.id,
@@ -209,7 +211,10 @@ export function volumeShape(volume: VolumeRecord): Shape {
   };
 }
 
-/** An action. An action of a volume has no `resource_id`, because that is a number and a volume's id is not. */
+/**
+ * Returns the API's answer for an action. An action of a volume has no `resource_id`, because that is a number and a volume's
+ * id is not.
+ */
 export function actionShape(action: ActionRecord): Shape {
   return {
     id: action.id,

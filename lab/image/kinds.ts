@@ -34,7 +34,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   "lab-docker-28-5": { name: "trixie-28.5", release: "trixie", engine: "28.5", takesOwnEngine: false },
 };
 
-/** Whether the engine comes from the lab's package repository. */
+/** Returns whether the engine comes from the lab's package repository. */
 export function isFromRepository(engine: Kind["engine"]): engine is `${number}.${number}` {
   return /^\d/.test(engine);
 }

@@ -17,7 +17,7 @@ export function chooseMirror(targets: string): string | undefined {
   return (named ?? archives.find(archive => archive.uri.endsWith("/debian")))?.uri;
 }
 
-/** This machine's mirror; see {@link chooseMirror}. */
+/** Returns this machine's mirror; see {@link chooseMirror}. */
 export async function hostMirror(): Promise<string | undefined> {
   const format = ["--format", "$(REPO_URI) $(ORIGIN) $(LABEL)", "Created-By: Packages"];
   const { exitCode, stdout } = await execa("apt-get", ["indextargets", ...format], {
@@ -27,7 +27,7 @@ export async function hostMirror(): Promise<string | undefined> {
   return exitCode === 0 ? chooseMirror(stdout) : undefined;
 }
 
-/** This machine's apt settings for reaching a mirror through a proxy, one option per line. */
+/** Returns this machine's apt settings for reaching a mirror through a proxy, one option per line. */
 export async function hostProxyOptions(): Promise<string> {
   const { exitCode, stdout } = await execa("apt-config", ["dump"], { reject: false, timeout: 20_000 });
   if (exitCode !== 0) return "";

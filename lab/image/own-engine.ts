@@ -15,7 +15,7 @@ export interface OwnEngine {
 }
 
 /**
- * The directory that `SWARM_LAB_ENGINE` names.
+ * Returns the directory that `SWARM_LAB_ENGINE` names.
  * @returns `undefined` if it is not set.
  * @throws If a program is missing there.
  */

@@ -4,7 +4,7 @@ import { readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";
 
 /**
- * Hash of all files that a build is made of: whoever changes one gets a new result. The TypeScript beside them is left
+ * Hashes all files that a build is made of, so that a change gives a new result. The TypeScript beside them is left
  * out.
  */
 export async function recipeHash(...directories: readonly string[]): Promise<string> {

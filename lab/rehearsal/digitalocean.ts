@@ -183,7 +183,7 @@ function reservedIp(api: ApiClient): Handler {
   };
 }
 
-/** The program retains these when it removes them, so there is nothing to delete. */
+/** Handles a project's resources. The program retains these when it removes them, so there is nothing to delete. */
 function projectResources(api: ApiClient): Handler {
   const assign = (project: unknown, resources: readonly string[]) =>
     api.call("POST", `projects/${String(project)}/resources`, { resources });

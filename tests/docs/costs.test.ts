@@ -23,7 +23,7 @@ function sizeOf(slug: string): (typeof SIZES)[number] {
   return size;
 }
 
-/** US dollars. */
+/** The monthly price of the cluster's droplets, in US dollars. */
 const monthly = [managers, ...workers].reduce(
   (sum, { count, size }) => sum + count * sizeOf(size).price_monthly,
   0,

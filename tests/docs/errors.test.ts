@@ -10,7 +10,7 @@ import { pageAt, ROOT } from "./pages";
  */
 const CLEAR = ["the engine's swarm state is ...", "could not be set to ", "no leader", "swarm.... is "];
 
-/** The scripts that run on nodes, by the end of their names. */
+/** Returns the scripts that run on nodes, by the end of their names. */
 function scripts(end: string): string[] {
   return execFileSync("git", ["ls-files", `components/*scripts/*${end}`], { cwd: ROOT, encoding: "utf8" })
     .trim()

@@ -15,12 +15,12 @@ export function ask<T>(world: World, method: string, path: string, body?: object
   return new ApiClient(world.lab.endpoint, world.lab.token).call<T>(method, path, body);
 }
 
-/** All VPCs of the account. */
+/** Returns all VPCs of the account. */
 export async function vpcs(world: World): Promise<readonly Vpc[]> {
   return (await ask<{ vpcs: Vpc[] }>(world, "GET", "vpcs?per_page=200")).vpcs;
 }
 
-/** The VPCs that the droplets of this lab, but for others', are in. */
+/** Returns the VPCs of this lab's droplets. Those of the account's other users do not count. */
 export async function vpcsInUse(world: World): Promise<readonly string[]> {
   const own = new Set((await world.lab.droplets()).map(({ hostname }) => hostname));
   const { droplets } = await ask<{ droplets: { name: string; vpc_uuid: string }[] }>(

@@ -24,7 +24,7 @@ interface PoolConfig extends NodeConfig {
   readonly volumes?: object;
 }
 
-/** The nodes that a stack's configuration asks for. */
+/** Returns the nodes that a stack's configuration asks for. */
 export function askedNodes(config: StackConfig): AskedNode[] {
   const key = (name: string) => config[`digitalocean-swarm:${name}`];
   const pool = (name: string, role: AskedNode["role"], args: PoolConfig): AskedNode[] => {

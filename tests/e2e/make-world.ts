@@ -20,7 +20,7 @@ export interface WorldChoices {
   readonly verbose?: boolean;
 }
 
-/** A world on a new lab of this name, one of so many. One that is there goes. */
+/** Makes a world on a new lab, one of so many. Removes an existing lab of this name first. */
 async function makeWorld(name: string, labs: number, choices: WorldChoices): Promise<World> {
   await removeWorld(name);
   const lab = await labUp({ name }, say);

@@ -62,7 +62,7 @@ export class Run {
     return this.outcomes.some(({ result }) => result === "failed");
   }
 
-  /** Whether an earlier part of the run has it. */
+  /** Returns whether an earlier part of the run has it. */
   public has(name: string): boolean {
     return this.before.outcomes.some(outcome => outcome.name === name);
   }

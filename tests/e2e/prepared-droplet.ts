@@ -70,7 +70,7 @@ export async function createPrepared(world: World, wanted: Wanted): Promise<void
   await api(world, "droplets", { ...droplet, user_data: `#cloud-config\n${stringify(config)}` });
 }
 
-/** The key of an image for `droplets`: snapshots have no slug, and are named by their ids. */
+/** Returns the key of an image for `droplets`: snapshots have no slug, and are named by their ids. */
 export async function imageKey(world: World, image: string): Promise<string> {
   if (!image.startsWith("lab-")) return image;
   const { images } = (await api(world, "images?private=true")) as { images: { id: number; name: string }[] };
@@ -79,7 +79,7 @@ export async function imageKey(world: World, image: string): Promise<string> {
   return String(found.id);
 }
 
-/** A request to the lab's API: a POST if there is a body. */
+/** Sends a request to the lab's API: a POST if there is a body. */
 async function api({ lab }: World, what: string, body?: object): Promise<unknown> {
   const response = await fetch(`${lab.endpoint}/v2/${what}`, {
     method: body ? "POST" : "GET",
@@ -110,7 +110,7 @@ export async function outcomeOf(world: World, name: string): Promise<string> {
   return said;
 }
 
-/** The engine of a droplet: what answers, and the package that it is from. */
+/** Returns the engine of a droplet: what answers, and the package that it is from. */
 export async function engineOf(world: World, name: string): Promise<{ version: string; from: string }> {
   const look =
     "docker version --format '{{.Server.Version}} {{.Client.Version}}' && dpkg-query --search $(command -v dockerd)";

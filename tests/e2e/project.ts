@@ -166,7 +166,7 @@ export class UserProject {
     return (await run).stdout;
   }
 
-  /** The stack's outputs, secret ones in clear text. */
+  /** Returns the stack's outputs, secret ones in clear text. */
   public async outputs(): Promise<Readonly<Record<string, unknown>>> {
     return JSON.parse(await this.shell("pulumi stack output --json --show-secrets")) as Record<
       string,
@@ -220,7 +220,7 @@ export class UserProject {
   }
 }
 
-/** Whether a file is the example's own: what somebody who tried it has left there stays there. */
+/** Returns whether a file is the example's own: what somebody who tried it has left there stays there. */
 function isOurs(file: string): boolean {
   return !["node_modules", "sdks", "venv"].includes(path.basename(file));
 }

@@ -133,7 +133,7 @@ async function settle(dir: string, address: string): Promise<void> {
   await chmod(curl, 0o755);
 }
 
-/** The address by which this machine reaches droplets. */
+/** Returns the address by which this machine reaches droplets. */
 async function ownAddress(world: World): Promise<string> {
   const [droplet = ""] = (await world.lab.addressesToCome(1)).public;
   const { stdout } = await execa("ip", ["-json", "route", "get", droplet]);

@@ -5,7 +5,7 @@ import { createDroplet } from "./plain-droplet";
 import { inside } from "./prepared-droplet";
 import type { World } from "./world";
 
-/** A registry that needs a login, on a droplet of its own, with an image in three versions. @returns its address. */
+/** Starts a registry that needs a login, on a droplet of its own, with an image in three versions. @returns its address. */
 export async function privateRegistry(world: World): Promise<string> {
   await provide(world, "registry", "3");
   await createDroplet(world, "registry", {});

@@ -67,7 +67,7 @@ async function main(): Promise<void> {
   process.exitCode = run.hasFailed ? 1 : 0;
 }
 
-/** Each world takes the next group when it is done with one. */
+/** Runs the groups. Each world takes the next group when it is done with one. */
 async function runAll(
   groups: Scenario[][],
   worlds: readonly World[],
@@ -91,7 +91,7 @@ async function runAll(
   );
 }
 
-/** The groups with what is to be run of them. The rehearsal is for machines without the CLI, and runs the core scenarios. */
+/** Returns the scenarios to run, in their groups. The rehearsal runs only the core ones. */
 function choose({ grep, core }: Options, driver: Driver["kind"]): Scenario[][] {
   const named = GROUPS.map(group =>
     group.filter(({ name }) => grep.some(text => name.toLowerCase().includes(text.toLowerCase()))),

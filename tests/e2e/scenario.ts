@@ -16,7 +16,7 @@ export interface Scenario {
   readonly run: (world: World) => Promise<void>;
 }
 
-/** A scenario after which its cluster goes: what it did cannot be taken back, and the next one is not to start from it. */
+/** Destroys the cluster after a scenario whose changes cannot be taken back, so that the next one does not start from them. */
 export function lastOfItsCluster(scenario: Scenario): Scenario {
   return {
     ...scenario,

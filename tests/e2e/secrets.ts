@@ -49,7 +49,7 @@ export async function findSecrets(world: World, logs: Readonly<Record<string, st
   return found;
 }
 
-/** The secret outputs, by name: a part of each that gives it away. */
+/** Returns the secret outputs, by name: a part of each that gives it away. */
 export function outputSecrets(world: World): Record<string, string> {
   const { unlockKey, dockerApi } = world.outputs;
   return Object.fromEntries(
@@ -69,7 +69,7 @@ function search(secrets: Readonly<Record<string, string>>, place: string, text: 
     .map(([name]) => `${name} in ${place}`);
 }
 
-/** The part of a secret that gives it away: a line from the middle of a key, which may be stored with other breaks. */
+/** Returns the part of a secret that gives it away: a line from the middle of a key, which may be stored with other breaks. */
 function needle(secret: string): string {
   const lines = secret.trim().split("\n");
   const line = lines[Math.floor(lines.length / 2)] ?? "";

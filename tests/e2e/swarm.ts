@@ -16,7 +16,7 @@ export interface SeenNode {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The swarm as a manager sees it. */
+/** Returns the swarm as a manager sees it. */
 export async function members(world: World): Promise<SeenNode[]> {
   const format =
     '{"id":"{{.ID}}","hostname":"{{.Description.Hostname}}","role":"{{.Spec.Role}}","state":"{{.Status.State}}","availability":"{{.Spec.Availability}}","reachability":"{{with .ManagerStatus}}{{.Reachability}}{{end}}","version":"{{.Description.Engine.EngineVersion}}","isLeader":{{with .ManagerStatus}}{{.Leader}}{{else}}false{{end}},"labels":{{json .Spec.Labels}}}';

@@ -54,7 +54,7 @@ export class World {
   ) {}
 
   /**
-   * Another stack on the same lab.
+   * Makes another stack on the same lab.
    * @param program - File that is run, in place of the project's own.
    */
   public async beside(stack: string, program?: string): Promise<World> {
@@ -72,7 +72,7 @@ export class World {
     return this.last;
   }
 
-  /** The lab stack's configuration, with some of the program's keys replaced. */
+  /** Returns the lab stack's configuration, with some of the program's keys replaced. */
   public config(changes: Readonly<Record<string, unknown>> = {}): StackConfig {
     const own = Object.fromEntries(
       Object.entries(changes).map(([key, value]) => [`digitalocean-swarm:${key}`, value]),
@@ -131,7 +131,7 @@ export class World {
     );
   }
 
-  /** A stack output that is a string. */
+  /** Returns a stack output that is a string. */
   public output(name: string): string {
     return this.outputs[name] as string;
   }
@@ -200,7 +200,7 @@ export class World {
     });
   }
 
-  /** An error with the end of what the driver said. */
+  /** Returns an error with the end of what the driver said. */
   public explain(error: unknown): string {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const log = (error instanceof RunFailed ? error.log : this.log).split("\n");
@@ -223,7 +223,7 @@ export class World {
   }
 }
 
-/** All that a run said which is to fail. */
+/** Returns the log of a run that must fail. */
 export async function failing(what: string, run: Promise<unknown>): Promise<string> {
   try {
     await run;

@@ -40,7 +40,7 @@ afterEach(() => {
   for (const engine of engines.splice(0)) engine.kill();
 });
 
-/** A host with age, and an empty bucket. */
+/** Makes a host with age, and an empty bucket. */
 export async function backupHost(): Promise<{ host: FakeHost; storage: FakeStorage }> {
   const host = new FakeHost().write("bin/age", AGE).write("bin/curl", CURL);
   for (const tool of ["tar", "gzip"]) host.write(`bin/${tool}`, `#!/bin/bash\nexec ${where(tool)} "$@"\n`);
@@ -49,7 +49,7 @@ export async function backupHost(): Promise<{ host: FakeHost; storage: FakeStora
   return { host, storage };
 }
 
-/** A manager beside others, whose engine is a process that can stand still. */
+/** Makes a manager beside others, whose engine is a process that can stand still. */
 export async function manager(
   others: Readonly<Record<string, "reachable" | "unreachable">>,
   leader = "a-leader",

@@ -23,7 +23,7 @@ beforeAll(async () => {
 });
 afterAll(() => close());
 
-/** The only manager of its swarm, whose docker.service reads `unit`. */
+/** Makes the only manager of its swarm, whose docker.service reads `unit`. */
 export function manager(unit = UNIT): FakeHost {
   const host = new FakeHost().manager().node("control-node", {
     Role: "manager",

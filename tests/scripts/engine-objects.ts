@@ -45,7 +45,7 @@ export const NO_LEADER = refuse("rpc error: The swarm does not have a leader.", 
 
 export const OUT_OF_SEQUENCE = refuse("rpc error: code = Unknown desc = update out of sequence");
 
-/** The fields of a spec that change, with what becomes of those that are words. */
+/** Returns the fields of a spec that change, with their new values if these are words. */
 export function differences(before: object, after: object): string[] {
   const old = new Map(Object.entries(before));
   return Object.entries(after)
@@ -86,7 +86,7 @@ export interface NodeState {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** A node, as the engine shows it. */
+/** Returns a node, as the engine shows it. */
 export function nodeOf(ID: string, state: NodeState, TLSInfo: object): EngineNode {
   const { Role = "worker", Availability = "active", Address = "127.0.0.9", Reachability, labels } = state;
   return {

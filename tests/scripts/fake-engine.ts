@@ -89,7 +89,7 @@ export class FakeEngine {
     this.server.close();
   }
 
-  /** Whenever something is asked, this goes first. */
+  /** Runs an action before each such request is answered. */
   public when(when: RegExp, rule: Rule): this {
     this.rules.push({ when, rule, times: 0 });
     return this;
@@ -100,7 +100,7 @@ export class FakeEngine {
     return this;
   }
 
-  /** How often something was asked. */
+  /** Returns how often something was asked. */
   public count(what: RegExp): number {
     return this.asked.filter(one => what.test(one)).length;
   }

@@ -93,7 +93,7 @@ export class FakeHost {
     return this;
   }
 
-  /** A file of the host's. */
+  /** Returns a file of the host's. */
   public path(file: string): string {
     return path.join(this.directory, file);
   }
@@ -152,7 +152,7 @@ export class FakeHost {
     return this.engine.nodes.has(id);
   }
 
-  /** A node's labels, as lines in alphabetical order. */
+  /** Returns a node's labels, as lines in alphabetical order. */
   public labels(id: string): string[] {
     return Object.entries(this.engine.node(id).Spec.Labels ?? {})
       .map(([key, value]) => `${key}=${value}`)
@@ -164,7 +164,7 @@ export class FakeHost {
     return this.read("calls").split("\n").filter(Boolean);
   }
 
-  /** Something else changes the membership, and does not end. */
+  /** Holds the lock on the membership, like another script that does not end. */
   public async heldLock(): Promise<this> {
     const holder = spawn("python3", [
       "-c",

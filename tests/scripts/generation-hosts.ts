@@ -17,7 +17,7 @@ export const clusterIn = (stdout: string) => (JSON.parse(stdout) as { clusterId:
 export const steps = (host: FakeHost) =>
   host.engine.changes.map(change => change.split(" ").slice(0, 2).join(" "));
 
-/** A manager of a swarm that an earlier run has initialised. */
+/** Makes a manager of a swarm that an earlier run has initialised. */
 export function initialised(): FakeHost {
   const host = new FakeHost().manager("the-cluster");
   host.engine.swarm.Spec.Labels = LABELS;
@@ -25,7 +25,7 @@ export function initialised(): FakeHost {
 }
 /** One whose swarm has lost its quorum. */
 export const stranded = () => initialised().is({ hasLeader: false });
-/** One whose engine does not start its swarm. Started again, it is a member as long as it has a note that it is. */
+/** Makes a host whose engine does not start its swarm. After a restart it is a member, if its state file says so. */
 export function broken(error: string): FakeHost {
   const host = stranded().is({ state: "error", manager: false, error });
   host.write(STATE, "{}").install("systemctl");

@@ -2,7 +2,7 @@ import type { Availability } from "../../components";
 import { FakeHost } from "./fake-host";
 import { roster, variables } from "./pool-input";
 
-/** One reconciliation of node `n` after the other, as the program asks for it. */
+/** Reconciles node `n` with this availability, and expects success. */
 async function bring(host: FakeHost, availability: Availability, reconcile = "", role?: "manager") {
   const input = variables(role ?? "worker", roster({ nodeId: "n", availability }));
   expect(await host.run("reconcile-pool", { ...input, RECONCILE: reconcile })).toMatchObject({
@@ -17,7 +17,7 @@ function byHand(host: FakeHost, availability: Availability): FakeHost {
 }
 
 describe.each(["worker", "manager"] as const)("the availability of a %s", role => {
-  /** A node that the program made active, and that was drained by hand since. */
+  /** Makes a node that the program made active, and that was drained by hand since. */
   async function drained(reconcile = "") {
     const host = new FakeHost().manager().node("n", { Role: role, Availability: "pause" });
     if (role === "manager") host.node("n", { Role: role, Availability: "pause", Reachability: "reachable" });

@@ -108,7 +108,7 @@ describe("a node that leaves", () => {
     expect(engine.count(/^GET \/services/)).toBeGreaterThan(looks);
   });
 
-  /** A service that has one task, on the node, and cannot have it elsewhere. */
+  /** Makes a service that has one task, on the node, and cannot have it elsewhere. */
   function tied(Err: string) {
     const host = new FakeHost().manager().node("gone");
     const { engine } = host;

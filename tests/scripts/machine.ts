@@ -13,7 +13,7 @@ export async function listen(): Promise<{ address: string; close: () => Promise<
   return { address: `127.0.0.1:${port}`, close };
 }
 
-/** An address at which nobody answers. */
+/** Returns an address at which nobody answers. */
 export async function nobody(): Promise<string> {
   const { address, close } = await listen();
   await close();
@@ -23,7 +23,7 @@ export async function nobody(): Promise<string> {
 /** The addresses of the tests' nodes. */
 const ADDRESSES = ["127.0.0.9", "127.0.0.10", "127.0.0.11", "127.0.0.12"];
 let port: Promise<string> | undefined;
-/** A port on which these addresses answer as new nodes do, by TCP and UDP. */
+/** Opens a port on which these addresses answer as new nodes do, by TCP and UDP. */
 export function gossip(): Promise<string> {
   port ??= listenForGossip();
   return port;
@@ -60,7 +60,7 @@ export function routesText(routes: Readonly<Record<string, string>>): string {
   return ["Iface\tDestination\tGateway\tFlags", ...lines, ""].join("\n");
 }
 
-/** Whether a process holds a file's lock, by the kernel's own list. */
+/** Returns whether a process holds a file's lock, by the kernel's own list. */
 export function isLocked(file: string): boolean {
   if (!existsSync(file)) return false;
   const { ino } = statSync(file);

@@ -30,7 +30,7 @@ async function udp(port = 0, deaf = false): Promise<number> {
   return socket.address().port;
 }
 
-/** Three nodes, of which `me` is the manager that looks, and `known` has its name already: both cannot be reached. */
+/** Makes three nodes, of which `me` is the manager that looks, and `known` has its name already: both cannot be reached. */
 function look(host: FakeHost, gossip: number, dataPath: number) {
   host.manager("the-cluster", "me").node("me", { Address: "127.0.0.78" });
   host.node("known", { Address: "127.0.0.79", labels: KNOWN }).node("new", { Address: NEW });

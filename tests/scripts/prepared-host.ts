@@ -12,7 +12,7 @@ export const MIRROR = "https://mirror.example";
 export const confined = (text: string, host: FakeHost) =>
   text.replaceAll(/\/(etc|sys)\//g, `${host.directory}/$1/`);
 
-/** A stock host. Its /etc is in the fake's directory. */
+/** Makes a stock host. Its /etc is in the fake's directory. */
 export function stockHost(): FakeHost {
   const host = new FakeHost().uninstall("curl").uninstall("docker");
   for (const program of ["apt-cache", "apt-config", "dpkg", "dpkg-query", "curl", "iptables", "nft"])
@@ -44,7 +44,7 @@ export function stockHost(): FakeHost {
     );
 }
 
-/** With an engine that runs, as it is to run, and its client. */
+/** Gives a host a running engine with the wanted settings, and its client. */
 export function withEngine(host: FakeHost, version: string): FakeHost {
   return host
     .install("dockerd")

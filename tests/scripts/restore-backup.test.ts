@@ -8,7 +8,7 @@ import type { FakeStorage } from "./fake-storage";
 
 const MARK = "root/swarm/digitalocean-swarm-restoring";
 
-/** A host in no swarm, and a bucket with the backup of another's. Its engine knows what is in the backup. */
+/** Makes a host in no swarm, and a bucket with the backup of another's. Its engine knows what is in the backup. */
 async function fresh(): Promise<{ host: FakeHost; storage: FakeStorage }> {
   const old = await manager({ "a-leader": "reachable", "z-node": "reachable" });
   await take(old.host, old.storage);

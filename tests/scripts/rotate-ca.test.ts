@@ -8,7 +8,7 @@ describe("a rotation of the root CA", () => {
     expect(stdout === "").toBe(code !== 0);
     return { code, stderr };
   };
-  /** Every node has its certificate at a later look. */
+  /** Lets every node have its certificate at a later look. */
   function ends(host: FakeHost): FakeHost {
     let looks = 0;
     host.engine.when(/^GET \/swarm$/, () => {

@@ -5,7 +5,7 @@ export const CLUSTER = "the-cluster";
 export const LABEL = "digitalocean-swarm";
 /** A new swarm's. */
 const NONE = { "worker-token": 0, "manager-token": 0, "unlock-key": 0, "root-ca": 0 };
-/** A manager of a swarm that has seen these rotations. */
+/** Makes a manager of a swarm that has seen these rotations. */
 export function seen(rotations: Readonly<Record<string, number>> = {}): FakeHost {
   const host = new FakeHost().manager();
   const labels = Object.entries({ ...NONE, ...rotations }).map(([what, number]) => [

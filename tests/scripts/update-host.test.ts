@@ -10,7 +10,7 @@ const SPRING = { ...NOTHING, MAINTENANCE: "spring" };
 const DROP_IN = "docker.service.d/api.conf";
 const UNIT = "# /lib/systemd/system/docker.service\n[Service]\nExecStart=/usr/bin/dockerd -H fd://\n";
 
-/** A member with Docker 26.1.5, whose engine answers as what it is. */
+/** Makes a member with Docker 26.1.5, whose engine answers as what it is. */
 function member(state: object = {}): FakeHost {
   const host = withEngine(stockHost(), "26.1.5").install("docker", "docker");
   // The package repository answers without a word.

@@ -6,7 +6,7 @@ import { JOIN } from "./join-input";
 const OURS = '#cloud-config\n{"write_files": [{"path": "/usr/local/sbin/digitalocean-swarm-prepare"}]}\n';
 const START = "systemctl start --no-block digitalocean-swarm-prepare.service";
 
-/** A member of the swarm whose user data is the program's, and whose cloud-init is over. */
+/** Makes a member of the swarm whose user data is the program's, and whose cloud-init is over. */
 function ours(marker = ""): FakeHost {
   return new FakeHost()
     .is({ state: "active", manager: false, nodeId: "me" })

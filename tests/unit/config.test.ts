@@ -112,7 +112,7 @@ const EVERYTHING = {
 /** Keys that take one of some words. */
 const CHOICES = /(^|\.)(availability|advertise|listen|dataPath|securityUpdates|controlEndpoint)$/;
 
-/** The value with each leaf replaced, which is told its path: `workers.web.count`. */
+/** Replaces each leaf of a value. The function gets the leaf's path, such as `workers.web.count`. */
 function mapLeaves(value: unknown, change: (leaf: Leaf, path: string) => Leaf, path = ""): unknown {
   if (typeof value !== "object" || value === null) return change(value as Leaf, path);
   const at = (key: string | number) => (path === "" ? String(key) : `${path}.${key}`);

@@ -81,7 +81,7 @@ const below = (path: string) => path.replace(/(\[\d+\]|\.[ab])$/, "");
 
 process.on("unhandledRejection", () => undefined);
 
-/** The faults that are found when everything is known. */
+/** Returns the faults that are found when everything is known. */
 async function lateFaults(args: SwarmClusterArgs): Promise<unknown> {
   const { region, tags, project, network, swarm, ssh, software, nodes } = resolve("demo", args);
   const values = [

@@ -53,13 +53,13 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
 /** The ID of the node that the host with this address is. */
 export const nodeIdOf = (address: string) => address.replaceAll(".", "x").padStart(25, "0");
 
-/** A droplet's number, which its id and addresses are made from. */
+/** Returns a droplet's number, which its id and addresses are made from. */
 export function serial(name: string, generation = 0): number {
   const [, pool = "", index = "0"] = /^.*?-([a-z]+)-(\d+)/.exec(name) ?? [];
   return (pool === "manager" ? 10 : 60) + Number(index) + 100 * generation;
 }
 
-/** A resource's id. */
+/** Returns a resource's id. */
 export function idOf(type: string, name: string, { generations }: MockOptions): string {
   return type === DROPLET ? String(7000 + serial(name, generations?.[name])) : `${name}-id`;
 }

@@ -193,7 +193,7 @@ export async function quiet(): Promise<void> {
   Error.stackTraceLimit = STACK_FRAMES;
 }
 
-/** An Output's value; rejects when the Output failed, which `apply` never does. */
+/** Returns an Output's value; rejects when the Output failed, which `apply` never does. */
 export async function valueOf<T>(output: pulumi.Output<T>): Promise<T> {
   return (output as unknown as { promise(): Promise<T> }).promise();
 }

@@ -4,7 +4,7 @@ import { SwarmCluster } from "../../components";
 import { CLUSTER, makeCluster } from "./cluster";
 import { quiet, type Recording, startRecording } from "./mocks";
 
-/** Every one of the resources `later` began after every one of `earlier` had ended. */
+/** Asserts that every one of the resources `later` began after every one of `earlier` had ended. */
 function expectOrder(world: Recording, earlier: RegExp, later: RegExp): void {
   const label = ({ type, name }: { type: string; name: string }) => `${type.split(":").at(-1) ?? ""} ${name}`;
   const first = world.resources.filter(one => earlier.test(label(one)));

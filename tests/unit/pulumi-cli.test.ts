@@ -13,7 +13,7 @@ let said: string[] = [];
 const say = (text: string) => void said.push(text);
 const root = () => path.join(home, ".pulumi/versions", version);
 
-/** An executable that does what the lines of shell say. */
+/** Makes an executable that does what the lines of shell say. */
 async function executable(file: string, lines: string): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
   await writeFile(file, `#!/bin/sh\n${lines}\n`);
@@ -78,7 +78,7 @@ test("a download that takes too long is ended, with all that it has started", as
     await until(() => !isRunning(Number(pid)));
 });
 
-/** A process that has ended may be there as a zombie until somebody takes note. */
+/** Returns whether a process runs. A zombie does not count. */
 function isRunning(pid: number): boolean {
   return existsSync(`/proc/${pid}`) && !readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
 }

@@ -6,7 +6,7 @@ type Words = Readonly<Record<string, string | undefined>>;
 export const sentTo = (world: Recording, name: string): Words =>
   valuesOf(String(world.get(name).inputs.stdin));
 
-/** The values of a script. */
+/** Returns the values of a script. */
 export function valuesOf(stdin: string): Words {
   const entries = Object.entries(JSON.parse(stdin) as object).map(([key, value]) => [
     key.toUpperCase(),

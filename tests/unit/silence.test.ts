@@ -75,7 +75,7 @@ describe("a watch", () => {
       return Promise.resolve();
     });
   });
-  /** A watch with its hosts, of whom those that are named are silent; resolves when all have been looked at. */
+  /** Watches hosts, of which the named ones are silent. Resolves when all have been checked. */
   async function watch(
     silent: readonly string[],
     hosts: readonly string[],

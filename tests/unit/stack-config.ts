@@ -4,7 +4,7 @@ import { InvalidArgsError } from "../../components";
 import { readConfig } from "../../components/config";
 import { startRecording } from "./mocks";
 
-/** The least that a stack's configuration has. */
+/** The smallest valid configuration of a stack. */
 export const GOOD: Record<string, unknown> = {
   region: "fra1",
   managers: { count: 3 },

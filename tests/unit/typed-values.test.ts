@@ -132,7 +132,7 @@ const at = (values: object, path: string): unknown =>
     .filter(Boolean)
     .reduce<unknown>((value, key) => (value as Record<string, unknown> | undefined)?.[key], values);
 
-/** The least configuration, with a value that was set by `pulumi config set --path`. */
+/** Returns the smallest configuration, with a value as `pulumi config set --path` stores it. */
 function written(path: string, text: string): Record<string, unknown> {
   const values = structuredClone(
     path.startsWith("workers.web.") ? { ...GOOD, workers: { web: { count: 1 } } } : GOOD,

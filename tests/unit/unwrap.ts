@@ -6,7 +6,7 @@ const ARCHIVE = "0def7320c3a5731c473e5ecbe6d01bc7";
 const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 const UNKNOWN_VALUE = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-/** A value without its secrets' wrapping; their paths are added to `secrets`. */
+/** Returns a value without its secrets' wrapping; their paths are added to `secrets`. */
 export function unwrap(value: unknown, path: string, secrets: string[]): unknown {
   if (value === UNKNOWN_VALUE) return UNKNOWN;
   if (Array.isArray(value)) return value.map((item, i) => unwrap(item, `${path}[${i}]`, secrets));

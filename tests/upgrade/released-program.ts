@@ -33,7 +33,7 @@ export function clustersOf(
   };
 }
 
-/** Whether git has a released commit: a shallow clone has none. */
+/** Returns whether git has a released commit: a shallow clone has none. */
 export function hasReleased(commit: string): boolean {
   return spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: ROOT }).status === 0;
 }

@@ -44,7 +44,7 @@ export async function attempt(world: World, { seed, steps }: Planned): Promise<F
   }
 }
 
-/** The line that tells most: what a script on a node ended with, or else what the step threw. */
+/** Returns the line that tells most: what a script on a node ended with, or else what the step threw. */
 export function reasonOf({ step, message }: StepFailed): string {
   const [first = "", ...others] = message.split("\n");
   const last = others.filter(line => /\berror: /.test(line)).at(-1);

@@ -87,7 +87,7 @@ const ofNode: Kind = model =>
 /** Rotations that are made before nodes join: they need the first manager, a new root CA needs every node. */
 const ROTATIONS = ["workerTokenRotation", "managerTokenRotation", "caRotation"] as const;
 
-/** Whether one of them is asked for, and not made yet. */
+/** Returns whether one of them is asked for, and not made yet. */
 export function isRotating({ asked, standing }: Model): boolean {
   return ROTATIONS.some(key => asked.swarm[key] !== standing.swarm[key]);
 }

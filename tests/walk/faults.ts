@@ -15,7 +15,7 @@ function trouble(model: Model, { place }: PlacedNode, what: Trouble): Model {
 }
 
 /**
- * Whether something may break. Not after an `up` that was cut short, as nobody knows which nodes there are; and not while
+ * Returns whether something may break. Not after an `up` that was cut short, as nobody knows which nodes there are; and not while
  * a rotation is asked for that needs what may break.
  */
 function mayBreak(model: Model): boolean {
@@ -24,7 +24,7 @@ function mayBreak(model: Model): boolean {
   );
 }
 
-/** Sound nodes that the managers' quorum can do without. */
+/** Returns sound nodes that the managers' quorum can do without. */
 function spare(model: Model): PlacedNode[] {
   if (!mayBreak(model)) return [];
   return nodesOf(model.standing).filter(
@@ -220,7 +220,7 @@ async function calm(world: World, model: Model): Promise<void> {
   });
 }
 
-/** A manager of a locked swarm waits for its key after a restart. */
+/** Unlocks a manager, which waits for its key after a restart if the swarm is locked. */
 async function unlock(world: World, { standing, troubles }: Model, node: PlacedNode): Promise<void> {
   if (!standing.swarm.autolock || (node.role === "worker" && troubles[node.place] !== "promoted")) return;
   await world.eventually(90, `${node.place} to be unlocked`, async () => {

@@ -79,7 +79,7 @@ function checkSettings({ Spec, RootRotationInProgress }: SwarmObject, { swarm }:
   );
 }
 
-/** The outputs that let somebody in. */
+/** Checks the outputs that let somebody in. */
 async function checkKeys(world: World, { swarm }: Asked): Promise<void> {
   const commands = {
     workerToken: "docker swarm join-token --quiet worker",
@@ -103,7 +103,7 @@ async function checkDockerApi(world: World, asked: Asked): Promise<void> {
   }
 }
 
-/** The service runs on workers, if one takes tasks. */
+/** Asserts that the service runs on workers, if one takes tasks. */
 async function checkService(world: World, asked: Asked): Promise<void> {
   if (!nodesOf(asked).some(({ role, availability }) => role === "worker" && availability === "active"))
     return;

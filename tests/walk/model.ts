@@ -106,7 +106,7 @@ export interface PlacedNode {
   readonly availability: string;
 }
 
-/** The nodes that a configuration asks for, the managers first. */
+/** Returns the nodes that a configuration asks for, the managers first. */
 export function nodesOf({ managers, workers }: Asked): PlacedNode[] {
   const config = { "digitalocean-swarm:managers": managers, "digitalocean-swarm:workers": workers };
   return askedNodes(config).map(({ name, role, availability }) => {
@@ -115,14 +115,14 @@ export function nodesOf({ managers, workers }: Asked): PlacedNode[] {
   });
 }
 
-/** A pool of either role, which must be there. */
+/** Returns a pool of either role, which must be there. */
 export function poolOf({ managers, workers }: Asked, pool: string): PoolAsked {
   const found = pool === "manager" ? managers : workers[pool];
   if (!found) throw new Error(`there is no pool ${pool}`);
   return found;
 }
 
-/** The configuration with another pool. What it says of nodes that the pool has not is left out. */
+/** Returns the configuration with another pool, without the settings for nodes that this pool lacks. */
 export function withPool(asked: Asked, pool: string, args: PoolAsked): Asked {
   const put = (one: PoolAsked) =>
     pool === "manager"
@@ -133,7 +133,7 @@ export function withPool(asked: Asked, pool: string, args: PoolAsked): Asked {
   return put({ ...args, nodes: Object.fromEntries(nodes) });
 }
 
-/** The nodes that take part in the managers' votes, those that are down included, and those that answer. */
+/** Returns the nodes that take part in the managers' votes, those that are down included, and those that answer. */
 export function voters({ standing, troubles }: Model): {
   readonly all: PlacedNode[];
   readonly up: PlacedNode[];
@@ -145,13 +145,13 @@ export function voters({ standing, troubles }: Model): {
   return { all, up: all.filter(({ place }) => !isDown(troubles[place])) };
 }
 
-/** Whether the managers can still agree. */
+/** Returns whether the managers can still agree. */
 export function hasQuorum(model: Model): boolean {
   const { all, up } = voters(model);
   return 2 * up.length > all.length;
 }
 
-/** Whether a node takes part in nothing: its droplet is gone or off, or it has left. */
+/** Returns whether a node takes part in nothing: its droplet is gone or off, or it has left. */
 function isDown(trouble: Trouble | undefined): boolean {
   return trouble === "deleted" || trouble === "off" || trouble === "stranger";
 }

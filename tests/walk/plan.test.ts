@@ -9,7 +9,7 @@ const seeds = fc.integer({ min: 1, max: 1e6 });
 const LENGTH = 25;
 const SOME = { numRuns: 30 };
 
-/** The models that a walk leads through. */
+/** Returns the models that a walk leads through. */
 function modelsOf(walk: readonly string[]): Model[] {
   let model = START;
   return walk.map(text => {

@@ -21,7 +21,7 @@ function stepsOf(kind: Kind, model: Model): Step[] {
   return kind(model).filter(({ act, next }) => act ?? JSON.stringify(next) !== JSON.stringify(model));
 }
 
-/** The step with this text, if it makes sense now. */
+/** Returns the step with this text, if it makes sense now. */
 export function find(model: Model, text: string): Step | undefined {
   for (const { kinds } of GROUPS)
     for (const kind of kinds) {
@@ -31,7 +31,7 @@ export function find(model: Model, text: string): Step | undefined {
   return undefined;
 }
 
-/** A walk of so many steps. The same seed gives the same one. */
+/** Makes a walk of so many steps. The same seed gives the same one. */
 export function plan(seed: number, length: number): string[] {
   const [take] = fc.sample(fc.gen(), { seed, numRuns: 1 });
   if (!take) throw new Error("fast-check gave no sample");
@@ -48,7 +48,7 @@ export function plan(seed: number, length: number): string[] {
   return walk;
 }
 
-/** An `up` right after another is to find nothing to do, which is seldom news. */
+/** Chooses a kind of step. An `up` right after another has nothing to do, and seldom shows anything new. */
 function anyKind(isAfterUp: boolean): fc.Arbitrary<Kind> {
   return fc.oneof(
     ...GROUPS.map(({ weight, kinds }) => ({
@@ -64,7 +64,7 @@ export interface Numbered {
   readonly text: string;
 }
 
-/** The steps that make sense, each after those before it. */
+/** Returns the steps that make sense, each after those before it. */
 export function sensible(steps: readonly Numbered[]): Numbered[] {
   let model = START;
   return steps.filter(({ text }) => {

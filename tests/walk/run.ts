@@ -63,7 +63,7 @@ async function main(): Promise<void> {
   process.exitCode = run.hasFailed ? 1 : 0;
 }
 
-/** The walks that so many steps come to, each with the next seed. */
+/** Returns the walks that so many steps come to, each with the next seed. */
 function planAll({ steps, length, seed, only }: Options): Planned[] {
   const numbers = only?.split(",").map(Number);
   return Array.from({ length: numbers ? 1 : Math.ceil(steps / length) }, (_, i) => {

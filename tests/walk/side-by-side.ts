@@ -1,5 +1,5 @@
 /**
- * Each worker takes the next item when it is done with one. When `act` says `false`, or throws, no further item is begun; what
+ * Hands each worker the next item when it is done with one. If `act` says `false`, or throws, no further item is begun; what
  * others have begun comes to its end first.
  */
 export async function sideBySide<Item, Worker>(

@@ -51,7 +51,7 @@ function isFirstManagerLost({ standing, troubles }: Model): boolean {
   return first !== undefined && troubles[first.place] !== undefined;
 }
 
-/** Whether a sound manager is asked for as it stands. */
+/** Returns whether a sound manager is asked for as it stands. */
 function staysAny({ asked, standing, troubles }: Model): boolean {
   const wanted = nodesOf(asked).map(({ name }) => name);
   return nodesOf(standing).some(
@@ -59,7 +59,7 @@ function staysAny({ asked, standing, troubles }: Model): boolean {
   );
 }
 
-/** Whether an unfinished `up` was to remove a node that is asked for again. */
+/** Returns whether an unfinished `up` was to remove a node that is asked for again. */
 function mayHaveLeft({ asked, standing, unfinished }: Model): boolean {
   const names = (one: Asked) => nodesOf(one).map(({ name }) => name);
   const wanted = names(asked);
@@ -184,12 +184,12 @@ export const killedUp: Kind = model => {
   }));
 };
 
-/** Whether an `up` has failed for the droplet that the API refused it. */
+/** Returns whether an `up` has failed for the droplet that the API refused it. */
 function isRefused({ refusing }: Model, error: unknown): boolean {
   return refusing && error instanceof RunFailed && error.log.includes("droplet limit");
 }
 
-/** Whether everything stands as it is asked for. What passes by itself, or was drained by hand, is no reason to act. */
+/** Returns whether everything stands as it is asked for. What passes by itself, or was drained by hand, is no reason to act. */
 export function hasNothingToDo({ asked, standing, troubles, unfinished }: Model): boolean {
   return (
     unfinished.length === 0 &&

@@ -2,7 +2,7 @@
 import type { App, Context } from "../context";
 import { OWNER } from "../shapes";
 
-/** The account, with its limits. */
+/** Serves the account, with its limits. */
 export function accountRoutes(app: App, { settings, behaviour }: Context): void {
   const account = {
     floating_ip_limit: settings.reservedIpLimit,

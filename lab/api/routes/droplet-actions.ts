@@ -26,7 +26,7 @@ type Job = () => Promise<void>;
 /** Checks the request for an action, and returns the work to do. */
 type Operation = (context: Context, droplet: DropletRecord, body: ActionRequest) => Job;
 
-/** A droplet's actions. */
+/** Serves a droplet's actions. */
 export function dropletActionRoutes(app: App, context: Context): void {
   const { store, actions, machines } = context;
   const target = (id: number) => ({ resourceType: "droplet" as const, resourceId: id });

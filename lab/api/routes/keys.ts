@@ -34,7 +34,7 @@ export function findKey(store: Store, key: string | number): KeyRecord | undefin
   return store.keys.all().find(record => String(record.id) === String(key) || record.fingerprint === key);
 }
 
-/** SSH keys: create, list, get, rename, delete. */
+/** Serves SSH keys: create, list, get, rename, delete. */
 export function keyRoutes(app: App, { store }: Context): void {
   const params = Type.Object({ key: Type.String() });
   const Name = Type.String({ minLength: 1, maxLength: 255 });

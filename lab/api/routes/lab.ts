@@ -46,7 +46,7 @@ const BehaviourBody = Type.Partial(
   { additionalProperties: false },
 );
 
-/** The lab's own routes. */
+/** Serves the lab's own routes. */
 export function labRoutes(app: App, context: Context): void {
   const { faults, requests, behaviour, firewalls, store } = context;
 

@@ -16,7 +16,7 @@ import type { VpcRecord } from "../records";
 import type { Shape } from "../shapes";
 import { defaultVpc } from "../vpcs";
 
-/** Load balancers: create, list, get, replace, delete. */
+/** Serves load balancers: create, list, get, replace, delete. */
 export function loadBalancerRoutes(app: App, context: Context): void {
   const { store, balancers, firewalls } = context;
   const params = Type.Object({ id: Type.String() });
@@ -93,7 +93,7 @@ async function vpcFor(context: Context, body: Static<typeof BalancerBody>): Prom
   return vpc;
 }
 
-/** A load balancer, with the fields that the provider reads. */
+/** Returns the API's answer for a load balancer, with the fields that the provider reads. */
 function loadBalancerShape(balancer: LoadBalancerRecord): Shape {
   const { status, content } = balancer;
   return {

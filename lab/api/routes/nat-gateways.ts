@@ -17,7 +17,7 @@ const body = Type.Object({
 });
 const params = Type.Object({ id: Type.String() });
 
-/** NAT gateways: create, get, delete. */
+/** Serves NAT gateways: create, get, delete. */
 export function natGatewayRoutes(app: App, { store, firewalls }: Context): void {
   const find = (id: string): NatGatewayRecord => {
     const gateway = store.natGateways.get(id);

@@ -18,7 +18,7 @@ const CreateBody = Type.Object({
 });
 const ActionBody = Type.Object({ type: Type.String(), droplet_id: Type.Optional(Type.Integer()) });
 
-/** Reserved IPs and their actions. */
+/** Serves reserved IPs and their actions. */
 export function reservedIpRoutes(app: App, context: Context): void {
   const { store, actions, machines, settings, addresses, unseen } = context;
   const params = Type.Object({ ip: Type.String() });

@@ -27,7 +27,7 @@ const ActionBody = Type.Object({
 });
 type ActionRequest = Static<typeof ActionBody>;
 
-/** A volume's actions. */
+/** Serves a volume's actions. */
 export function volumeActionRoutes(app: App, context: Context): void {
   const { store } = context;
 

@@ -28,7 +28,7 @@ const LONGEST_MS = 10 * 60_000;
 /** Pulumi's steps at a time: by default four for each core, and every contender is told to join all nodes at once. */
 const PARALLEL = 64;
 
-/** A script that gets the hosts by its environment. */
+/** Returns a script that gets the hosts by its environment. */
 function script(name: string, file: string, install: Contender["install"]): Contender {
   return {
     name,
@@ -74,7 +74,7 @@ const program: Contender = {
   },
 };
 
-/** All contenders that this machine can run; the program first. @throws Without the Pulumi CLI. */
+/** Returns all contenders that this machine can run; the program first. @throws Without the Pulumi CLI. */
 export async function contenders(scratch: string, say: (line: string) => void): Promise<Contender[]> {
   if (!(await hasPulumiCli()))
     throw new Error("there is no `pulumi` on PATH: what it needs cannot be measured");

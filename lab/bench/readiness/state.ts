@@ -28,7 +28,7 @@ export async function makeFresh(lab: Lab, { hosts }: BenchHosts): Promise<void> 
 const CHECK_MS = 30_000;
 
 /**
- * If the managers have just elected another leader, nodes report to it first.
+ * Waits until the hosts are one swarm. If the managers have just elected another leader, nodes report to it first.
  * @throws If the swarm is not what every contender is to make of the hosts.
  */
 export async function checkSwarm(lab: Lab, { hosts }: BenchHosts): Promise<void> {

@@ -24,7 +24,7 @@ const CREATION_MS = [32_000, 27_000, 40_000, 25_000, 35_000];
 const GONE_MS = 120_000;
 const PARALLEL = 64;
 
-/** Three managers, and five for a larger cluster. */
+/** Returns how many nodes of each role a cluster has: three managers, and five for a larger cluster. */
 function countsOf(nodes: number): { readonly managers: number; readonly workers: number } {
   const managers = nodes < 20 ? 3 : 5;
   return { managers, workers: nodes - managers };
@@ -100,7 +100,7 @@ export async function measureStock(
   );
 }
 
-/** The whole program by `pulumi up`. */
+/** Returns the contender that runs the whole program with `pulumi up`. */
 function program(name: string, scratch: string, imageOf: (lab: Lab) => Promise<string>): Trial {
   return {
     name,
@@ -166,7 +166,7 @@ async function snapshotId(lab: Lab): Promise<string> {
   return String(found.id);
 }
 
-/** Nothing of a run is there in the next one. */
+/** Removes all that a run has made, so that the next one does not find it. */
 async function removeAll(lab: Lab): Promise<void> {
   const api = new ApiClient(lab.endpoint, lab.token);
   for (const { id } of await lab.droplets()) await api.call("DELETE", `droplets/${id}`);

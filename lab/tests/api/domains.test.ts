@@ -10,7 +10,7 @@ interface Answered {
 const servers: NameServer[] = [];
 afterEach(() => servers.splice(0).forEach(server => server.close()));
 
-/** Somebody who asks the lab's name server. */
+/** Makes a client of the lab's name server. */
 async function resolver(lab: Lab): Promise<Resolver> {
   const server = new NameServer(lab.api.lookUp);
   servers.push(server);

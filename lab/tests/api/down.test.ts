@@ -27,7 +27,7 @@ afterAll(() => {
   else process.env.SWARM_LAB_HOME = before;
 });
 
-/** An engine that has one network of any lab, and says what is removed. */
+/** Makes an engine that has one network of any lab, and says what is removed. */
 function engine() {
   const removed: string[] = [];
   const docker = {

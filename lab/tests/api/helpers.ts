@@ -176,7 +176,7 @@ afterEach(async () => {
   for (const lab of running.splice(0)) await lab.api.close();
 });
 
-/** The body that the provider sends for a small droplet. */
+/** Returns the body that the provider sends for a small droplet. */
 export function dropletRequest(more: object = {}): object {
   return { name: "node-1", region: "fra1", size: "s-1vcpu-1gb", image: "ubuntu-24-04-x64", ...more };
 }
@@ -184,7 +184,7 @@ export function dropletRequest(more: object = {}): object {
 /** A rule that lets SSH in from one network. */
 export const SSH_RULE = { protocol: "tcp", ports: "22", sources: { addresses: ["192.0.2.0/24"] } };
 
-/** The body that the provider sends for a firewall that lets SSH in and everything out. */
+/** Returns the body that the provider sends for a firewall that lets SSH in and everything out. */
 export function firewallRequest(more: object = {}): object {
   const destinations = { addresses: ["0.0.0.0/0", "::/0"] };
   return {
@@ -197,12 +197,12 @@ export function firewallRequest(more: object = {}): object {
   };
 }
 
-/** The droplet's address on one of its two networks. */
+/** Returns the droplet's address on one of its two networks. */
 export function addressOf(droplet: DropletBody, type: "public" | "private"): string | undefined {
   return droplet.networks.v4.find(network => network.type === type)?.ip_address;
 }
 
-/** A valid OpenSSH public key; each number makes another one. */
+/** Makes a valid OpenSSH public key; each number makes another one. */
 export function publicKey(number = 1): string {
   const field = (bytes: Buffer): Buffer => {
     const length = Buffer.alloc(4);

@@ -41,7 +41,7 @@ const PATHS = [
 ];
 const everything = (lab: Lab) => Promise.all(PATHS.map(async path => (await lab.get(path)).body));
 
-/** The state file as it is now, as if the server had been killed and nothing more been written. */
+/** Returns the state file as it is now, as if the server had been killed and nothing more been written. */
 function crashCopy(): string {
   const copy = path.join(directory, "copy.json");
   writeFileSync(copy, readFileSync(stateFile));

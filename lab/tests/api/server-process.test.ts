@@ -15,7 +15,7 @@ afterAll(() => {
   rmSync(home, { recursive: true });
 });
 
-/** A process that sleeps, with such words behind its program. */
+/** Starts a process that sleeps, with such words behind its program. */
 function sleeper(...words: string[]) {
   const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)", ...words], { stdio: "ignore" });
   mkdirSync(path.join(home, "mine"), { recursive: true });

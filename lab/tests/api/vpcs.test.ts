@@ -13,7 +13,7 @@ const vpcRequest = (more: object = {}) => ({
 });
 const list = async (lab: Lab) => (await lab.get<{ vpcs: VpcBody[] }>("/v2/vpcs")).body.vpcs;
 
-/** A lab whose region fra1 has a default VPC. */
+/** Starts a lab whose region fra1 has a default VPC. */
 async function used(options: Parameters<typeof Lab.start>[0] = {}): Promise<Lab> {
   const lab = await Lab.start(options);
   await lab.post("/v2/vpcs", { name: "first", region: "fra1", ip_range: "10.139.0.0/20" });

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 
 import { awaitBoot } from "../../hosts/boot";
 
-/** An engine with one container, whose commands end like this one after the other; the last one again and again. */
+/** Makes an engine with one container, whose commands have these results in turn. The last one is repeated. */
 function engine(codes: readonly number[], state: { Running: boolean; ExitCode: number }, said = "") {
   const looks: string[][] = [];
   let next = 0;

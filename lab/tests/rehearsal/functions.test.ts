@@ -69,7 +69,7 @@ describe("functions", () => {
   });
 });
 
-/** One thing a page, as there may be many. */
+/** Returns a page with only one item, so that the caller has to follow the pages. */
 function pageOf({ pathname, searchParams }: URL): object | undefined {
   const [key, list] = LISTS[pathname] ?? [];
   if (key === undefined || list === undefined) return undefined;

@@ -45,7 +45,7 @@ class Bastion {
   }
 }
 
-/** One pair in 150 cannot be read again. */
+/** Makes a pair of keys, and tries again if it cannot be read, as with one in 150. */
 function keyPair(): { private: string; public: string } {
   const pair = utils.generateKeyPairSync("ed25519");
   return utils.parseKey(pair.private) instanceof Error ? keyPair() : pair;

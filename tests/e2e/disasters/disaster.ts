@@ -77,7 +77,7 @@ export async function engineSays(world: World, node: OutputNode, expected: RegEx
   });
 }
 
-/** Over SSH, as a user does; all at once, as the first one does not end before more than half of them are unlocked. */
+/** Unlocks the managers over SSH, all at once: no unlock ends before more than half of them are unlocked. */
 export async function unlock(world: World, nodes: readonly OutputNode[], key: string): Promise<void> {
   await Promise.all(nodes.map(({ publicAddress }) => world.on(publicAddress, "docker swarm unlock", key)));
 }

@@ -33,7 +33,7 @@ async function look(world: World): Promise<Kept> {
   return Object.fromEntries(entries) as Kept;
 }
 
-/** The kinds that are lost. */
+/** Returns the kinds that are lost. */
 export async function lostOf(world: World, before: Kept): Promise<Kind[]> {
   const now = await look(world);
   return ALL.filter(kind => now[kind] !== before[kind]);

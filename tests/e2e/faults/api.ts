@@ -1,13 +1,13 @@
 import type { World } from "../world";
 import type { Heal } from "./fault";
 
-/** Every answer of DigitalOcean's takes so long, and every operation on a droplet or a reserved IP longer. */
+/** Delays every answer of DigitalOcean by this time, and every operation on a droplet or a reserved IP by more. */
 export async function slowApi(world: World): Promise<Heal> {
   await world.lab.behave({ responseMs: 2000, actionMs: 10_000 });
   return () => world.lab.behaveAsUsual();
 }
 
-/** Of every five requests to DigitalOcean two fail, one after the other. */
+/** Makes two requests in a row fail, of every five to DigitalOcean. */
 export async function flappingApi(world: World): Promise<Heal> {
   // Each fault counts the requests that come when the one before it is used up. The first requests fail.
   for (let i = 0; i < 100; i++)

@@ -49,8 +49,8 @@ export async function onAll(
 }
 
 /**
- * The first manager, where `up` does its work, when it leads the swarm. Nobody can choose who wins an election: while another
- * one leads, the first is made the only manager, and the others are promoted again.
+ * Returns the first manager, where `up` does its work, once it leads the swarm. Nobody can choose who wins an election: while
+ * another one leads, the first is made the only manager, and the others are promoted again.
  */
 export async function leader(world: World): Promise<OutputNode> {
   const first = world.node("manager-0");

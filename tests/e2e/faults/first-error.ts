@@ -1,7 +1,7 @@
 /** The CLI's prefix for a message of a resource in progress. */
 const PROGRESS = /^\S+ +command:remote:Command \S+ [^;]*\(\d+s\)[^;]*; /;
 
-/** The first error that a log shows. What a script says of a node goes before what is said of the program that ran it. */
+/** Returns the first error in a log. A script's own error is preferred to that of the program that ran it. */
 export function firstError(log: string): string {
   const lines = log.split("\n").map(line => line.trim().replace(PROGRESS, ""));
   return (

@@ -14,7 +14,7 @@ export async function signal(world: World, node: OutputNode, name: "KILL" | "STO
   await must(world, node, `systemctl kill --kill-whom=main --signal=${name} docker`);
 }
 
-/** The engine answers nobody, and does not end. */
+/** Halts the engine, so that it neither answers nor ends. */
 export async function freeze(world: World, node: OutputNode): Promise<Heal> {
   await signal(world, node, "STOP");
   return () => signal(world, node, "CONT");
@@ -35,7 +35,7 @@ export async function powerOff(world: World, { hostname }: OutputNode): Promise<
   };
 }
 
-/** The engine's clock is so many hours ahead. */
+/** Sets the engine's clock so many hours ahead. */
 export async function shiftClock(world: World, node: OutputNode, hours: number): Promise<Heal> {
   const shift = async (seconds: number) => {
     const run = `python3 - $(systemctl show --property MainPID --value docker) ${seconds}`;
@@ -47,7 +47,7 @@ export async function shiftClock(world: World, node: OutputNode, hours: number):
   return () => shift(0);
 }
 
-/** A manager's engine was restarted, and its disk has no room for what it needs. */
+/** Leaves a manager with a restarted engine and a full disk. */
 export async function fillDisk(world: World, node: OutputNode): Promise<Heal> {
   await must(world, node, FULL_DISK);
   await manages(world, node, "error false");

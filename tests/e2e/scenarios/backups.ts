@@ -127,7 +127,7 @@ async function noted(world: World, storage: Storage): Promise<void> {
   });
 }
 
-/** The manager that takes the next backup. */
+/** Returns the manager that takes the next backup. */
 async function chosen(world: World): Promise<OutputNode> {
   const followers = await world.onControl(
     "docker node ls --filter role=manager --format '{{.ManagerStatus}} {{.ID}}' | grep Reachable | sort",

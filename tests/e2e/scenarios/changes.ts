@@ -7,8 +7,8 @@ import type { World } from "../world";
 import { BASE, managers, workers } from "./configs";
 
 /**
- * A change of a running cluster, with what holds for every one: the same cluster, exactly the expected nodes Ready in
- * their roles, no ghost, quorum always, no failed request, and nothing left to do.
+ * Makes a scenario that changes a running cluster, and checks what holds for every change: the same cluster, exactly the
+ * expected nodes Ready in their roles, no ghost, quorum always, no failed request, and nothing left to do.
  */
 function change(
   name: string,

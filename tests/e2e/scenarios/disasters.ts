@@ -12,7 +12,7 @@ import { BASE, workers } from "./configs";
 /** In the order of docs/troubleshooting.md. */
 export const DISASTERS: readonly Disaster[] = [...LOST_MANAGERS, ...CERTIFICATES];
 
-/** A disaster strikes a cluster in which people keep things. The documented way leads back, and what is lost is known. */
+/** Makes a scenario of a disaster: the documented steps must bring the cluster back, with only the expected losses. */
 function survived(disaster: Disaster): Scenario {
   return {
     name: `disaster: ${disaster.name}`,

@@ -69,7 +69,7 @@ async function deploysAndRollsBack(world: World): Promise<void> {
   await app.destroy();
 }
 
-/** Every node has the engine of its image. */
+/** Asserts that every node has the engine of its image. */
 async function haveTheirs(world: World): Promise<void> {
   for (const node of await wellFormed(world)) {
     const { name } = world.nodes.find(({ nodeId }) => nodeId === node.id) ?? { name: "" };

@@ -221,7 +221,7 @@ async function pageOf(address: string): Promise<string> {
   );
 }
 
-/** The images of the tasks that run. */
+/** Returns the images of the tasks that run. */
 async function images(world: World): Promise<string[]> {
   const tasks = await world.onControl(
     "docker stack ps --filter desired-state=running --format '{{.Image}}' --no-trunc app",
@@ -229,7 +229,7 @@ async function images(world: World): Promise<string[]> {
   return tasks.split("\n").map(image => image.replace(/@.*/, ""));
 }
 
-/** The ids of all droplets, by the cluster that their hostnames begin with. */
+/** Returns the ids of all droplets, by the cluster that their hostnames begin with. */
 async function dropletsOf(world: World): Promise<Record<string, number[]>> {
   const ids: Record<string, number[]> = {};
   for (const { hostname, id } of await world.lab.droplets())

@@ -25,7 +25,7 @@ interface Existing {
   readonly remove: () => Promise<void>;
 }
 
-/** "Keep the swarm that you have": the page's own program. */
+/** Runs the program of "Keep the swarm that you have" in docs/migrating.md. */
 export const EXISTING_SWARM: Scenario = {
   name: "docs: a swarm that was made by hand is taken over by the page's program, and nothing in it restarts",
   async run(world) {

@@ -74,7 +74,7 @@ async function features(world: World): Promise<void> {
   await world.unchanged(SMALL);
 }
 
-/** A droplet as the account's API has it, with the features that are asked for. */
+/** Returns a droplet as the account's API has it, with the features that are asked for. */
 async function apiOf(world: World, node: OutputNode): Promise<{ id: number; features: string[] }> {
   const { droplets } = await ask<{ droplets: { id: number; name: string; features: string[] }[] }>(
     world,
@@ -86,7 +86,7 @@ async function apiOf(world: World, node: OutputNode): Promise<{ id: number; feat
   return { id: found.id, features: found.features.filter(name => name in FEATURES).sort() };
 }
 
-/** Its host is the nearest that a container reaches over IPv6, and stands for every other. */
+/** Checks the guard over IPv6. A container's own host is the nearest one that it reaches, and stands for all others. */
 async function guarded(world: World): Promise<void> {
   await world.up(SMALL);
   const node = world.node("worker-0");

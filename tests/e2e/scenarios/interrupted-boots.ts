@@ -138,7 +138,7 @@ async function hit(world: World, name: string, strike: keyof typeof STRIKES, rea
   world.report(`${hostname}: ${strike} at: ${reached}\n`);
 }
 
-/** An `up` whose connection was cut fails; users run it again, and nothing else. */
+/** Runs `up` again if it fails, as users do when its connection was cut. */
 async function upUntilGreen(world: World, config: object): Promise<void> {
   for (let tries = 4; ; tries--) {
     try {

@@ -81,7 +81,7 @@ async function goesOn(world: World, config: Readonly<Record<string, unknown>>): 
   return undefined;
 }
 
-/** The droplet that was being created is lost to the state: it is named, and the command that is shown removes it. */
+/** Checks that a droplet that the state has lost is named, and that the command shown removes it. */
 async function removeLost(world: World): Promise<void> {
   const [lost, ...others] = await unknownDroplets(world);
   assert.deepEqual(others, []);

@@ -25,7 +25,7 @@ interface Runtime {
   readonly runs: string;
 }
 
-/** The two newest ones that the lab's repository has. */
+/** Returns the two newest runtimes in the lab's repository. */
 async function runtimes(world: World): Promise<[Runtime, Runtime]> {
   const all = await packageVersions(await ensureRepository(world.report), "trixie", "containerd.io");
   const [newest, older] = all.map(version => ({ version, runs: version.replace(/-.*$/, "") }));
@@ -33,7 +33,7 @@ async function runtimes(world: World): Promise<[Runtime, Runtime]> {
   return [newest, older];
 }
 
-/** The one that a node has, and the containerd that its engine talks to. */
+/** Returns a node's installed runtime, and the containerd that its engine talks to. */
 async function runtimeOf(world: World, node: OutputNode): Promise<Runtime> {
   const version = await must(world, node, "dpkg-query --show --showformat '${Version}' containerd.io");
   const components = "{{range .Server.Components}}{{.Name}} {{.Version}}{{println}}{{end}}";
@@ -61,7 +61,7 @@ for file, says in held:
     file.close()
 `;
 
-/** No node is left drained. */
+/** Asserts that no node is left drained. */
 async function atWork(world: World): Promise<void> {
   const idle = (await members(world)).filter(({ availability }) => availability !== "active");
   assert.deepEqual(

@@ -51,7 +51,7 @@ export const ROTATIONS: readonly Scenario[] = [
   ),
 ];
 
-/** An old token does not let anybody in: a worker that left cannot come back with it. */
+/** Asserts that an old token does not let anybody in: a worker that left cannot come back with it. */
 async function refusesToken(world: World, token: string): Promise<void> {
   const node = world.node("worker-2");
   const manager = world.node("manager-0").privateAddress;

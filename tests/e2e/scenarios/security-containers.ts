@@ -102,7 +102,7 @@ async function strangers(world: World): Promise<void> {
   checkAttempts(attempts);
 }
 
-/** A task asks a task on another node, over the overlay network that both are on. */
+/** Lets a task ask a task on another node, over the overlay network that both are on. */
 async function overOverlay(world: World, from: OutputNode, to: OutputNode): Promise<Attempt> {
   const task = "$(docker ps --quiet --filter name=hidden | head -n 1)";
   const address = await world.inside(

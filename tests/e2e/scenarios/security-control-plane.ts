@@ -89,7 +89,7 @@ async function state(world: World, node: OutputNode): Promise<string> {
   return (await world.inside(node, "docker info --format '{{.Swarm.LocalNodeState}}'")).stdout.trim();
 }
 
-/** The documented way: the key on the stdin of `docker swarm unlock`, over SSH. */
+/** Unlocks as documented: with the key on the stdin of `docker swarm unlock`, over SSH. */
 async function unlock(world: World, node: OutputNode, key: string): Promise<string> {
   await world.on(node.publicAddress, "docker swarm unlock || true", `${key}\n`);
   const seen = await state(world, node);

@@ -62,7 +62,7 @@ async function logins(world: World): Promise<void> {
   checkAttempts(rows);
 }
 
-/** The managers' port is closed to both hosts, so that a token that got out lets nobody in. */
+/** Asserts that the managers' port is closed to both hosts, so that a token that got out lets nobody in. */
 async function joins(world: World): Promise<void> {
   await world.up(await secured(world));
   const manager = world.node("manager-0");
@@ -92,7 +92,7 @@ async function joins(world: World): Promise<void> {
   });
 }
 
-/** Whether a host becomes a member; the engine itself gives up after 20 s. */
+/** Returns whether a host becomes a member; the engine itself gives up after 20 s. */
 async function tryToJoin(world: World, hostname: string, token: string, address: string): Promise<boolean> {
   const ready = await world.lab.exec(hostname, [
     "bash",

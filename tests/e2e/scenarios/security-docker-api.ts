@@ -132,7 +132,7 @@ function outcome(answer: Awaited<ReturnType<typeof askEngine>>): string {
   return answer.turnedAway;
 }
 
-/** The documented lines, with the docker of this machine. */
+/** Runs the documented lines with the docker of this machine. */
 async function dockerContext(world: World, api: DockerApiOutput): Promise<void> {
   const dir = path.join(world.dir, "docker");
   await mkdir(dir, { recursive: true });

@@ -63,7 +63,7 @@ async function failedApi(world: World, changed: object): Promise<string> {
   return log;
 }
 
-/** The search finds what is there: a token in a log, in a file and in the arguments of a process. */
+/** Asserts that the search finds what is there: a token in a log, in a file and in the arguments of a process. */
 async function provesToFind(world: World): Promise<void> {
   const token = world.output("workerToken");
   const node = world.node("worker-0");

@@ -115,7 +115,7 @@ function intendedPacket(from: string, protocol: Datagram["protocol"]): DatagramO
   return protocol === "udp" ? "arrives" : "dropped at the sender";
 }
 
-/** Whether something listens on a port of a node, on all its addresses. */
+/** Returns whether something listens on a port of a node, on all its addresses. */
 function listens(node: string, port: number): boolean {
   const manager = node.startsWith("manager");
   return [22, 7946, ...(manager ? [2376, 2377] : [80, 8080])].includes(port);

@@ -133,7 +133,10 @@ async function allPrepared(world: World, cases: readonly Case[]): Promise<void> 
   await removeDroplets(world, names);
 }
 
-/** The engine runs containers, starts at the next boot, and is guarded; Docker's own is held and started as Docker does. */
+/**
+ * Asserts that the engine runs containers, starts at the next boot, and is guarded; Docker's own is held and started as Docker
+ * does.
+ */
 async function works(world: World, name: string, from: string): Promise<void> {
   const run = async (command: string) => {
     const { code, stdout, stderr } = await inside(world, name, command);
@@ -215,7 +218,7 @@ async function refused(world: World): Promise<void> {
   await removeDroplets(world, ["prepared"]);
 }
 
-/** Somebody holds a lock for good: the wait is bounded, and the reason has the holder's name. */
+/** Holds a lock for good, and checks that the wait ends and names the holder. */
 async function locked(world: World, { middle }: Versions): Promise<void> {
   for (const lock of ["/var/lib/apt/lists/lock", "/var/lib/dpkg/lock-frontend"]) {
     const hold = `import fcntl, time; f = open("${lock}", "w"); fcntl.lockf(f, fcntl.LOCK_EX); print(flush=True); time.sleep(600)`;

@@ -21,7 +21,7 @@ const cluster = (workerCount: number) => ({
 const PATIENCE = 30_000;
 
 /**
- * A fault strikes a cluster that serves, and lasts while `up` changes it. `up` completes, or names the cause; when the
+ * Makes a scenario in which a fault lasts while `up` changes a cluster that serves. `up` completes, or names the cause; when the
  * fault is over, the next one goes on. Nothing is lost.
  */
 export function struck(fault: Fault): Scenario {
@@ -97,7 +97,7 @@ async function strike(
   }
 }
 
-/** All that a run that failed said, or nothing. */
+/** Returns the log of a run if it fails, and otherwise nothing. */
 async function end(run: Promise<unknown>): Promise<string | undefined> {
   try {
     await run;

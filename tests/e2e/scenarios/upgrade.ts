@@ -16,7 +16,7 @@ import type { World } from "../world";
 
 const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";
 
-/** The process that is each node's engine, by the node's name. */
+/** Returns the process that is each node's engine, by the node's name. */
 async function engines(world: World): Promise<Record<string, string>> {
   const pids = world.nodes.map(async node => {
     const { stdout } = await world.inside(node, "systemctl show --property MainPID docker.service");

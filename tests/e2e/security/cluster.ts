@@ -7,13 +7,13 @@ import type { World } from "../world";
 import { operatorAddress } from "./hosts";
 import type { Place } from "./tcp";
 
-/** The base cluster with a firewall that lets in nobody but this machine, and everyone to 80/tcp. */
+/** Returns the base cluster with a firewall that lets in nobody but this machine, and everyone to 80/tcp. */
 export async function secured(world: World): Promise<typeof BASE & { readonly firewall: object }> {
   const operator = `${await operatorAddress(world.lab)}/32`;
   return { ...BASE, firewall: { sshFrom: [operator], dockerApiFrom: [operator], publish: ["80/tcp"] } };
 }
 
-/** Every address of every node; the first manager has the reserved IP too. */
+/** Returns every address of every node; the first manager has the reserved IP too. */
 export function places(world: World): Place[] {
   return [
     ...world.nodes.flatMap<Place>(({ name, publicAddress, privateAddress }) => [

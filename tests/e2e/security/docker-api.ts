@@ -48,7 +48,7 @@ export function askEngine(host: string, ca: string, identity?: Identity): Promis
 }
 
 /**
- * An authority of the same name as another one, and a client's pair that it signed: the machine's `openssl` makes them.
+ * Makes an authority of the same name as another one, and a client's pair that it signed: the machine's `openssl` makes them.
  * @param dir - Is made, and gets the files.
  * @param like - The other authority's certificate.
  */

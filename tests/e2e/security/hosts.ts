@@ -23,12 +23,12 @@ export async function labStatus(lab: Lab): Promise<Status> {
   return (await (await fetch(`${lab.endpoint}/lab/status`)).json()) as Status;
 }
 
-/** The address that droplets see this machine's connections come from. */
+/** Returns the address that droplets see this machine's connections come from. */
 export async function operatorAddress(lab: Lab): Promise<string> {
   return gatewayOf((await labStatus(lab)).public_range);
 }
 
-/** The VPC that the cluster is in. */
+/** Returns the VPC that the cluster is in. */
 export async function clusterVpc(world: World): Promise<string> {
   const { hostname } = world.node("manager-0");
   const found = (await labStatus(world.lab)).droplets.find(({ name }) => name === hostname);

@@ -29,7 +29,7 @@ export interface TcpTarget extends Place {
 export const TCP_PROGRAM = readFileSync(path.join(__dirname, "tcp.py"), "utf8");
 const SECONDS = 2;
 
-/** Every port at every place. */
+/** Returns a target for each port at each place. */
 export function everyPort(places: readonly Place[], ports: readonly number[]): TcpTarget[] {
   return places.flatMap(place => ports.map(port => ({ ...place, port })));
 }

@@ -70,7 +70,7 @@ export class Timeline {
     });
   }
 
-  /** The droplet that had an address first. */
+  /** Returns the droplet that had an address first. */
   public hostname(address: string): string | undefined {
     return this.changes.get(address)?.[0]?.hostname;
   }
@@ -80,7 +80,7 @@ export class Timeline {
     return [...this.changes.keys()];
   }
 
-  /** The phase at a moment. */
+  /** Returns the phase at a moment. */
   public phase(address: string, time: number): Phase {
     return this.changes.get(address)?.findLast(change => change.time <= time)?.phase ?? "gone";
   }
