@@ -37,9 +37,8 @@ export interface ImageCleanupOptions {
 /**
  * Arguments of `SwarmCluster`.
  *
- * Arguments that decide which resources exist (counts, names, revisions, rotations) must be plain values. All others may
- * be Outputs of other resources. They are checked as soon as they are known, before anything that depends on them is
- * created.
+ * Arguments of a type with `Input` may be Outputs of other resources, which are checked as soon as they are known. Counts,
+ * revisions, rotations, timeouts and all others must be plain values.
  *
  * @example
  * new SwarmCluster("prod", {
@@ -54,7 +53,10 @@ export interface SwarmClusterArgs {
   readonly region: pulumi.Input<string>;
   /** The managers: their number and their settings. */
   readonly managers: ManagerPoolOptions;
-  /** Worker pools by name. A name is part of hostnames: lower case letters, digits and hyphens. @default {} */
+  /**
+   * Worker pools by name. A name is part of hostnames: a letter, then lower case letters, digits and hyphens, at most 20.
+   * @default {}
+   */
   readonly workers?: Record<string, WorkerPoolOptions>;
   /** The firewall: who may reach the nodes, and what the nodes may reach. */
   readonly firewall: FirewallOptions;
@@ -85,7 +87,7 @@ export interface SwarmClusterArgs {
   readonly backup?: BackupOptions;
   /** Snapshots of all `volumes` on a schedule. @default none */
   readonly volumeSnapshots?: VolumeSnapshotOptions;
-  /** Removal of old images from the nodes. */
+  /** Removal of old images from the nodes. @default after 14 days */
   readonly imageCleanup?: ImageCleanupOptions;
   /**
    * Version of the Docker engine: `any` (the engine that the image has, or else Docker's newest), `distribution` (the
@@ -107,12 +109,11 @@ export interface SwarmClusterArgs {
   /** How many nodes are updated at a time. */
   readonly rollout?: RolloutOptions;
   /**
-   * Address from which nodes get Docker's packages: a mirror of https://download.docker.com, or a proxy in front of it,
-   * with the same paths (`/linux/debian/gpg` ...). It takes http or https, and no credentials, as they would be readable
-   * on every node. The key that verifies the packages comes from there, too. So whoever controls the mirror chooses what
-   * runs on the nodes, and with http, so does everybody on the network path. If an image already has a source of the same
-   * packages, this one replaces it. A change takes effect with the next `dockerVersion`, `maintenance` or `revision`.
-   * @default "https://download.docker.com"
+   * Address from which nodes get Docker's packages: a mirror of https://download.docker.com, or a proxy in front of it, with
+   * the same paths (`/linux/debian/gpg` ...). It takes http or https, and no credentials, as they would be readable on every
+   * node. The key that verifies the packages comes from there, too. So whoever controls the mirror, or with http the network
+   * path, chooses what runs on the nodes. If an image already has a source of the same packages, this one replaces it. A
+   * change takes effect with the next `dockerVersion`, `maintenance` or `revision`. @default "https://download.docker.com"
    */
   readonly dockerMirror?: pulumi.Input<string>;
   /**
@@ -134,8 +135,8 @@ export interface SwarmClusterArgs {
    * engine is installed. The node joins the swarm after that. If one of the commands fails, `up` fails and says
    * so. Keys that conflict with the program (SSH, the hostname, a reboot ...) are refused. cloud-init handles all others.
    *
-   * The value may be secret: it is encrypted in the state. On the node, root and processes of the host can read it, but
-   * containers cannot. At most 40 KiB. A change takes effect with the next `revision`. @default none
+   * The value may be secret: it is encrypted in the state. On the node, processes of the host and containers in its network can
+   * read it, but other containers cannot. At most 40 KiB. A change takes effect with the next `revision`. @default none
    */
   readonly cloudInit?: pulumi.Input<string>;
   /** Further tags of the droplets. @default [] */

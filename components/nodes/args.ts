@@ -20,9 +20,8 @@ type WordOrNumber = any;
 /**
  * Settings of a node.
  *
- * An edit never replaces or reboots a running droplet. If you edit `size`, `image`, `monitoring` or `ipv6`, the droplet
- * keeps its old value, and a warning names it, until you change `revision`. The SSH keys and the user data of a running
- * droplet stay as they are, too, but without a warning.
+ * If you edit `size`, `image`, `monitoring` or `ipv6`, a running droplet keeps its old value until you change `revision`,
+ * and `pulumi up` warns of that. It also keeps its SSH keys and its user data, without a warning.
  */
 export interface NodeOptions {
   /**
@@ -41,9 +40,8 @@ export interface NodeOptions {
    */
   readonly monitoring?: pulumi.Input<boolean>;
   /**
-   * Whether DigitalOcean makes a backup of the droplet's disk every day and keeps it for a week. Backups cost a part of
-   * the droplet's price. A manager's disk has the swarm's state. As the other managers have it, too, you need a backup of
-   * it only after a disaster. A change is applied in place. @default false
+   * Whether DigitalOcean makes a backup of the droplet's disk every day and keeps it for a week. Backups cost a part of the
+   * droplet's price. A change is applied in place. @default false
    */
   readonly backups?: pulumi.Input<boolean>;
   /**
@@ -106,18 +104,19 @@ export interface PoolOptions extends NodeOptions {
 /** A block storage volume of each node of a pool. */
 export interface VolumeOptions {
   /**
-   * Size in GiB, 1 to 16384. A volume can be made larger in place, but never smaller. Its file system gets the new size
-   * when the node is replaced, or if you run `resize2fs` on the node. An empty volume needs it. @default that of `snapshot`
+   * Size in GiB, 1 to 16384. A volume can be made larger in place, but never smaller. Its file system gets the new size when
+   * the node is replaced, or if you run `resize2fs` on the node. It is required without `snapshot` or `existing`.
+   * @default that of `snapshot`
    */
   readonly size?: pulumi.Input<number>;
   /**
-   * Id of a volume snapshot in this region. Each node's volume begins as a copy of it. Giving it to a volume that exists is
-   * refused, as that would lose its data. You may remove it later, if you give `size`. @default none
+   * Id of a volume snapshot in this region. Each node's volume begins as a copy of it. It is refused for a volume that
+   * exists, whose data would be lost. You may remove it later, if you give `size`. @default none
    */
   readonly snapshot?: pulumi.Input<string>;
   /**
-   * Id of a volume that your account has in this region, for a pool of one node. It must have a file system, and no other droplet.
-   * It is never formatted or deleted. A change takes effect with the next `revision`. @default none
+   * Id of a volume that your account has in this region, for a pool of one node. It must have a file system, and be attached
+   * to no other droplet. It is never formatted or deleted. A change takes effect with the next `revision`. @default none
    */
   readonly existing?: pulumi.Input<string>;
 }
@@ -131,8 +130,9 @@ export interface WorkerPoolOptions extends PoolOptions {
    * replace the nodes one after the other, by the `revision` of each in `nodes`.
    *
    * Volumes belong to a node number. If you scale that node away, or rename the volume or the pool, the volume is deleted
-   * with its data. On running nodes a new volume takes effect with the next `revision`. To remove a volume, change
-   * `revision` in the same edit; `{}` removes all volumes. @default none
+   * with its data. On running nodes a new volume takes effect with the next `revision`. But if a pool has a `revision` and
+   * no `volumes`, adding them replaces all its nodes at once. To remove a volume, change `revision` in the same edit; `{}`
+   * removes all volumes. @default none
    */
   readonly volumes?: Record<string, VolumeOptions>;
   /**

@@ -34,11 +34,11 @@ export interface SwarmStackArgs {
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Logins of private registries. @default the logins that the user has on the manager */
   readonly registries?: pulumi.Input<pulumi.Input<RegistryLogin>[]>;
-  /** Change this word to look up all tags again, such as `latest`. Services whose image is another one restart. @default none */
+  /** Change this word to look up all tags again, such as `latest`. Services restart if their image has changed. @default none */
   readonly redeploy?: pulumi.Input<string>;
   /** Whether services that have left the file are removed, once all others are whole. @default true */
   readonly prune?: boolean;
-  /** Whether all services go back to what they had if one of them fails. @default true */
+  /** Whether all services but jobs go back to what they had if one of them fails. @default true */
   readonly rollback?: boolean;
   /** Seconds that the services have to become whole, 10 to 86400. A rollback has as many again. @default 600 */
   readonly timeoutSeconds?: number;

@@ -32,10 +32,9 @@ export interface SwarmOptions {
   /** Prefix length of each overlay network, 8 to 29. @default 24 */
   readonly addressPoolSize?: number;
   /**
-   * Prefix length of the ingress network, 8 to 29. This network needs an address for each node, for each published service and
-   * for each of its tasks; a /20 has 4,094. It takes at most an eighth of the first of `addressPools`, and is never smaller
-   * than the other overlay networks.
-   * @default 20
+   * Prefix length of the ingress network, 8 to 29. This network needs an address for each node, for each published service
+   * and for each of its tasks; a /20 has about 4,000. It takes at most an eighth of the first of `addressPools`, and is
+   * never smaller than the other overlay networks. @default 20
    */
   readonly ingressSize?: number;
   /** Raise by one to replace the workers' join token. A lower value is refused. @default 0 */
@@ -43,10 +42,9 @@ export interface SwarmOptions {
   /** Raise by one to replace the managers' join token. A lower value is refused. @default 0 */
   readonly managerTokenRotation?: number;
   /**
-   * How many days a node's certificate is valid, 1 to 3650. Nodes renew their certificates while they run. If the whole cluster
-   * was off for longer, raise `generation` to bring it back. A change is applied in place. If you use `Swarm` on its own, the
-   * default is to keep the swarm's present value.
-   * @default 90
+   * How many days a node's certificate is valid, 1 to 3650. Nodes renew their certificates while they run. If they ran out
+   * while the whole cluster was off, raise `generation` to bring it back. A change is applied in place. If you use `Swarm`
+   * on its own, the default is to keep the swarm's present value. @default 90
    */
   readonly certificateDays?: number;
   /**
@@ -67,7 +65,7 @@ export interface SwarmOptions {
    * @default false
    */
   readonly autolock?: boolean;
-  /** Raise by one to replace the unlock key. A lower value is refused. @default 0 */
+  /** Raise by one to replace the unlock key. It needs `autolock`. A lower value is refused. @default 0 */
   readonly unlockKeyRotation?: number;
   /**
    * Any word of up to 64 letters, digits, ".", "_", ":" and "-". Change it to undo changes that were made by hand: every node
@@ -78,9 +76,8 @@ export interface SwarmOptions {
   /**
    * Raise by one if the swarm cannot go on, because half of its managers or more are gone for good, or because their
    * certificates expired while they were off. If the first manager still has the swarm's state, it becomes the only manager,
-   * and the cluster ID, services and secrets stay. If it has no state, a new swarm is initialised, and they are lost. All other
-   * nodes join again. A swarm that can go on stays as it is.
-   * @default 0
+   * and the cluster ID, services and secrets stay. If no manager has the state, they are lost, unless you set
+   * `backup.restore`. All other nodes join again. A swarm that can go on stays as it is. @default 0
    */
   readonly generation?: number;
   /**
@@ -99,7 +96,7 @@ export interface Timeouts {
    * @default 300
    */
   readonly ssh?: number;
-  /** From the first login until cloud-init is done and the Docker engine answers. @default 600 */
+  /** From the first login until the Docker engine answers, and for a node to come back after an update. @default 600 */
   readonly boot?: number;
   /** For a host to join the swarm, once its engine answers. @default 300 */
   readonly join?: number;
