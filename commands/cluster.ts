@@ -51,8 +51,7 @@ const HIDDEN = "[secret]";
 export function readCluster(outputs: Values): Cluster {
   const objects: readonly object[] = objectsIn(outputs);
   const dockerApi = objects.find(isDockerApi);
-  const bastion = objects.find(isBastion);
-  const plain = objects.filter(object => object !== dockerApi && object !== bastion) as Values[];
+  const plain = objects.filter(object => object !== dockerApi && !isLogin(object)) as Values[];
   const find = (name: string, shape?: RegExp): string | undefined => {
     const named = plain.map(object => object[name]).find(isText);
     if (named !== undefined || !shape) return named;
@@ -71,7 +70,12 @@ export function readCluster(outputs: Values): Cluster {
     );
   const door = doorOf(find("dockerHost", /^ssh:\/\//));
   const controlEndpoint = find("controlEndpoint") ?? door?.host;
-  const privateKey = find("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/);
+  // The output `access` has the shape of a bastion, but leads to the control endpoint.
+  const logins = objects.filter(isLogin);
+  const access = logins.find(({ host }) => host === controlEndpoint);
+  const named: readonly object[] = objectsIn(objectsIn(outputs).map(one => one.sshProxy ?? one.proxy));
+  const bastion = named.find(isLogin) ?? logins.find(({ host }) => host !== controlEndpoint);
+  const privateKey = find("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
   const missing = [
     ...(nodes.some(({ role }) => role === "manager") ? [] : ["managers"]),
     ...(controlEndpoint ? [] : ["dockerHost"]),
@@ -153,7 +157,7 @@ function isDockerApi(object: object): object is DockerApi {
   return has(object, "host", "ca", "certificate", "key");
 }
 
-function isBastion(object: object): object is Bastion {
+function isLogin(object: object): object is Bastion {
   return has(object, "host", "user", "privateKey") && "port" in object;
 }
 

@@ -17,5 +17,9 @@ export function assignToProject(
   opts: pulumi.ComponentResourceOptions,
 ): void {
   const resources = pulumi.all(pools.flatMap(({ urns }) => urns));
-  new digitalocean.ProjectResources(name, { project, resources }, { ...opts, retainOnDelete: true });
+  new digitalocean.ProjectResources(
+    name,
+    { project, resources },
+    { ...opts, protect: false, retainOnDelete: true },
+  );
 }

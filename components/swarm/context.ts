@@ -141,8 +141,9 @@ export class SwarmContext {
       },
       {
         parent: this.parent,
-        // The cluster's `protect` is only for Commands that take something away when they are deleted.
-        ...(at === "delete" ? {} : { protect: false, dependsOn: copied, ...this.redial?.options }),
+        // Only the Command that takes a node out of the swarm inherits the cluster's `protect`.
+        ...(run.script === "leave" ? {} : { protect: false }),
+        ...(at === "delete" ? {} : { dependsOn: copied, ...this.redial?.options }),
         ...(run.secret ? { additionalSecretOutputs: ["stdout"] } : {}),
         ...opts,
       },

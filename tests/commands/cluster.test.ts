@@ -18,6 +18,16 @@ test("the outputs of this package's own program have all that is needed", () => 
   });
 });
 
+const ACCESS = { host: "198.51.100.1", port: 22, user: "root", privateKey: KEY };
+test.each([
+  ["`access` is no bastion", { access: ACCESS }, undefined],
+  ["the bastion is in `access`", { access: { ...ACCESS, proxy: BASTION } }, BASTION],
+  ["the bastion has another name", { access: ACCESS, jump: BASTION }, BASTION],
+  ["the control endpoint is the bastion", { sshProxy: ACCESS }, ACCESS],
+])("%s", (_, more, bastion) => {
+  expect(readCluster({ ...OUTPUTS, ...more }).bastion).toEqual(bastion);
+});
+
 test("an output with another name is found by its shape, also deeper down and in Python's spelling", () => {
   const python = (node: object) =>
     Object.fromEntries(

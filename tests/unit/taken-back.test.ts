@@ -1,5 +1,6 @@
 import type { SwarmClusterArgs } from "../../components";
 import { makeCluster } from "./cluster";
+import { makeEveryKind } from "./every-kind";
 import type { Recorded, Recording } from "./mocks";
 import { sentTo, valuesOf } from "./sent";
 import { BACKUP } from "./validate-backup-cases";
@@ -76,9 +77,17 @@ test("a note runs nothing, and keeps what is secret", async () => {
   }
 });
 
-test("a Command that an edit replaces is not protected with the cluster; one that takes a node away is", async () => {
-  const { resources } = await makeCluster({ maintenance: "spring" }, {}, { protect: true });
-  for (const { name, type, inputs, protect } of resources.filter(one => one.type.startsWith("command:")))
-    expect([type, name, protect]).toEqual([type, name, inputs.delete !== undefined]);
-  expect(resources.find(({ name }) => name === "demo-manager-0")?.protect).toBe(true);
+test("`protect` is for nodes, their keys, volumes and network, and for nothing that an edit replaces", async () => {
+  const worlds = await makeEveryKind(() => ({ protect: true }));
+  worlds.push(await makeCluster({ maintenance: "spring" }, {}, { protect: true }));
+  const kinds = worlds
+    .flatMap(({ resources }) => resources)
+    .filter(({ type, protect }) => protect && !type.startsWith("digitalocean-swarm:"))
+    .map(({ type, name }) =>
+      type.startsWith("digitalocean:") ? type.split(":")[2] : name.split("-").at(-1),
+    );
+  expect([...new Set(kinds)].sort()).toEqual([
+    ...["Droplet", "Firewall", "ReservedIp", "ReservedIpAssignment", "SshKey", "Tag", "Volume", "Vpc"],
+    ...["key", "leave", "ssh"],
+  ]);
 });

@@ -48,7 +48,8 @@ export class DockerApi extends pulumi.ComponentResource {
       "digitalocean-swarm:index:DockerApi",
       name,
       {},
-      { ...opts, aliases: [formerly("dockerApi", name, opts.parent)] },
+      // The certificates are replaced each year, so they must not inherit the cluster's `protect`.
+      { ...opts, protect: false, aliases: [formerly("dockerApi", name, opts.parent)] },
     );
     const { context, managers, renewal } = args;
     if (renewal !== undefined) {

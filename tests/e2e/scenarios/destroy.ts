@@ -1,9 +1,13 @@
 import * as assert from "node:assert/strict";
+import * as path from "node:path";
 
-import type { Scenario } from "../scenario";
-import { gone } from "../swarm";
-import type { World } from "../world";
-import { BASE } from "./configs";
+import { lastOfItsCluster, type Scenario } from "../scenario";
+import { secured } from "../security/cluster";
+import { gone, wellFormed } from "../swarm";
+import { failing, type World } from "../world";
+import { BASE, managers, workers } from "./configs";
+
+const PROTECTED = path.resolve(__dirname, "../programs/protected.ts");
 
 /** Removes everything, and asserts that nothing is left and that no host was asked. */
 function destroy(name: string, prepare: (world: World) => Promise<void>, refresh = false): Scenario {
@@ -19,7 +23,7 @@ function destroy(name: string, prepare: (world: World) => Promise<void>, refresh
   };
 }
 
-/** Destroy never waits for a host. */
+/** `destroy` never waits for a host, and removes nothing that is protected. */
 export const DESTROY: readonly Scenario[] = [
   destroy("destroy with every host unreachable", async world => {
     for (const { hostname } of await world.lab.droplets()) await world.lab.act(hostname, "power_off");
@@ -32,4 +36,27 @@ export const DESTROY: readonly Scenario[] = [
     },
     true,
   ),
+  lastOfItsCluster({
+    name: "with `protect`, a cluster can be edited, and neither a node nor the cluster can be removed",
+    async run(world) {
+      await world.destroy();
+      const small = { managers: managers(1), workers: workers(1) };
+      const api = { ...(await secured(world)), ...small };
+      const labelled = { ...small, workers: workers(1, { labels: { tier: "db" } }) };
+      await world.upgrade(PROTECTED, { ...api, maintenance: "spring" });
+      const before = world.nodes;
+      try {
+        await world.upgrade(PROTECTED, { ...api, dockerApi: { renewal: 1 } });
+        await world.upgrade(PROTECTED, labelled);
+        const without = world.upgrade(PROTECTED, { ...small, workers: workers(0) });
+        assert.match(await failing("up", without), /worker-0.* cannot be deleted/);
+        assert.match(await world.destroyFails(), /because it is protected/);
+      } finally {
+        // This takes the protection off.
+        await world.up(labelled);
+      }
+      assert.deepEqual(world.nodes, before);
+      await wellFormed(world);
+    },
+  }),
 ];
