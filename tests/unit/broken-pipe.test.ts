@@ -22,11 +22,11 @@ async function unread(script: string): Promise<{ code: number | null; stderr: st
 const WRITE =
   'process.stdin.once("data", () => { process.stdout.write("one\\n"); setTimeout(() => { process.stdout.write("two\\n"); process.exitCode = 3; }, 50); });';
 
-test("without it, a reader that goes early is a stack trace", async () => {
+test("without lab/broken-pipe, a reader that goes early causes a stack trace", async () => {
   expect((await unread(WRITE)).stderr).toContain("EPIPE");
 });
 
-test("with it, the program goes on to its end, with its own status", async () => {
+test("with lab/broken-pipe, the program goes on to its end, with its own status", async () => {
   expect(await unread(`require("./lab/broken-pipe"); ${WRITE}`)).toEqual({ code: 3, stderr: "" });
 });
 

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { parseCloudInit, withExtra } from "../../components/nodes/cloud-init";
 import { parseDaemon } from "../../components/nodes/daemon";
 import { userData } from "../../components/nodes/user-data";
-import { makeCluster } from "./cluster";
+import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 
 /** The text's parts; a fault fails the test. */
 const sound = (text: string) =>
@@ -112,12 +112,12 @@ test("a script is that program as it is, with the line ends that a host takes", 
   expect(extraOf(config)?.content).toBe("#!/usr/bin/env python3\nprint('x')\n");
 });
 
-test("as large as it may be, it fits into the user data", () => {
+test("the largest script fits into the user data", () => {
   const text = `#!/bin/sh\n${"# x\n".repeat(8180)}`;
   expect(Buffer.byteLength(render(text))).toBeLessThan(62 * 1024);
 });
 
-test("no fault quotes it: it may be secret", () => {
+test("no fault quotes `cloudInit`, which may be secret", () => {
   const reasons: string[] = [];
   for (const text of [
     "#cloud-config\npassword: 'SECRET\n",
@@ -133,8 +133,49 @@ test("no fault quotes it: it may be secret", () => {
   expect(reasons.join("\n")).not.toContain("SECRET");
 });
 
-test("it reaches new droplets in their user data, which is secret", async () => {
-  const world = await makeCluster({ cloudInit: "#!/bin/sh\necho extra\n" });
-  expect(world.get("demo-web-0").inputs.userData).toContain("echo extra");
-  expect(world.get("demo-web-0").secrets).toContain("userData");
+const ROTATION = { "max-size": "10m", "max-file": "3" };
+
+test.each<[string, object, object]>([
+  [
+    "other sizes",
+    { logOptions: { "max-size": "1g", compress: "true" } },
+    { "log-driver": "json-file", "log-opts": { ...ROTATION, "max-size": "1g", compress: "true" } },
+  ],
+  ["the other driver that rotates", { logDriver: "local" }, { "log-driver": "local", "log-opts": ROTATION }],
+  ["a driver that keeps no files", { logDriver: "journald" }, { "log-driver": "journald", "log-opts": {} }],
+])("given settings of the logs always hold: %s", (_, options, wanted) => {
+  expect(parseDaemon(options)).toEqual({ defaults: {}, wanted });
+});
+
+test("every option is a key of daemon.json, beside those that are given as they are", () => {
+  const { wanted } = parseDaemon({
+    registryMirrors: ["https://mirror.example/docker", "http://10.0.0.2:5000"],
+    insecureRegistries: ["registry.example:5000", "10.0.0.0/8", "[fd00::1]:5000"],
+    metricsAddress: "[::1]:9323",
+    labels: { zone: "a", tier: "" },
+    raw: { "live-restore": false, "default-address-pools": [{ base: "172.30.0.0/16", size: 24 }] },
+  });
+  expect(wanted).toEqual({
+    "registry-mirrors": ["https://mirror.example/docker", "http://10.0.0.2:5000"],
+    "insecure-registries": ["registry.example:5000", "10.0.0.0/8", "[fd00::1]:5000"],
+    "metrics-addr": "[::1]:9323",
+    labels: ["zone=a", "tier="],
+    "live-restore": false,
+    "default-address-pools": [{ base: "172.30.0.0/16", size: 24 }],
+  });
+});
+
+test("nftables may be tried with the feature that is for it", () => {
+  const raw = { "firewall-backend": "nftables", features: { "swarm-nftables": true } };
+  expect(faultsOf("demo", { ...CLUSTER, daemon: { raw } })).toEqual([]);
+});
+
+test("an engine without iptables is warned of, and not refused: before Docker 28 a swarm can do with it", async () => {
+  const { warnings } = await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: false } } });
+  expect(warnings).toEqual([
+    expect.stringMatching(
+      /^daemon\.raw\.iptables is `false`: from Docker 28\.0\.1 on nobody reaches the ports/,
+    ),
+  ]);
+  expect((await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: true } } })).warnings).toEqual([]);
 });

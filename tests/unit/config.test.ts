@@ -1,6 +1,11 @@
+import * as pulumi from "@pulumi/pulumi";
+
 import type { Table } from "../../components/common/kinds";
 import { readConfig } from "../../components/config";
+import { STATE_FORMAT } from "../../components/state-format";
 import { CLUSTER } from "../../components/table";
+import program from "../../index";
+import { quiet, startRecording } from "./mocks";
 import { configure, faults, GOOD, type Leaf, stored } from "./stack-config";
 import { BACKUP, IDENTITY } from "./validate-backup-cases";
 
@@ -123,17 +128,12 @@ function mapLeaves(value: unknown, change: (leaf: Leaf, path: string) => Leaf, p
 }
 
 describe("sound configuration", () => {
-  test("the least there can be", async () => {
-    await configure(GOOD);
-    expect(readConfig()).toEqual({ name: "swarm", args: GOOD });
-  });
-
-  test("everything there is", async () => {
+  test("every key is read", async () => {
     await configure({ name: "prod", ...EVERYTHING });
     expect(readConfig()).toEqual({ name: "prod", args: EVERYTHING });
   });
 
-  test("has every key of the table, so that the tests below miss none", () => {
+  test("these tests have every key of the table", () => {
     const keysOf = (table: Table): string[] =>
       Object.entries(table).flatMap(([key, { keys = {}, each }]) => [
         key,
@@ -173,17 +173,111 @@ describe("sound configuration", () => {
     expect(readConfig().args).toEqual(EVERYTHING);
   });
 
-  test("a published port may be written as a number", async () => {
-    await configure({ ...GOOD, firewall: { sshFrom: [], publish: [80, "443/tcp"] } });
-    expect(readConfig().args.firewall.publish).toEqual(["80", "443/tcp"]);
-  });
-
   test("text that looks like a number stays text", async () => {
     await configure({ ...GOOD, name: "7" });
-    expect(readConfig().name).toBe("7");
+    expect(readConfig()).toEqual({ name: "7", args: GOOD });
   });
 
-  test("other projects' and providers' keys are none of its business", async () => {
+  test("keys of other projects and of providers are ignored", async () => {
     expect(await faults({ ...GOOD, "digitalocean:token": "x", "aws:region": "y" })).toEqual({});
   });
 });
+
+describe("faults", () => {
+  test("every missing key is named, and how to set it", async () => {
+    const how = (key: string) =>
+      expect.stringContaining(
+        `: \`pulumi config set --path '${key}' VALUE\`, or in Pulumi.STACK.yaml`,
+      ) as string;
+    expect(await faults({})).toEqual({
+      region: how("region"),
+      managers: how("managers"),
+      firewall: how("firewall"),
+    });
+    expect(await faults({ ...GOOD, managers: {} })).toEqual({ "managers.count": how("managers.count") });
+  });
+
+  test.each<[string, Record<string, unknown>, string, string]>([
+    ["keys for a list", { tags: {} }, "tags", "it takes a list"],
+    [
+      "a wrong kind deep down",
+      { workers: { web: { count: 1, nodes: { "0": { size: ["s-1"] } } } } },
+      "workers.web.nodes.0.size",
+      "has several values; it takes text",
+    ],
+    [
+      "a word that there is not",
+      { securityUpdates: "weekly" },
+      "securityUpdates",
+      'is "weekly"; it takes one of `image`, `on`, `off`',
+    ],
+    [
+      "a number that is not the one that was written",
+      { managers: { count: 1, revision: 2 ** 60 } },
+      "managers.revision",
+      "is 1152921504606847000, which may not be what was written: put it in quotes",
+    ],
+    [
+      "a fraction, which may have lost a zero at its end",
+      { managers: { count: 1, labels: { release: 1.1 } } },
+      "managers.labels.release",
+      "is 1.1, which may not be what was written: put it in quotes",
+    ],
+    [
+      "text for a truth value",
+      { swarm: { autolock: "maybe" } },
+      "swarm.autolock",
+      'is "maybe"; it takes `true` or `false`',
+    ],
+  ])("%s is refused", async (_, values, path, reason) => {
+    expect(await faults({ ...GOOD, ...values })).toEqual({ [path]: reason });
+  });
+
+  test("an unknown key is named together with the known ones", async () => {
+    const found = await faults({ ...GOOD, manager: { count: 3 } });
+    expect(Object.keys(found)).toEqual(["manager"]);
+    expect(found.manager).toMatch(
+      /^is not a key of this program; it takes name, region, managers, workers, /,
+    );
+  });
+
+  test("all faults come in one error, which the CLI prints without a stack trace", async () => {
+    await configure({ managers: { count: "x" }, colour: "red" });
+    expect(() => readConfig()).toThrow(pulumi.RunError);
+    expect(() => readConfig()).toThrow(
+      /^Stack configuration: 4 faults in the arguments\n {2}- managers\.count: .*\n {2}- colour: .*\n {2}- region: .*\n {2}- firewall: .*$/,
+    );
+  });
+});
+
+test("the program makes nothing when its configuration is faulty", async () => {
+  const world = await startRecording();
+  pulumi.runtime.setAllConfig({ "digitalocean-swarm:region": "fra1" });
+  await jest.isolateModulesAsync(async () => {
+    const program = jest.requireActual<() => Promise<object>>("../../index");
+    await expect(program()).rejects.toThrow(/Stack configuration: 2 faults/);
+  });
+  await quiet();
+  expect(world.resources).toEqual([]);
+});
+
+const outputs = { stateFormat: STATE_FORMAT + 1 };
+test.each([
+  ["", () => ({ outputs })],
+  [
+    ", also in files that know it by its name alone",
+    ({ name }: Record<string, unknown>) => {
+      if (name !== "test") throw new Error("a stack name may only contain alphanumeric, hyphens ...");
+      return { outputs };
+    },
+  ],
+])(
+  "a stack that a newer version has changed is refused before anything is registered%s",
+  async (_, readStackOutputs) => {
+    const world = await startRecording({ answers: { readStackOutputs } });
+    await expect(program()).rejects.toThrow(
+      /newer version of this program: its state has format 4, and this version writes 3\. Nothing was changed\. Update/,
+    );
+    expect(world.resources).toEqual([]);
+  },
+);

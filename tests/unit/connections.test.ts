@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isToBeRepeated } from "../../components/ssh/redial";
+import { answerIn } from "../../components/swarm/answer";
 import { makeCluster } from "./cluster";
-import { COMMAND, valueOf } from "./mocks";
+import { COMMAND, type MockOptions, valueOf } from "./mocks";
 import { PROXY } from "./validate-access-cases";
 
 describe("connections", () => {
@@ -22,19 +23,15 @@ describe("connections", () => {
     expect(await valueOf(cluster.sshPort)).toBe(2222);
   });
 
-  test("a bastion without a key of its own is given the nodes'; without a user it is root, on 22", async () => {
-    const world = await makeCluster({ ssh: { proxy: { host: "192.0.2.1" } } });
-    expect(world.get("demo-web-0-join").inputs.connection).toMatchObject({
-      proxy: { host: "192.0.2.1", port: 22, user: "root", privateKey: "PRIVATE-demo-ssh\n" },
-    });
-  });
-
-  test("a user and a bastion may come from other resources", async () => {
+  test("a user and a bastion may come from other resources; the bastion has root, port 22 and the nodes' key by default", async () => {
     const late = <T>(value: T) => pulumi.output(Promise.resolve(value));
     const world = await makeCluster({ ssh: { user: late("ops"), proxy: { host: late("192.0.2.1") } } });
     expect(world.get("demo-web-0-join").inputs).toMatchObject({
       create: expect.stringMatching(/ && sudo -n timeout 1200 bash join\.sh web-0$/) as string,
-      connection: { user: "ops", proxy: { host: "192.0.2.1" } },
+      connection: {
+        user: "ops",
+        proxy: { host: "192.0.2.1", port: 22, user: "root", privateKey: "PRIVATE-demo-ssh\n" },
+      },
     });
     expect(world.get("demo-web-0-leave").inputs.delete).toMatch(/ && sudo -n timeout /);
     expect(String(world.get("demo-web-0").inputs.userData)).toContain('"name":"ops"');
@@ -74,3 +71,25 @@ test.each([
 ])("whether it is repeated behind a bastion, within five minutes: %s", (_what, errors, isRepeated) => {
   expect(isToBeRepeated(errors, 300)).toBe(isRepeated);
 });
+
+test("the output of a host's login shell is no part of an answer", async () => {
+  const sent = async (options: MockOptions) => {
+    const swarm = { autolock: true, reconcile: "1", workerTokenRotation: 1 };
+    const world = await makeCluster({ managers: { count: 1 }, swarm, dockerApi: {} }, options);
+    return world.commands().map(({ name, inputs }) => [name, inputs]);
+  };
+  const plain = await sent({});
+  expect(await sent({ shell: { before: "Welcome to web-0\n", after: "\nBye" } })).toEqual(plain);
+  expect(await sent({ shell: { before: "Welcome: ", after: "" } })).toEqual(plain);
+});
+
+test.each(["", "SECRET", '{"worker": "SECRET', "$(id)", "id\nother worker"])(
+  "where there is no answer, the error says what to do, and quotes nothing: %j",
+  printed => {
+    const read = () => answerIn(printed, "node ID", "swarm-web-0-join");
+    expect(read).toThrow(
+      /^swarm-web-0-join: its host gave no node ID\. .*up --replace '\*\*::swarm-web-0-join'`$/,
+    );
+    expect(read).not.toThrow(/SECRET|id\n/);
+  },
+);

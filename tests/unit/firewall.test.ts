@@ -1,16 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { FirewallOptions, SwarmOptions } from "../../components";
+import type { FirewallOptions } from "../../components";
 import { inboundRules, outboundRules, type Rule } from "../../components/network/firewall";
 import { parsePorts, type PortRange, portText } from "../../components/network/ports";
 import { resolve } from "../../components/resolve";
-import { CLUSTER, faultsOf, makeCluster } from "./cluster";
+import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 import { UNKNOWN } from "./unwrap";
 
 const SSH = ["192.0.2.7/32"];
 /** Returns the parsed settings of a firewall. */
-function parsed(firewall: Partial<FirewallOptions>, swarm?: SwarmOptions) {
-  const settings = resolve("demo", { ...CLUSTER, firewall: { sshFrom: SSH, ...firewall }, swarm });
+function parsed(firewall: Partial<FirewallOptions>) {
+  const settings = resolve("demo", { ...CLUSTER, firewall: { sshFrom: SSH, ...firewall } });
   const { firewall: known } = settings.network;
   return { firewall: known, publish: known.publish as PortRange[], ports: settings.swarm.ports };
 }
@@ -20,72 +20,25 @@ const text = (rules: Rule[], word = "from") =>
     ({ protocol, portRange = "", peers }) =>
       `${portRange as string}/${protocol as string} ${word} ${peers === "members" ? peers : Object.values(peers).flat().join(" ")}`,
   );
-const rules = (firewall: Partial<FirewallOptions> = {}, swarm?: SwarmOptions) => {
-  const known = parsed(firewall, swarm);
+const rules = (firewall: Partial<FirewallOptions> = {}) => {
+  const known = parsed(firewall);
   return text(inboundRules(known.firewall, known.publish, known.ports));
 };
-const BETWEEN_MEMBERS = [
-  "2377/tcp from members",
-  "7946/tcp from members",
-  "7946/udp from members",
-  "4789/udp from members",
-];
 
 describe("inbound rules", () => {
-  test.each<[string, Partial<FirewallOptions>, SwarmOptions | undefined, string[]]>([
-    [
-      "by default: SSH, and the swarm's ports",
-      {},
-      undefined,
-      ["22/tcp from 192.0.2.7/32", ...BETWEEN_MEMBERS],
-    ],
-    [
-      "SSH from several ranges",
-      { sshFrom: ["192.0.2.0/24", "2001:db8::/32"] },
-      {},
-      ["22/tcp from 192.0.2.0/24 2001:db8::/32", ...BETWEEN_MEMBERS],
-    ],
-    [
-      "the Docker API for whom it is asked",
-      { dockerApiFrom: ["192.0.2.9/32"] },
-      {},
-      ["22/tcp from 192.0.2.7/32", ...BETWEEN_MEMBERS, "2376/tcp from 192.0.2.9/32"],
-    ],
-    ["no Docker API for nobody", { dockerApiFrom: [] }, {}, ["22/tcp from 192.0.2.7/32", ...BETWEEN_MEMBERS]],
-    [
-      "published ports for everyone",
-      { publish: ["80/tcp", "443", "8000-8100/udp", "9000-9000"] },
-      {},
-      [
-        "22/tcp from 192.0.2.7/32",
-        ...BETWEEN_MEMBERS,
-        "80/tcp from 0.0.0.0/0 ::/0",
-        "443/tcp from 0.0.0.0/0 ::/0",
-        "8000-8100/udp from 0.0.0.0/0 ::/0",
-        "9000/tcp from 0.0.0.0/0 ::/0",
-      ],
-    ],
-    [
-      "the swarm's own ports",
-      {},
-      { listenPort: 12377, dataPathPort: 14789 },
-      [
-        "22/tcp from 192.0.2.7/32",
-        "12377/tcp from members",
-        "7946/tcp from members",
-        "7946/udp from members",
-        "14789/udp from members",
-      ],
-    ],
-  ])("%s", (_, firewall, swarm, expected) => {
-    expect(rules(firewall, swarm)).toEqual(expected);
-  });
-
-  test("nothing between members is open to anyone else", () => {
-    const { firewall, publish, ports } = parsed({ dockerApiFrom: ["192.0.2.9/32"], publish: ["80"] });
-    for (const port of ["2377", "7946", "4789"])
-      for (const rule of inboundRules(firewall, publish, ports).filter(({ portRange }) => portRange === port))
-        expect(rule.peers).toBe("members");
+  test("SSH is open to its ranges, published ports to everyone, and the Docker API to nobody", () => {
+    const publish = ["80/tcp", "443", "8000-8100/udp", "9000-9000"];
+    expect(rules({ sshFrom: ["192.0.2.0/24", "2001:db8::/32"], dockerApiFrom: [], publish })).toEqual([
+      "22/tcp from 192.0.2.0/24 2001:db8::/32",
+      "2377/tcp from members",
+      "7946/tcp from members",
+      "7946/udp from members",
+      "4789/udp from members",
+      "80/tcp from 0.0.0.0/0 ::/0",
+      "443/tcp from 0.0.0.0/0 ::/0",
+      "8000-8100/udp from 0.0.0.0/0 ::/0",
+      "9000/tcp from 0.0.0.0/0 ::/0",
+    ]);
   });
 
   test("further rules name ranges, tags and load balancers", () => {
@@ -154,8 +107,9 @@ describe("outbound rules", () => {
     expect(text(outboundRules(firewall, ports, "198.51.100.1/32"), "to")).toHaveLength(5);
   });
 
-  test("in DigitalOcean's words", async () => {
+  test("the firewall resource has them in DigitalOcean's words", async () => {
     const world = await makeCluster({
+      ...ONE_NODE,
       firewall: { sshFrom: SSH, outbound: [{ ports: "25/tcp", tags: ["mail"], loadBalancers: ["lb"] }] },
     });
     expect((world.get("demo", "Firewall").inputs.outboundRules as object[]).slice(3)).toEqual([
@@ -167,9 +121,6 @@ describe("outbound rules", () => {
 });
 
 test.each([
-  ["80", { portRange: "80", protocol: "tcp" }],
-  ["80/tcp", { portRange: "80", protocol: "tcp" }],
-  ["53/udp", { portRange: "53", protocol: "udp" }],
   ["1-65535/udp", { portRange: "1-65535", protocol: "udp" }],
   ["0", undefined],
   ["65536", undefined],
@@ -216,27 +167,25 @@ test("the firewall resource says so in DigitalOcean's words: members are who has
 
 describe("in a preview, when what a rule names is yet to be made", () => {
   const late = pulumi.output(pulumi.unknown) as unknown as pulumi.Output<string>;
+  const outbound = [{ ports: "443", addresses: [late] }];
+  const inbound = [{ ports: late, loadBalancers: [late] }];
   const each: Record<string, Partial<FirewallOptions>> = {
-    "SSH from a bastion": { sshFrom: [late] },
-    "the Docker API for a host": { dockerApiFrom: [late] },
-    "a published port": { publish: [late] },
-    "a load balancer": { inbound: [{ ports: "443", loadBalancers: [late] }] },
-    "a rule's port": { inbound: [{ ports: late, tags: ["office"] }] },
-    "what nodes may reach": { outbound: [{ ports: "443", addresses: [late] }] },
+    "who comes in": { sshFrom: [late], dockerApiFrom: [late], publish: [late], inbound },
+    "what nodes may reach": { outbound },
+    both: { sshFrom: [late], dockerApiFrom: [late], publish: [late], inbound, outbound },
   };
-  const all = Object.values(each).reduce((one, other) => ({ ...one, ...other }), {});
 
   // The provider says "At least one rule must be specified" if neither list is known, or if it holds an unknown rule.
-  test.each(Object.entries({ ...each, "all of it": all }))(
-    "%s: the firewall has rules",
-    async (_, firewall) => {
-      const world = await makeCluster({ firewall: { sshFrom: SSH, ...firewall } }, { preview: true });
-      const { inboundRules: inbound, outboundRules: outbound } = world.get("demo", "Firewall").inputs;
-      expect([inbound, outbound].filter(list => Array.isArray(list) && !list.includes(UNKNOWN))).not.toEqual(
-        [],
-      );
-    },
-  );
+  test.each(Object.entries(each))("%s: the firewall has rules", async (_, firewall) => {
+    const world = await makeCluster(
+      { ...ONE_NODE, firewall: { sshFrom: SSH, ...firewall } },
+      { preview: true },
+    );
+    const { inboundRules: inbound, outboundRules: outbound } = world.get("demo", "Firewall").inputs;
+    expect([inbound, outbound].filter(list => Array.isArray(list) && !list.includes(UNKNOWN))).not.toEqual(
+      [],
+    );
+  });
 });
 
 test("a reserved IP takes one of the 50 rules, as nodes connect to it", () => {

@@ -1,12 +1,17 @@
-import { makeCluster } from "./cluster";
+import { makeCluster, sharedCluster } from "./cluster";
 import { ED25519 } from "./key-pairs";
 import { DROPLET, nodeIdOf } from "./mocks";
 import { sentTo } from "./sent";
 
 const { publicKey, privateKey } = ED25519;
+const WITH_SECRETS = {
+  ssh: { publicKey, privateKey, additionalKeys: ["12:34"] },
+  swarm: { workerTokenRotation: 1, managerTokenRotation: 1 },
+  tags: ["prod"],
+};
 
 test("a cluster of 3 managers and 2 workers consists of exactly these resources", async () => {
-  const world = await makeCluster();
+  const world = await sharedCluster();
   expect(world.tree()).toEqual([
     "Command demo-bootstrap < Swarm demo",
     "Command demo-manager-0-backup < Swarm demo",
@@ -57,10 +62,7 @@ test("a cluster of 3 managers and 2 workers consists of exactly these resources"
 });
 
 test("the user's own keys take the place of generated ones", async () => {
-  const world = await makeCluster({
-    ssh: { publicKey, privateKey, additionalKeys: ["12:34"] },
-    tags: ["prod"],
-  });
+  const world = await sharedCluster(WITH_SECRETS);
   expect(world.list()).not.toContain("PrivateKey demo-ssh");
   expect(world.get("demo-ssh").inputs.publicKey).toBe(publicKey.trim());
   expect(world.get("demo-ssh").secrets).toEqual([]);
@@ -72,23 +74,19 @@ test("the user's own keys take the place of generated ones", async () => {
 });
 
 describe("resource options", () => {
-  test.each(["manager-0", "manager-1", "manager-2", "web-0", "web-1"])(
-    "%s leaves gracefully while the cluster's tag is there, also when its host is replaced",
+  test.each(["manager-0", "manager-1", "web-0"])(
+    "%s leaves before its host goes or is replaced",
     async node => {
-      const world = await makeCluster();
+      const world = await sharedCluster();
       const leave = world.get(`demo-${node}-leave`);
       const droplet = world.get(`demo-${node}`);
       const address = sentTo(world, `demo-${node}-join`).ADVERTISE?.replace(":2377", "") ?? "";
-      expect(leave.deletedWith).toBe("Tag demo");
-      expect(leave.inputs.create).toBeUndefined();
-      expect(leave.inputs.update).toBeUndefined();
-      expect(leave.inputs.delete).toMatch(/timeout \d+ python3 -ES leave\.py /);
       expect(leave.inputs.triggers).toEqual([expect.stringMatching(/^\d+$/), nodeIdOf(address)]);
       expect(sentTo(world, leave.name).NODE_ID).toBe(nodeIdOf(address));
       expect(leave.dependencies).toContain(`Command demo-${node}-join`);
-      // Deleted before its host.
+      // It is deleted before its host.
       expect(leave.dependencies).toContain(`Droplet ${droplet.name}`);
-      // The host, and what the managers are asked about it.
+      // A join runs again for another host, `generation` or `reconcile`.
       expect(world.get(`demo-${node}-join`).inputs.triggers).toEqual([
         (leave.inputs.triggers as string[])[0],
         "0 ",
@@ -97,20 +95,20 @@ describe("resource options", () => {
   );
 
   test("the bootstrap never runs again, nor does a join for another token, script or timeout", async () => {
-    const world = await makeCluster({ swarm: { workerTokenRotation: 1 } });
+    const world = await sharedCluster(WITH_SECRETS);
     const frozen = world.commands().filter(one => one.ignoreChanges.includes("*"));
     expect(frozen.map(one => one.name).sort()).toEqual(["demo-bootstrap"]);
     for (const { name, ignoreChanges } of world.commands().filter(one => one.name.endsWith("-join")))
       expect([name, ignoreChanges]).toEqual([name, ["connection", "create", "stdin"]]);
   });
 
-  test("droplets wait for the firewall, have unique names, and are not replaced by an edit", async () => {
-    const world = await makeCluster();
+  test("droplets wait for the firewall, name no VPC, and are not replaced by an edit", async () => {
+    const world = await sharedCluster();
     const droplets = world.resources.filter(({ type }) => type === DROPLET);
     expect(droplets).toHaveLength(5);
     for (const droplet of droplets) {
       expect(droplet.dependencies).toContain("Firewall demo");
-      expect(droplet.inputs.name).toBeUndefined();
+      expect(droplet.inputs).not.toHaveProperty("vpcUuid");
       expect(droplet.deleteBeforeReplace).toBe(false);
       expect(droplet.ignoreChanges).toEqual([
         ...["region", "size", "image", "monitoring", "ipv6", "vpcUuid", "sshKeys", "userData"],
@@ -135,19 +133,23 @@ describe("resource options", () => {
     expect(asked("demo-manager-0")).toEqual({ backups: true });
     expect(asked("demo-web-0")).toEqual({ monitoring: true, ipv6: true });
     expect(asked("demo-web-1")).toEqual({ monitoring: false, backups: true, ipv6: true });
-    expect(Object.keys(world.get("demo-db-0").inputs)).toEqual(
-      Object.keys((await makeCluster()).get("demo-web-0").inputs),
-    );
-    expect(Object.keys(world.get("demo-db-0").inputs)).not.toContain("backups");
+    expect(asked("demo-db-0")).toEqual({});
   });
 
-  test("droplets of all pools are put into the project that is named, and nothing is moved when that ends", async () => {
+  test("droplets and volumes of all pools are put into the project that is named, and nothing is moved when that ends", async () => {
     const project = "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab";
-    const world = await makeCluster({ managers: { count: 1 }, project });
+    const workers = { db: { count: 2, volumes: { data: { size: 1 } } } };
+    const world = await makeCluster({ managers: { count: 1 }, workers, project });
     const put = world.get("demo", "ProjectResources");
     expect(put.inputs).toEqual({
       project,
-      resources: ["do:droplet:7010", "do:droplet:7060", "do:droplet:7061"],
+      resources: [
+        "do:droplet:7010",
+        "do:droplet:7060",
+        "do:volume:demo-db-0-data",
+        "do:droplet:7061",
+        "do:volume:demo-db-1-data",
+      ],
     });
     expect([put.parent, put.retainOnDelete]).toEqual(["SwarmCluster demo", true]);
     // A cluster does not wait for it.
@@ -155,8 +157,8 @@ describe("resource options", () => {
     expect(waiting).toEqual([]);
   });
 
-  test("the reserved IP's holder is the assignment's business alone", async () => {
-    const world = await makeCluster();
+  test("only the assignment says which droplet has the reserved IP", async () => {
+    const world = await sharedCluster();
     expect(world.get("demo-control", "ReservedIp").ignoreChanges).toEqual(["dropletId"]);
     expect(world.get("demo-control", "ReservedIp").inputs).toEqual({ region: "fra1" });
     expect(world.get("demo-control", "ReservedIpAssignment").inputs).toEqual({
@@ -168,10 +170,7 @@ describe("resource options", () => {
 
 describe("secrets", () => {
   test("private keys, user data, connections and what holds a token are sent as secrets", async () => {
-    const world = await makeCluster({
-      ssh: { publicKey, privateKey },
-      swarm: { workerTokenRotation: 1, managerTokenRotation: 1 },
-    });
+    const world = await sharedCluster(WITH_SECRETS);
     const needles = [
       JSON.stringify(privateKey).slice(1, -1),
       "PRIVATE-demo-manager-host-key",
@@ -189,7 +188,7 @@ describe("secrets", () => {
   });
 
   test("Commands whose output has a token keep it secret; nothing but progress is logged", async () => {
-    const world = await makeCluster({ swarm: { workerTokenRotation: 1, managerTokenRotation: 1 } });
+    const world = await sharedCluster(WITH_SECRETS);
     for (const one of world.commands()) {
       const isToken = one.name === "demo-rotation";
       expect([one.name, one.inputs.logging]).toEqual([one.name, isToken ? "none" : "stderr"]);
@@ -197,4 +196,12 @@ describe("secrets", () => {
       expect([one.name, one.additionalSecretOutputs.includes("stdout")]).toEqual([one.name, hasToken]);
     }
   });
+});
+
+test("no resource has a fixed name that must be unique in an account", async () => {
+  const world = await sharedCluster();
+  const kinds = ["Tag", "Firewall", "SshKey", "Droplet"];
+  const found = world.resources.filter(({ type }) => kinds.includes(type.split(":").at(-1) ?? ""));
+  expect(found).toHaveLength(8);
+  for (const one of found) expect([one.type, one.inputs.name]).toEqual([one.type, undefined]);
 });

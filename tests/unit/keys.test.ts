@@ -1,12 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { output } from "@pulumi/pulumi";
 
-import { InvalidArgsError, SwarmCluster } from "../../components";
 import { keyFaults, unknownToAccount } from "../../components/ssh/keys";
-import { asText, CLUSTER, faultsOf, makeCluster } from "./cluster";
+import { asText, CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 import { UNUSABLE, USABLE } from "./key-forms";
 import { ECDSA, ED25519, OTHER } from "./key-pairs";
-import { quiet, startRecording } from "./mocks";
 
 const { publicKey, privateKey, fingerprint } = ED25519;
 
@@ -65,13 +63,9 @@ describe("an existing key", () => {
   });
 });
 
-test("plain keys are faults among all others, before anything is made", async () => {
+test("plain keys are faults among all others", () => {
   const args = { ...CLUSTER, ssh: { publicKey, privateKey: "~/.ssh/id" }, tags: ["not a tag"] };
   expect(faultsOf("demo", args).map(({ path }) => path)).toEqual(["ssh.privateKey", "tags[0]"]);
-  const world = await startRecording();
-  expect(() => new SwarmCluster("demo", args)).toThrow(InvalidArgsError);
-  await quiet();
-  expect(world.resources).toEqual([]);
 });
 
 describe("a key of the account", () => {
@@ -82,18 +76,13 @@ describe("a key of the account", () => {
     [output("512190"), { key: "id", values: ["512190"] }],
     [fingerprint.toUpperCase(), { key: "fingerprint", values: [fingerprint] }],
   ])("is looked up, and no other is made", async (existingKey, filter) => {
-    const asked: object[] = [];
-    const answers = {
-      getSshKeys: (inputs: Record<string, unknown>) => {
-        asked.push(inputs);
-        return { sshKeys: [found] };
-      },
-    };
-    const world = await makeCluster({ ssh: { existingKey, privateKey } }, { answers });
-    expect(asked).toEqual([{ filters: [filter] }]);
+    const getSshKeys = jest.fn(() => ({ sshKeys: [found] }));
+    const args = { ...ONE_NODE, ssh: { existingKey, privateKey } };
+    const world = await makeCluster(args, { answers: { getSshKeys } });
+    expect(getSshKeys.mock.calls).toEqual([[{ filters: [filter] }]]);
     expect(world.list().filter(name => name.endsWith("demo-ssh"))).toEqual([]);
-    expect(world.get("demo-web-0").inputs.sshKeys).toEqual([fingerprint]);
-    expect(world.get("demo-web-0").secrets).toEqual(["userData"]);
+    expect(world.get("demo-manager-0").inputs.sshKeys).toEqual([fingerprint]);
+    expect(world.get("demo-manager-0").secrets).toEqual(["userData"]);
     expect(world.get("demo-bootstrap").inputs.connection).toMatchObject({ privateKey });
     expect(world.get("demo-bootstrap").secrets).toContain("connection");
   });

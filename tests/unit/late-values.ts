@@ -1,6 +1,6 @@
 /**
- * For each case of a wrong value: the faults of the plain value, and those of an Output that holds it. A process of its own,
- * as what is refused late is refused by everything that waits for it.
+ * Prints the faults of each wrong value twice: as a plain value, and as an Output. It runs in a process of its own,
+ * because everything that waits for a refused Output fails, too.
  */
 import * as pulumi from "@pulumi/pulumi";
 
@@ -12,71 +12,25 @@ import { NODE_CASES } from "./validate-cases";
 import { HOST_CASES } from "./validate-host-cases";
 import { NETWORK_CASES } from "./validate-network-cases";
 
-/** Arguments with each text at the end of a path turned into an Output, if the component takes one. */
-const LATE: Record<string, (args: SwarmClusterArgs) => SwarmClusterArgs> = {
-  region: args => ({ ...args, region: pulumi.output(args.region) }),
-  dockerVersion: args => ({ ...args, dockerVersion: pulumi.output(args.dockerVersion ?? "any") }),
-  dockerMirror: args => ({ ...args, dockerMirror: pulumi.output(args.dockerMirror ?? "") }),
-  project: args => ({ ...args, project: pulumi.output(args.project ?? "") }),
-  cloudInit: args => ({ ...args, cloudInit: pulumi.output(args.cloudInit ?? "") }),
-  "daemon.registryMirrors": ({ daemon, ...args }) => ({
-    ...args,
-    daemon: daemon && { registryMirrors: pulumi.output(daemon.registryMirrors ?? []) },
-  }),
-  "daemon.labels": ({ daemon, ...args }) => ({
-    ...args,
-    daemon: daemon && { labels: pulumi.output(daemon.labels ?? {}) },
-  }),
-  tags: args => ({ ...args, tags: pulumi.output(args.tags ?? []) }),
-  "firewall.sshFrom": ({ firewall, ...args }) => ({
-    ...args,
-    firewall: { ...firewall, sshFrom: pulumi.output(firewall.sshFrom) },
-  }),
-  "firewall.publish": ({ firewall, ...args }) => ({
-    ...args,
-    firewall: { ...firewall, publish: pulumi.output(firewall.publish ?? []) },
-  }),
-  "firewall.dockerApiFrom": ({ firewall, ...args }) => ({
-    ...args,
-    firewall: { ...firewall, dockerApiFrom: firewall.dockerApiFrom?.map(range => pulumi.output(range)) },
-  }),
-  "vpc.range": args => ({ ...args, vpc: { ...args.vpc, range: pulumi.output(args.vpc?.range ?? "") } }),
-  "ssh.user": args => ({ ...args, ssh: { ...args.ssh, user: pulumi.output(args.ssh?.user ?? "") } }),
-  ...Object.fromEntries(
-    (["host", "user", "privateKey", "hostKey"] as const).map(key => [
-      `ssh.proxy.${key}`,
-      ({ ssh, ...args }: SwarmClusterArgs) => ({
-        ...args,
-        ssh: { proxy: { host: "bastion", ...ssh?.proxy, [key]: pulumi.output(ssh?.proxy?.[key] ?? "") } },
-      }),
-    ]),
-  ),
-  "swarm.addressPools": args => ({
-    ...args,
-    swarm: {
-      ...args.swarm,
-      addressPools: args.swarm?.addressPools && pulumi.output(args.swarm.addressPools),
-    },
-  }),
-  "swarm.externalCas": args => ({
-    ...args,
-    swarm: { ...args.swarm, externalCas: pulumi.output(args.swarm?.externalCas ?? []) },
-  }),
-  "workers.web.volumes.data.size": ({ workers, ...args }) => ({
-    ...args,
-    workers: {
-      web: { count: 1, volumes: { data: { size: pulumi.output(workers?.web?.volumes?.data?.size ?? 1) } } },
-    },
-  }),
-  "workers.web.labels": ({ workers, ...args }) => ({
-    ...args,
-    workers: { web: { count: 1, labels: pulumi.output(workers?.web?.labels ?? {}) } },
-  }),
-  "workers.web.availability": ({ workers, ...args }) => ({
-    ...args,
-    workers: { web: { count: 1, availability: pulumi.output(workers?.web?.availability ?? "active") } },
-  }),
-};
+/** The arguments that take an Output. */
+const LATE = [
+  ...["region", "dockerVersion", "dockerMirror", "project", "cloudInit", "tags", "vpc.range"],
+  ...["daemon.registryMirrors", "daemon.labels", "swarm.addressPools", "swarm.externalCas"],
+  ...["firewall.sshFrom", "firewall.publish", "firewall.dockerApiFrom"],
+  ...["ssh.user", "ssh.proxy.host", "ssh.proxy.user", "ssh.proxy.privateKey", "ssh.proxy.hostKey"],
+  ...["workers.web.volumes.data.size", "workers.web.labels", "workers.web.availability"],
+];
+
+/** Returns a copy of the arguments with an Output at the end of these keys. */
+function withOutput(args: object, [key = "", ...rest]: readonly string[]): object {
+  const value = (args as Record<string, object | undefined>)[key];
+  if (value === undefined) return args;
+  if (rest.length > 0) return { ...args, [key]: withOutput(value, rest) };
+  // The length of this list decides which resources there are, so only its items may be Outputs.
+  if (key === "dockerApiFrom") return { ...args, [key]: (value as string[]).map(one => pulumi.output(one)) };
+  return { ...args, [key]: pulumi.output(value) };
+}
+
 const below = (path: string) => path.replace(/(\[\d+\]|\.[ab])$/, "");
 
 process.on("unhandledRejection", () => undefined);
@@ -110,16 +64,15 @@ async function main(): Promise<void> {
     ...NETWORK_CASES,
     ...ACCESS_CASES,
   }).flat()) {
-    const late = LATE[below(path)];
-    if (!late) continue;
+    if (!LATE.includes(below(path))) continue;
     const plain = { ...CLUSTER, ...more };
-    const given = late(plain);
+    const given = withOutput(plain, below(path).split(".")) as SwarmClusterArgs;
     // Some faults are found without a look at the value.
     const early = faultsOf("demo", given);
     const found = early.length > 0 ? early : await lateFaults(given);
     results.push({ title, path: below(path), plain: faultsOf("demo", plain), late: found });
   }
-  process.stdout.write(JSON.stringify({ paths: Object.keys(LATE), results }));
+  process.stdout.write(JSON.stringify({ paths: LATE, results }));
 }
 
 void main();

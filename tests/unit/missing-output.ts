@@ -1,6 +1,6 @@
 /**
- * Uses outputs of a stack that has only one of them. A process of its own, as a failed Output is refused by everything that
- * waits for it.
+ * Uses outputs of a stack that has only one of them. It runs in a process of its own, because everything that waits
+ * for a failed Output fails, too.
  */
 import { UserError } from "../../components";
 import { consume } from "./consume-stack";

@@ -1,8 +1,9 @@
 import { output } from "@pulumi/pulumi";
 
 import { keepOutOfVpc } from "../../components/network/address-pools";
-import { makeCluster } from "./cluster";
+import { makeCluster, ONE_NODE, sharedCluster } from "./cluster";
 import { DROPLET } from "./mocks";
+import { peersOf, sentTo } from "./sent";
 import { UNKNOWN } from "./unwrap";
 
 const DEFAULT = { id: "the-default", region: "fra1", ipRange: "10.114.0.0/20" };
@@ -10,48 +11,29 @@ const answers = { getVpc: () => DEFAULT };
 const droplets = (world: Awaited<ReturnType<typeof makeCluster>>) =>
   world.resources.filter(({ type }) => type === DROPLET);
 
-test("by default droplets go to the region's default VPC: none is named, made or asked for", async () => {
-  const world = await makeCluster();
-  expect(world.list().filter(name => name.startsWith("Vpc"))).toEqual([]);
-  for (const droplet of droplets(world)) {
-    expect(droplet.inputs).not.toHaveProperty("vpcUuid");
-    // The provider gives back which one it was; that is no edit.
-    expect(droplet.ignoreChanges).toContain("vpcUuid");
-  }
-});
-
-test("`vpc: {}` makes one whose range DigitalOcean chooses", async () => {
-  const world = await makeCluster({ vpc: {} }, { answers });
+test("`vpc: {}` makes one beside the region's default VPC, and slow deletions have enough time", async () => {
+  const getVpc = jest.fn(() => DEFAULT);
+  const world = await makeCluster({ vpc: {} }, { answers: { getVpc } });
+  expect(getVpc.mock.calls).toEqual([[{ region: "fra1" }]]);
   expect(world.get("demo", "Vpc").inputs).toEqual({ region: "fra1" });
   for (const droplet of droplets(world)) expect(droplet.inputs.vpcUuid).toBe("demo-id");
   expect(world.warnings).toEqual([]);
+  const patient = world.resources.filter(one => one.deleteTimeout !== "");
+  expect(patient).toEqual([world.get("demo", "Vpc"), ...droplets(world)]);
+  for (const { deleteTimeout } of patient) expect(deleteTimeout).toBe("10m");
 });
 
 test("`vpc.range` makes one with this range", async () => {
-  const world = await makeCluster({ vpc: { range: "10.20.0.0/16" } }, { answers });
+  const world = await makeCluster({ ...ONE_NODE, vpc: { range: "10.20.0.0/16" } }, { answers });
   expect(world.get("demo", "Vpc").inputs).toEqual({ region: "fra1", ipRange: "10.20.0.0/16" });
 });
 
 test.each(["theirs", output("theirs")])("`vpc.id` takes an existing one, of the same region", async id => {
-  const asked: object[] = [];
-  const getVpc = (inputs: object) => {
-    asked.push(inputs);
-    return { ...DEFAULT, id: "theirs" };
-  };
+  const getVpc = jest.fn(() => ({ ...DEFAULT, id: "theirs" }));
   const world = await makeCluster({ vpc: { id } }, { answers: { getVpc } });
-  expect(asked).toEqual([{ id: "theirs" }]);
+  expect(getVpc.mock.calls).toEqual([[{ id: "theirs" }]]);
   expect(world.list()).not.toContain("Vpc demo");
   for (const droplet of droplets(world)) expect(droplet.inputs.vpcUuid).toBe("theirs");
-});
-
-test("a VPC of one's own is made beside the region's default one, which is looked for", async () => {
-  const asked: object[] = [];
-  const getVpc = (inputs: object) => {
-    asked.push(inputs);
-    return DEFAULT;
-  };
-  await makeCluster({ vpc: {} }, { answers: { getVpc } });
-  expect(asked).toEqual([{ region: "fra1" }]);
 });
 
 describe("the region's default VPC", () => {
@@ -62,7 +44,10 @@ describe("the region's default VPC", () => {
   const getVpc = () => ({ ...DEFAULT, name: "demo-1a2b3c4" });
 
   test("which this stack has made, stays when the cluster goes", async () => {
-    const world = await makeCluster({ vpc: {} }, { answers: { getVpc, ...state("demo", DEFAULT.id) } });
+    const world = await makeCluster(
+      { ...ONE_NODE, vpc: {} },
+      { answers: { getVpc, ...state("demo", DEFAULT.id) } },
+    );
     expect(world.get("demo", "Vpc").deletedWith).toBe("Network demo");
     expect(world.warnings).toEqual([
       expect.stringMatching(
@@ -87,7 +72,7 @@ describe("the region's default VPC", () => {
     ["another stack's, of the same name", state("demo", "another")],
     ["another cluster's", state("other-demo", DEFAULT.id)],
   ])("is %s: one's own goes with the cluster", async (_, answer) => {
-    const world = await makeCluster({ vpc: {} }, { answers: { getVpc, ...answer } });
+    const world = await makeCluster({ ...ONE_NODE, vpc: {} }, { answers: { getVpc, ...answer } });
     expect([world.get("demo", "Vpc").deletedWith, world.warnings]).toEqual(["", []]);
   });
 });
@@ -95,15 +80,6 @@ describe("the region's default VPC", () => {
 test("in a preview a VPC that is not there yet has no range, and nothing is said of it", async () => {
   const world = await makeCluster({ vpc: {} }, { answers, preview: true });
   expect(world.get("demo-web-0").inputs.vpcUuid).toBe(UNKNOWN);
-});
-
-test("slow deletions have enough time", async () => {
-  const world = await makeCluster({ vpc: {} }, { answers });
-  const patient = world.resources.filter(one => one.deleteTimeout !== "");
-  expect(new Set(patient.map(one => `${one.type.split(":").at(-1) ?? ""} ${one.deleteTimeout}`))).toEqual(
-    new Set(["Droplet 10m", "Vpc 10m"]),
-  );
-  expect(patient).toHaveLength(6);
 });
 
 test("address pools that overlap a VPC are faults that name both ranges", () => {
@@ -123,8 +99,42 @@ test("address pools that overlap a VPC are faults that name both ranges", () => 
 });
 
 test("SSH is let in at the port where sshd listens, and nowhere else", async () => {
-  const world = await makeCluster({ ssh: { port: 2222 } });
+  const world = await makeCluster({ ...ONE_NODE, ssh: { port: 2222 } });
   const rules = world.get("demo", "Firewall").inputs.inboundRules as { portRange: string }[];
   expect(rules[0]).toEqual({ protocol: "tcp", portRange: "2222", sourceAddresses: ["192.0.2.7/32"] });
   expect(rules.map(({ portRange }) => portRange)).not.toContain("22");
+});
+
+test("listenPort and dataPathPort go to the engines and the peers, too", async () => {
+  const world = await makeCluster({ swarm: { listenPort: 3377, dataPathPort: 5789 } });
+  expect(sentTo(world, "demo-bootstrap")).toMatchObject({
+    ADVERTISE: "10.110.0.10:3377",
+    LISTEN: "0.0.0.0:3377",
+    DATA_PATH_PORT: "5789",
+  });
+  for (const node of ["manager-0", "web-0"])
+    expect(peersOf(world, `demo-${node}-join`)).toEqual([
+      ...(node === "manager-0" ? [] : ["10.110.0.10:3377"]),
+      "10.110.0.11:3377",
+      "10.110.0.12:3377",
+      "198.51.100.1:3377",
+    ]);
+  expect(sentTo(world, "demo-web-reconcile").LISTEN_PORT).toBe("3377");
+});
+
+test("a node advertises its private address and listens on all, unless it is told otherwise", async () => {
+  const usual = { ADVERTISE: "10.110.0.11:2377", LISTEN: "0.0.0.0:2377", DATA_PATH: "" };
+  expect(sentTo(await sharedCluster(), "demo-manager-1-join")).toMatchObject(usual);
+  const world = await makeCluster({ swarm: { advertise: "public" } });
+  expect(sentTo(world, "demo-manager-1-join")).toMatchObject({ ...usual, ADVERTISE: "203.0.113.11:2377" });
+});
+
+test("managers that listen on one address only are dialled there, not at the control address", async () => {
+  const world = await makeCluster({ swarm: { listen: "private", dataPath: "public" } });
+  expect(sentTo(world, "demo-manager-1-join")).toMatchObject({
+    ADVERTISE: "10.110.0.11:2377",
+    LISTEN: "10.110.0.11:2377",
+    DATA_PATH: "203.0.113.11",
+  });
+  expect(peersOf(world, "demo-web-0-join")).toEqual([10, 11, 12].map(last => `10.110.0.${last}:2377`));
 });

@@ -1,7 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 
 import { SwarmCluster } from "../../components";
-import { CLUSTER, makeCluster } from "./cluster";
+import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
 import { quiet, type Recording, startRecording } from "./mocks";
 
 /** Asserts that every one of the resources `later` began after every one of `earlier` had ended. */
@@ -22,8 +22,13 @@ function expectOrder(world: Recording, earlier: RegExp, later: RegExp): void {
 
 // The earlier resource is made slow, so that one that does not wait for it overtakes it.
 test.each<[string, string[], RegExp, RegExp]>([
-  ["no droplet before the firewall", ["demo"], /^Firewall/, /^Droplet/],
-  ["no bootstrap before its droplet", ["demo-manager-0"], /^Droplet demo-manager-0/, /bootstrap$/],
+  ["no droplet is made before the firewall", ["demo"], /^Firewall/, /^Droplet/],
+  [
+    "no bootstrap runs before its droplet is there",
+    ["demo-manager-0"],
+    /^Droplet demo-manager-0/,
+    /bootstrap$/,
+  ],
   ["no node joins before bootstrap", ["demo-bootstrap"], /bootstrap$/, /-join$/],
   [
     "no manager is promoted before it joined",
@@ -44,7 +49,7 @@ test.each<[string, string[], RegExp, RegExp]>([
 });
 
 test("a new cluster's reserved IP is assigned while the first manager boots", async () => {
-  const world = await makeCluster({}, { slow: ["demo-bootstrap"] });
+  const world = await makeCluster(ONE_NODE, { slow: ["demo-bootstrap"] });
   const assignment = world.get("demo-control", "ReservedIpAssignment");
   expect(assignment.finished).toBeLessThan(world.get("demo-bootstrap").finished);
 });
@@ -59,10 +64,14 @@ test.each<[string, () => object]>([
   ],
 ])("a reserved IP that %s waits until the first manager is in the swarm", async (_, getTag) => {
   const answers = { getTag };
-  // It may well have the address of the one that the swarm was born on.
+  // A new first manager may have the address of the one that created the swarm.
   const replaced = { slow: ["demo-manager-0-join"], bornOn: "demo-manager-0-old" };
-  expectOrder(await makeCluster({}, { answers, ...replaced }), /manager-0-join$/, /^ReservedIpAssignment/);
-  const first = await makeCluster({}, { answers, slow: ["demo-bootstrap"] });
+  expectOrder(
+    await makeCluster(ONE_NODE, { answers, ...replaced }),
+    /manager-0-join$/,
+    /^ReservedIpAssignment/,
+  );
+  const first = await makeCluster(ONE_NODE, { answers, slow: ["demo-bootstrap"] });
   expectOrder(first, /bootstrap$/, /^ReservedIpAssignment/);
 });
 
@@ -78,16 +87,15 @@ test("the reserved IP's assignment holds nothing up on a new cluster", async () 
     expect(world.get(name).finished).toBeLessThan(assignment.finished);
 });
 
-test.each(["controlEndpoint", "dockerHost"] as const)(
-  "what uses %s waits until the swarm answers there",
-  async output => {
-    for (const slow of ["demo-control", "demo-bootstrap"]) {
-      const world = await startRecording({ slow: [slow] });
-      const cluster = new SwarmCluster("demo", CLUSTER);
-      new digitalocean.Tag("user", { name: cluster[output] });
-      await quiet();
-      expectOrder(world, /^ReservedIpAssignment|bootstrap$/, /^Tag user/);
-    }
+test.each(["demo-control", "demo-bootstrap"])(
+  "what uses controlEndpoint or dockerHost waits until the swarm answers there, if %s is slow",
+  async slow => {
+    const world = await startRecording({ slow: [slow] });
+    const cluster = new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE });
+    new digitalocean.Tag("user-of-endpoint", { name: cluster.controlEndpoint });
+    new digitalocean.Tag("user-of-host", { name: cluster.dockerHost });
+    await quiet();
+    expectOrder(world, /^ReservedIpAssignment|bootstrap$/, /^Tag user/);
   },
 );
 

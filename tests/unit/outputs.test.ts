@@ -1,28 +1,44 @@
-import { SwarmCluster } from "../../components";
+import { execFileSync } from "node:child_process";
+import * as path from "node:path";
+
+import { type ClusterOutputs, SwarmCluster } from "../../components";
 import { CLUSTER } from "./cluster";
+import { consume } from "./consume-stack";
 import { FIRST_TOKENS, nodeIdOf, quiet, startRecording } from "./mocks";
 import { OUTPUTS } from "./output-names";
-import { type Out, runProgram } from "./run-program";
+import { lookInto, type Out, runProgram } from "./run-program";
 
 /** The program's own beside the cluster's. */
 const STACK_OUTPUTS = [...OUTPUTS, "stateFormat"].sort();
 const SECRETS = ["managerToken", "sshPrivateKey", "workerToken"];
 
-describe("stack outputs", () => {
-  let outputs: Record<string, Out> = {};
-  beforeAll(async () => ({ outputs } = await runProgram(false)));
+const EVERYTHING = {
+  "digitalocean-swarm:firewall": JSON.stringify({ ...CLUSTER.firewall, dockerApiFrom: ["192.0.2.0/24"] }),
+  "digitalocean-swarm:swarm": JSON.stringify({ autolock: true }),
+  "digitalocean-swarm:ssh": JSON.stringify({ proxy: { host: "203.0.113.9" } }),
+  "digitalocean-swarm:workers": JSON.stringify({ web: { count: 2, nodes: { "1": { ipv6: true } } } }),
+};
 
+let up: Awaited<ReturnType<typeof runProgram>>;
+/** The outputs of a stack that has all optional ones. */
+let everything: Record<string, Out>;
+beforeAll(async () => {
+  up = await runProgram(false);
+  everything = (await runProgram(false, EVERYTHING)).outputs;
+});
+
+describe("stack outputs", () => {
   test("are exactly these", () => {
-    expect(Object.keys(outputs).sort()).toEqual(STACK_OUTPUTS);
+    expect(Object.keys(up.outputs).sort()).toEqual(STACK_OUTPUTS);
   });
 
   test("are secret if they must be, and only then", () => {
-    const secret = Object.keys(outputs).filter(key => outputs[key]?.secret);
+    const secret = Object.keys(up.outputs).filter(key => up.outputs[key]?.secret);
     expect(secret.sort()).toEqual(SECRETS);
   });
 
   test("have these shapes and values", () => {
-    const values = Object.fromEntries(Object.entries(outputs).map(([key, { value }]) => [key, value]));
+    const values = Object.fromEntries(Object.entries(up.outputs).map(([key, { value }]) => [key, value]));
     const node = (name: string, role: string, pool: string, last: number) => ({
       name,
       role,
@@ -55,32 +71,24 @@ describe("stack outputs", () => {
   });
 });
 
-test("a node's IPv6 address is given out if it has one", async () => {
-  const { outputs } = await runProgram(false, {
-    "digitalocean-swarm:workers": JSON.stringify({ web: { count: 2, nodes: { "1": { ipv6: true } } } }),
-  });
-  expect(outputs.workers?.value).toEqual([
+test("a node's IPv6 address is given out if it has one", () => {
+  expect(everything.workers?.value).toEqual([
     expect.not.objectContaining({ publicIpv6: expect.anything() as unknown }),
     expect.objectContaining({ publicIpv6: "2001:db8::61", publicAddress: "203.0.113.61" }),
   ]);
 });
 
-test("the unlock key, the Docker API and the bastion are outputs if they are asked for, and secret", async () => {
-  const { outputs } = await runProgram(false, {
-    "digitalocean-swarm:firewall": JSON.stringify({ ...CLUSTER.firewall, dockerApiFrom: ["192.0.2.0/24"] }),
-    "digitalocean-swarm:swarm": JSON.stringify({ autolock: true }),
-    "digitalocean-swarm:ssh": JSON.stringify({ proxy: { host: "203.0.113.9" } }),
-  });
-  expect(Object.keys(outputs).sort()).toEqual(
+test("the unlock key, the Docker API and the bastion are outputs if they are asked for, and secret", () => {
+  expect(Object.keys(everything).sort()).toEqual(
     [...STACK_OUTPUTS, "dockerApi", "sshProxy", "unlockKey"].sort(),
   );
-  const secret = Object.keys(outputs).filter(key => outputs[key]?.secret);
+  const secret = Object.keys(everything).filter(key => everything[key]?.secret);
   expect(secret.sort()).toEqual([...SECRETS, "dockerApi", "sshProxy", "unlockKey"].sort());
-  expect(outputs.sshProxy?.value).toEqual({
+  expect(everything.sshProxy?.value).toEqual({
     host: "203.0.113.9",
     port: 22,
     user: "root",
-    privateKey: outputs.sshPrivateKey?.value,
+    privateKey: everything.sshPrivateKey?.value,
   });
 });
 
@@ -98,22 +106,52 @@ test("nodes are given out when their pool is reconciled, not when they have join
   expect(seen).toEqual({ managers: [3, ["manager"]], workers: [2, ["manager", "web"]] });
 });
 
-describe("in a preview, with everything still unknown", () => {
-  test("the program runs through, makes the same resources and has the same outputs", async () => {
-    const up = await runProgram(false);
-    const preview = await runProgram(true);
-    expect(preview.world.tree()).toEqual(up.world.tree());
-    expect(Object.keys(preview.outputs).sort()).toEqual(STACK_OUTPUTS);
-    expect(preview.outputs.clusterId).toMatchObject({ known: false });
-    expect(preview.outputs.sshUser).toMatchObject({ known: true, value: "root" });
-    for (const key of SECRETS) expect([key, preview.outputs[key]?.secret]).toEqual([key, true]);
+test("a preview makes the same resources, has the same outputs, and shows the command lines", async () => {
+  const preview = await runProgram(true);
+  expect(preview.world.tree()).toEqual(up.world.tree());
+  expect(Object.keys(preview.outputs).sort()).toEqual(STACK_OUTPUTS);
+  expect(preview.outputs.clusterId).toMatchObject({ known: false });
+  expect(preview.outputs.sshUser).toMatchObject({ known: true, value: "root" });
+  for (const key of SECRETS) expect([key, preview.outputs[key]?.secret]).toEqual([key, true]);
+  expect(preview.world.get("swarm-web-1-join").inputs).toMatchObject({
+    create: expect.stringMatching(/ timeout 1200 bash join\.sh web-1$/) as string,
+    stdin: "<unknown>",
   });
+});
 
-  test("known values are shown: command lines and counts", async () => {
-    const { world } = await runProgram(true);
-    expect(world.get("swarm-web-1-join").inputs).toMatchObject({
-      create: expect.stringMatching(/ timeout 1200 bash join\.sh web-1$/) as string,
-      stdin: "<unknown>",
-    });
+const STACK = "organization/digitalocean-swarm/dev";
+
+async function lookIntoAll(cluster: ClusterOutputs): Promise<Record<string, Out>> {
+  const all = Object.entries(cluster).map(async ([name, output]) => [name, await lookInto(output)] as const);
+  return Object.fromEntries(await Promise.all(all));
+}
+
+test("every output of a cluster's stack comes as it is, and what is secret stays secret", async () => {
+  const { stateFormat, ...outputs } = everything;
+  expect(stateFormat).toBeDefined();
+  const seen = await lookIntoAll(await consume(STACK, outputs));
+  expect(Object.keys(seen).sort()).toEqual(Object.keys(outputs).sort());
+  expect(seen).toEqual(outputs);
+  expect(Object.values(seen).some(({ secret }) => secret)).toBe(true);
+});
+
+test("an optional output is undefined if the cluster does not have it", async () => {
+  const seen = await lookIntoAll(await consume(STACK, up.outputs));
+  const missing = Object.keys(seen).filter(name => seen[name]?.value === undefined);
+  expect(missing.sort()).toEqual(["dockerApi", "sshProxy", "unlockKey"]);
+});
+
+test("an output that the stack does not have is an error for whoever uses it, with the names of both", () => {
+  const script = path.join(__dirname, "missing-output.ts");
+  const out = execFileSync(process.execPath, ["--require", "ts-node/register/transpile-only", script], {
+    encoding: "utf8",
   });
+  const [tag, missing] = JSON.parse(out) as [string, [ofUser: boolean, message: string]];
+  expect(tag).toBe("swarm");
+  expect(missing).toEqual([
+    true,
+    expect.stringMatching(
+      /stack "me\/cluster\/dev" has no output "vpcRange": it is not the stack of a cluster/,
+    ),
+  ]);
 });

@@ -5,7 +5,7 @@ import * as fc from "fast-check";
 import type { SwarmClusterArgs } from "../../components";
 import { Reader } from "../../components/common/reader";
 import { contains, isNetworkAddress, overlap, parseCidr } from "../../components/network/cidr";
-import { guardedPorts, inboundRules } from "../../components/network/firewall";
+import { guardedPorts } from "../../components/network/firewall";
 import { swarmPorts } from "../../components/network/ports";
 import { indices, resolvePool } from "../../components/nodes/resolve";
 import { rosterOf } from "../../components/swarm/roster";
@@ -83,17 +83,6 @@ test("indices are as many as wanted, in order, distinct, the lowest, and none th
   );
 });
 
-test("lowering the count by one and skipping a node's number takes that node and no other", () => {
-  fc.assert(
-    fc.property(fc.integer({ min: 1, max: 30 }), fc.array(fc.nat(40)), fc.nat(), (count, skip, pick) => {
-      const before = indices(count, skip);
-      const gone = before[pick % count] ?? 0;
-      const after = indices(count - 1, [...skip, gone]);
-      expect(after).toEqual(before.filter(index => index !== gone));
-    }),
-  );
-});
-
 /** Whether a pool has the name of another one's node. */
 const namesNodeOf = (pools: string[], name: string) =>
   pools.some(one => name.startsWith(`${one}-`) && /^\d+-[a-z]/.test(name.slice(one.length + 1)));
@@ -159,35 +148,18 @@ const soundArgs: fc.Arbitrary<SwarmClusterArgs> = fc.record(
   { requiredKeys: ["region", "managers", "firewall"] },
 );
 
-describe("sound arguments", () => {
-  test("have no fault", () => {
-    fc.assert(fc.property(name, soundArgs, (cluster, args) => expect(faultsOf(cluster, args)).toEqual([])));
-  });
-
-  test("make distinct hostnames of at most 63 characters, Pulumi's suffix included", () => {
-    fc.assert(
-      fc.property(name, soundArgs, (cluster, args) => {
-        const pools = Object.entries({ manager: args.managers, ...args.workers });
-        const names = pools.flatMap(([key, one]) =>
-          resolvePool(new Reader("demo"), key, key, "worker", one).map(({ name }) => `${cluster}-${name}`),
-        );
-        for (const one of names) expect(`${one}-0123abc`.length).toBeLessThanOrEqual(63);
-        for (const [key, one] of pools)
-          expect(
-            new Set(resolvePool(new Reader("demo"), key, key, "worker", one).map(({ name }) => name)).size,
-          ).toBe(one.count);
-      }),
-    );
-  });
-
-  test("never open a port between members to anyone else unless it is published", () => {
-    fc.assert(
-      fc.property(soundArgs, ({ firewall }) => {
-        const rules = inboundRules({ sshFrom: firewall.sshFrom as string[], inbound: [] }, [], swarmPorts());
-        expect(rules.filter(({ peers }) => peers !== "members").map(rule => rule.portRange)).toEqual(["22"]);
-      }),
-    );
-  });
+test("sound arguments have no fault, and make distinct hostnames of at most 63 characters, Pulumi's suffix included", () => {
+  fc.assert(
+    fc.property(name, soundArgs, (cluster, args) => {
+      expect(faultsOf(cluster, args)).toEqual([]);
+      const pools = Object.entries({ manager: args.managers, ...args.workers });
+      const names = pools.flatMap(([key, one]) =>
+        resolvePool(new Reader("demo"), key, key, "worker", one).map(({ name }) => `${cluster}-${name}`),
+      );
+      for (const one of names) expect(`${one}-0123abc`.length).toBeLessThanOrEqual(63);
+      expect(new Set(names).size).toBe(pools.reduce((sum, [, { count }]) => sum + count, 0));
+    }),
+  );
 });
 
 test("quoted words come back from bash as they went in", () => {

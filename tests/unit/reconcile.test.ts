@@ -1,5 +1,6 @@
 import type { SwarmOptions } from "../../components";
-import { makeCluster } from "./cluster";
+import { knownOf } from "../../components/swarm/known-members";
+import { makeCluster, sharedCluster } from "./cluster";
 import { CLUSTER_ID, FIRST_TOKENS, type Recording } from "./mocks";
 import { sentTo, tokenOf } from "./sent";
 
@@ -7,7 +8,7 @@ const NODES = ["manager-0", "manager-1", "manager-2", "web-0", "web-1"];
 const sent = (world: Recording, name: string) => sentTo(world, `demo-${name}`);
 /** Names of the Commands whose inputs differ, or that are new, but for those that are never run again. */
 async function changed(before: SwarmOptions, after: SwarmOptions) {
-  const [one, other] = [await makeCluster({ swarm: before }), await makeCluster({ swarm: after })];
+  const [one, other] = [await sharedCluster({ swarm: before }), await sharedCluster({ swarm: after })];
   const names = (world: Recording) =>
     world
       .commands()
@@ -25,7 +26,7 @@ const LEAVES = NODES.map(node => `${node}-leave`);
 describe("another value of `reconcile`", () => {
   test.each<[SwarmOptions, SwarmOptions]>([
     [{}, { reconcile: "1" }],
-    [{ reconcile: "1" }, { reconcile: "after-the-storm" }],
+    [{ reconcile: "1" }, { reconcile: "r2" }],
   ])(
     "holds all members and all pools against the program, and touches nothing else: %j, %j",
     async (...options) => {
@@ -36,14 +37,14 @@ describe("another value of `reconcile`", () => {
   );
 
   test("is in what they are sent", async () => {
-    const world = await makeCluster({ swarm: { reconcile: "r2" } });
+    const world = await sharedCluster({ swarm: { reconcile: "r2" } });
     expect(sent(world, "members")).toMatchObject({ CLUSTER: CLUSTER_ID, ASKED: "0 r2" });
     for (const name of [...JOINS, "manager-reconcile", "web-reconcile"])
       expect([name, sent(world, name).RECONCILE]).toEqual([name, "r2"]);
   });
 
   test("is nothing if none is given", async () => {
-    const world = await makeCluster();
+    const world = await sharedCluster();
     expect(world.list()).not.toContain("Command demo-members");
     for (const name of [...JOINS, "manager-reconcile"]) expect(sent(world, name).RECONCILE).toBe("");
   });
@@ -55,7 +56,7 @@ describe("another generation", () => {
   test("names its own bootstrap, and nothing else", async () => {
     const names = (world: Recording) =>
       world.resources.map(({ type, name }) => `${type} ${name.replace(/-g2$/, "")}`).sort();
-    const [first, later] = [await makeCluster({ swarm: { reconcile: "1" } }), await makeCluster(options)];
+    const [first, later] = [await sharedCluster({ swarm: { reconcile: "1" } }), await sharedCluster(options)];
     expect(names(later)).toEqual(names(first));
     const own = later.resources.map(({ name }) => name).filter(name => name.endsWith("-g2"));
     expect(own.sort()).toEqual(["demo-bootstrap-g2"]);
@@ -63,17 +64,17 @@ describe("another generation", () => {
   });
 
   test("is asked of all members, and known to those that leave", async () => {
-    expect(await changed({}, { generation: 1 })).toEqual(["members", ...JOINS, ...LEAVES].sort());
-    const world = await makeCluster(options);
+    expect(await changed({}, options.swarm)).toEqual(["members", ...JOINS, ...LEAVES].sort());
+    const world = await sharedCluster(options);
     expect(sent(world, "members").ASKED).toBe("2 ");
     for (const name of ["bootstrap-g2", ...JOINS, ...LEAVES])
       expect([name, sent(world, name).GENERATION]).toEqual([name, "2"]);
   });
 
   test("has a bootstrap that knows the other managers and the control address; the first one knows none", async () => {
-    const later = sent(await makeCluster(options), "bootstrap-g2");
+    const later = sent(await sharedCluster(options), "bootstrap-g2");
     expect(later.OTHERS).toBe("manager-1 10.110.0.11:2377\nmanager-2 10.110.0.12:2377\n- 198.51.100.1:2377");
-    expect(sent(await makeCluster(), "bootstrap")).toMatchObject({ GENERATION: "0", OTHERS: "" });
+    expect(sent(await sharedCluster(), "bootstrap")).toMatchObject({ GENERATION: "0", OTHERS: "" });
   });
 
   test("rotates nothing: its swarm is born with the rotations of now", async () => {
@@ -94,26 +95,34 @@ describe("the managers' view of a host", () => {
     { id: "b", role: "worker", hostname: "demo-web-0-0000000", name: "web-0" },
     { id: "c", role: "worker", hostname: "demo-web-0-older", name: "web-0" },
   ]);
-  const world = () => makeCluster({ swarm: { reconcile: "1" } }, { members });
 
-  test.each([
-    ["manager-1", "a:manager"],
-    ["web-0", "b:worker c:worker"],
-    ["web-1", "nothing"],
-  ])("goes to its join: %s", async (node, known) => {
-    expect(sent(await world(), `${node}-join`).KNOWN).toBe(known);
-  });
-
-  test("is not asked of the first manager, whose join waits for no list: it must be a manager", async () => {
-    const made = await world();
+  test("goes to its join; the first manager's join waits for no list, as its host must be a manager", async () => {
+    const made = await makeCluster({ swarm: { reconcile: "1" } }, { members });
+    expect(sent(made, "manager-1-join").KNOWN).toBe("a:manager");
+    expect(sent(made, "web-0-join").KNOWN).toBe("b:worker c:worker");
+    expect(sent(made, "web-1-join").KNOWN).toBe("nothing");
     expect(sent(made, "manager-0-join").KNOWN).toBe("manager");
     expect(made.get("demo-manager-0-join").dependencies).not.toContain("Command demo-members");
     for (const node of NODES.slice(1))
       expect(made.get(`demo-${node}-join`).dependencies).toContain("Command demo-members");
   });
 
-  test("is nothing that was asked on a fresh cluster", async () => {
-    const fresh = await makeCluster();
+  test.each([
+    ["by its hostname if it has no name yet", "swarm-manager-1-b2", "manager-1", "m1:worker"],
+    ["by its name alone if it was replaced", "swarm-web-0-new", "web-0", "w0:worker old:worker"],
+    ["by no part of a name or hostname", "swarm-web-0-c", "web", "nothing"],
+    ["by no node's id", "x", "m1", "nothing"],
+  ])("finds the host %s", (_, hostname, name, expected) => {
+    const list = JSON.stringify([
+      { id: "m1", role: "worker", hostname: "swarm-manager-1-b2", name: "" },
+      { id: "w0", role: "worker", hostname: "swarm-web-0-c3", name: "web-0" },
+      { id: "old", role: "worker", hostname: "swarm-web-0-z9", name: "web-0" },
+    ]);
+    expect(knownOf(list, hostname, name)).toBe(expected);
+  });
+
+  test("is not asked for in a new cluster", async () => {
+    const fresh = await sharedCluster();
     for (const node of NODES.slice(1)) expect(sent(fresh, `${node}-join`).KNOWN).toBe("");
   });
 });

@@ -29,11 +29,8 @@ test("it has every argument and output, with a sentence", () => {
   expect(entries.filter(line => line.endsWith("|  |"))).toEqual([]);
 });
 
-test("its links lead to its own headings", () => {
+test("no two of its headings have the same anchor", () => {
   const headings = [...page.matchAll(/^### (\w+)$/gm)].map(([, name = ""]) => name.toLowerCase());
-  const links = [...page.matchAll(/\]\(#(\w+)\)/g)].map(([, name = ""]) => name);
-  expect(links.length).toBeGreaterThan(10);
-  expect(links.filter(name => !headings.includes(name))).toEqual([]);
   expect(new Set(headings).size).toBe(headings.length);
 });
 

@@ -25,7 +25,7 @@ import type {
 } from "../../components";
 import * as everything from "../../components";
 import { scripts } from "../../package.json";
-import { CLUSTER, makeCluster } from "./cluster";
+import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
 import { quiet, startRecording, valueOf } from "./mocks";
 
 const { InvalidArgsError, raise, Swarm, SwarmCluster, validate } = everything;
@@ -105,14 +105,14 @@ test("rejoin is reconcile, and encrypted overlay networks are refused in words o
 });
 
 test("with controlEndpoint firstManager the address is the first manager's, and there is no reserved IP", async () => {
-  const world = await makeCluster({ controlEndpoint: "firstManager" });
+  const world = await makeCluster({ ...ONE_NODE, controlEndpoint: "firstManager" });
   const [manager] = await valueOf(world.cluster.managers);
   expect(await valueOf(world.cluster.controlEndpoint)).toBe(manager?.publicAddress);
   expect(world.list().filter(name => name.startsWith("ReservedIp"))).toEqual([]);
 });
 
 test("the output dockerApi can be taken as a whole, and by its parts", async () => {
-  const { dockerApi: api } = (await makeCluster({ firewall })).cluster;
+  const { dockerApi: api } = (await makeCluster({ ...ONE_NODE, firewall })).cluster;
   if (!api) throw new Error("there is no output");
   expect(await valueOf(api.apply(({ host }) => host.length))).toBe(23);
   expect(await valueOf(api.host)).toBe("tcp://198.51.100.1:2376");

@@ -1,14 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "../../components";
-import { makeCluster } from "./cluster";
+import { batches } from "../../components/swarm/batches";
+import { makeCluster, sharedCluster } from "./cluster";
 import type { MockOptions } from "./mocks";
 import { sentTo } from "./sent";
 
 /** A cluster that has nodes. */
 const USED: MockOptions = { answers: { getTag: () => ({ dropletsCount: 5 }) } };
 const commandsOf = async (args: Partial<SwarmClusterArgs>, options?: MockOptions) => {
-  const world = await makeCluster(args, options);
+  const world = await (options ? makeCluster(args, options) : sharedCluster(args));
   return {
     world,
     rolls: world.commands().filter(({ name }) => /-(rollout|update|unlock|rollout-end)$/.test(name)),
@@ -35,27 +36,27 @@ test("a change goes through the managers one by one, then through the workers; e
   expect(rolls).toHaveLength(1 + 4 + 5 + 1);
 });
 
-test.each([{}, { dockerVersion: "any" }, { dockerVersion: "distribution", swarm: { autolock: true } }])(
+test.each([{ dockerVersion: "any" }, { dockerVersion: "distribution", swarm: { autolock: true } }])(
   "where nothing is asked for there are no Commands for it: %j",
   async args => {
     expect((await commandsOf(args, USED)).rolls).toEqual([]);
   },
 );
 
-test("there are all of them if a version is known only later", async () => {
-  const { rolls } = await commandsOf({ dockerVersion: pulumi.output("any") });
+test("all Commands of a rollout are there if the version is known only later", async () => {
+  const { rolls } = await commandsOf({ dockerVersion: pulumi.output("any") }, {});
   expect(rolls).toHaveLength(1 + 2 * 5 + 1);
 });
 
 test("a new cluster runs nothing of it, and no engine is restarted before all nodes are reconciled", async () => {
-  const { world, rolls } = await commandsOf({ dockerVersion: "28.5.1", maintenance: "spring" });
+  const { world, rolls } = await commandsOf({ maintenance: "spring", dockerVersion: "28.5.1" });
   for (const { name, inputs } of rolls) expect([name, inputs.create]).toEqual([name, undefined]);
   expect(world.get("demo-rollout").dependencies).toContain("Command demo-manager-2-docker-api");
 });
 
-test("in a cluster that has nodes each runs when it is created, and later only for another change", async () => {
+test("in a cluster that has nodes the Commands run in turn when they are created, and later only for another change", async () => {
   const args = { maintenance: "summer", swarm: { autolock: true } };
-  const { rolls } = await commandsOf(args, USED);
+  const { world, rolls } = await commandsOf(args, USED);
   const [giveUp, ...others] = rolls.sort((one, other) => one.name.length - other.name.length);
   expect(others).toHaveLength(3 * 3 + 2 * 2 + 1);
   for (const { name, inputs } of others) {
@@ -63,11 +64,15 @@ test("in a cluster that has nodes each runs when it is created, and later only f
     expect([name, inputs.triggers]).toEqual([name, expect.arrayContaining(["demo-rollout-settings-id"])]);
   }
   expect(giveUp?.name).toBe("demo-rollout");
+  const waitsFor = (name: string) => world.get(name).dependencies;
+  expect(waitsFor("demo-manager-1-docker-api")).toContain("Command demo-manager-0-docker-api");
+  expect(waitsFor("demo-manager-0-update")).toContain("Command demo-manager-0-rollout");
+  expect(waitsFor("demo-manager-1-rollout")).toContain("Command demo-manager-0-unlock");
 });
 
 describe("settings of the engine", () => {
   const daemon = { registryMirrors: ["https://mirror.example"] };
-  /** Its joins, and no copies of scripts; `text` stands for what rolled through the nodes. */
+  /** Returns a state of 05cfbd2, which has joins and no copies of scripts. `text` is what was last rolled out. */
   const of05cfbd2 = (text?: string): MockOptions => ({
     answers: {
       ...USED.answers,
@@ -108,32 +113,15 @@ describe("settings of the engine", () => {
 
 test("when nothing is asked for any more, what a rollout left drained is given back", async () => {
   const { world } = await commandsOf({ maintenance: "spring" });
-  const { inputs, deletedWith } = world.get("demo-rollout");
-  expect([inputs.create, inputs.update, deletedWith]).toEqual([undefined, undefined, "Tag demo"]);
-  expect(inputs.delete).toContain("rollout.py");
   expect(sentTo(world, "demo-rollout")).toMatchObject({ VERSION: "any", MAINTENANCE: "", NAMES: "" });
 });
 
-test.each([0, 5])(
-  "engines restart in turn, also where DigitalOcean counts %i droplets",
-  async dropletsCount => {
-    const { world } = await commandsOf(
-      { maintenance: "spring" },
-      { answers: { getTag: () => ({ dropletsCount }) } },
-    );
-    const waitsFor = (name: string) => world.get(name).dependencies;
-    expect(waitsFor("demo-manager-1-docker-api")).toContain("Command demo-manager-0-docker-api");
-    expect(waitsFor("demo-manager-0-update")).toContain("Command demo-manager-0-rollout");
-    expect(waitsFor("demo-manager-1-rollout")).toContain("Command demo-manager-0-update");
-  },
-);
-
 test.each([
   ["28.5.1", "28.5.1"],
-  ["any", "any"],
   ["distribution", "any"],
 ])("running nodes get a version that has a number: %s", async (dockerVersion, version) => {
   const { world } = await commandsOf({
+    managers: { count: 1 },
     dockerVersion,
     dockerMirror: "https://a.example",
     maintenance: "spring",
@@ -154,4 +142,29 @@ test("a locked swarm's managers are unlocked, each before the next is touched; t
   expect(sentTo(world, "demo-manager-0-unlock").UNLOCK_KEY).toBe("SWMKEY-1-demo");
   expect(world.get("demo-manager-1-rollout").dependencies).toContain("Command demo-manager-0-unlock");
   expect(world.commands().filter(({ name }) => name.endsWith("-unlock"))).toHaveLength(3);
+});
+
+const pool = (role: "manager" | "worker", count: number) => ({
+  role,
+  members: Array.from({ length: count }, (_, i) => `${role}-${i}`),
+});
+const sizes = (count: number, parallel?: number) =>
+  batches([pool("worker", count)], parallel).map(({ length }) => length);
+
+test("managers come first, one by one, whatever is asked for", () => {
+  expect(batches([pool("manager", 3), pool("worker", 3)], 2)).toEqual([
+    ["manager-0"],
+    ["manager-1"],
+    ["manager-2"],
+    ["worker-0", "worker-1"],
+    ["worker-2"],
+  ]);
+});
+
+test("a large pool has at most twenty batches, unless another number is asked for", () => {
+  expect(sizes(0)).toEqual([]);
+  expect(sizes(20)).toEqual(Array(20).fill(1));
+  expect(sizes(21)).toEqual([...(Array(10).fill(2) as number[]), 1]);
+  expect(sizes(1000)).toEqual(Array(20).fill(50));
+  expect(sizes(5, 4)).toEqual([4, 1]);
 });

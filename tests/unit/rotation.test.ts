@@ -1,4 +1,4 @@
-import { makeCluster } from "./cluster";
+import { makeCluster, ONE_NODE, sharedCluster } from "./cluster";
 import { FIRST_TOKENS, isSecret, type Recording, SECOND_TOKENS, valueOf } from "./mocks";
 import { sentTo, tokenOf as joinsWith } from "./sent";
 
@@ -6,7 +6,7 @@ const tokenOf = (world: Recording, node: string) => joinsWith(world, `demo-${nod
 const ROTATES = /timeout \d+ python3 -ES rotate\.py /;
 
 test("without a rotation nothing is rotated: nodes join with the first tokens", async () => {
-  const world = await makeCluster();
+  const world = await sharedCluster();
   const { create, update } = world.get("demo-rotation").inputs;
   expect([create, update]).toEqual([undefined, undefined]);
   expect(tokenOf(world, "web-0")).toBe(FIRST_TOKENS.worker);
@@ -33,15 +33,17 @@ test("a cluster born with a rotation uses its first tokens, and waits for no oth
 test.each(["workerTokenRotation", "managerTokenRotation", "caRotation"])(
   "after another `%s`, joins take the tokens of now",
   async rotation => {
-    const world = await makeCluster({ swarm: { [rotation]: 1 } });
+    const bootstrapped = { [rotation.replace("Token", "")]: 1 };
+    const world = await makeCluster({ swarm: { [rotation]: 2 } }, { bootstrapped });
     const rotated = world.get("demo-rotation");
     expect(rotated.inputs.create).toMatch(ROTATES);
     expect([rotated.inputs.update, rotated.inputs.delete]).toEqual([undefined, undefined]);
     const none = { WORKER_TOKEN_ROTATION: "0", MANAGER_TOKEN_ROTATION: "0", CA_ROTATION: "0" };
     const key = rotation.replace(/[A-Z]/g, letter => `_${letter}`).toUpperCase();
-    expect(sentTo(world, "demo-rotation")).toMatchObject({ ...none, [key]: "1" });
-    expect(rotated.additionalSecretOutputs).toContain("stdout");
-    expect((rotated.inputs.connection as { host: string }).host).toBe("198.51.100.1");
+    expect(sentTo(world, "demo-rotation")).toMatchObject({ ...none, [key]: "2" });
+    expect([rotated.replaceOnChanges.includes("stdin"), rotated.deleteBeforeReplace]).toEqual([true, true]);
+    const { triggers } = (await sharedCluster()).get("demo-web-0-join").inputs;
+    expect(world.get("demo-web-0-join").inputs.triggers).toEqual(triggers);
     expect(tokenOf(world, "web-0")).toBe(SECOND_TOKENS.worker);
     expect(tokenOf(world, "manager-0")).toBe(SECOND_TOKENS.manager);
     for (const output of [world.cluster.workerToken, world.cluster.managerToken])
@@ -56,22 +58,9 @@ test("the tokens of a swarm that an earlier release initialised are read by the 
   expect(await valueOf(world.cluster.managerToken)).toBe(SECOND_TOKENS.manager);
 });
 
-test("the numbers that a swarm began with are not its first tokens' any more after a rotation: the script refuses them", async () => {
+test("a rotation that is taken back runs the script, which refuses the earlier number", async () => {
   const urn = "urn:pulumi:test::p::Swarm$command:remote:Command::demo-rotation";
   const readStackResourceOutputs = () => ({ outputs: { [urn]: { outputs: { create: "it ran" } } } });
-  const world = await makeCluster({}, { answers: { readStackResourceOutputs } });
+  const world = await makeCluster(ONE_NODE, { answers: { readStackResourceOutputs } });
   expect(world.get("demo-rotation").inputs.create).toMatch(ROTATES);
-});
-
-test("a later rotation runs again, and joins change with the token alone", async () => {
-  const one = await makeCluster({ swarm: { workerTokenRotation: 1 } });
-  const two = await makeCluster(
-    { swarm: { workerTokenRotation: 2 } },
-    { bootstrapped: { workerRotation: 1 } },
-  );
-  const { replaceOnChanges, deleteBeforeReplace } = two.get("demo-rotation");
-  expect([replaceOnChanges.includes("stdin"), deleteBeforeReplace]).toEqual([true, true]);
-  const rotation = (world: Recording) => sentTo(world, "demo-rotation").WORKER_TOKEN_ROTATION;
-  expect([rotation(one), rotation(two)]).toEqual(["1", "2"]);
-  expect(two.get("demo-web-0-join").inputs.triggers).toEqual(one.get("demo-web-0-join").inputs.triggers);
 });

@@ -1,6 +1,6 @@
 import { Reader } from "../../components/common/reader";
-import { indices, resolvePool } from "../../components/nodes/resolve";
-import { makeCluster } from "./cluster";
+import { resolvePool } from "../../components/nodes/resolve";
+import { makeCluster, ONE_NODE, sharedCluster } from "./cluster";
 import { DROPLET, nodeIdOf, type Recorded, type Recording } from "./mocks";
 import { sentTo } from "./sent";
 
@@ -13,8 +13,6 @@ const commands = (world: Recording) =>
     .sort();
 
 test.each([
-  [3, 2, ["manager-0", "manager-1", "manager-2", "web-0", "web-1"]],
-  [1, 2, ["manager-0", "web-0", "web-1"]],
   [1, 0, ["manager-0"]],
   [5, 1, ["manager-0", "manager-1", "manager-2", "manager-3", "manager-4", "web-0"]],
 ])("%i managers and %i workers are exactly the expected nodes", async (managers, workers, names) => {
@@ -35,23 +33,15 @@ test.each([
 });
 
 test("adding a node changes the inputs of its pool's Command only", async () => {
-  const before = await makeCluster({ workers: { web: { count: 2 }, db: { count: 1 } } });
-  const after = await makeCluster({ workers: { web: { count: 3 }, db: { count: 1 } } });
+  const before = await makeCluster({ ...ONE_NODE, workers: { web: { count: 1 }, db: { count: 1 } } });
+  const after = await makeCluster({ ...ONE_NODE, workers: { web: { count: 2 }, db: { count: 1 } } });
   expect(changed(before, after)).toEqual(["demo-web-reconcile"]);
 });
 
-test("with `skip` a node goes from the middle and the others keep their names", async () => {
-  const world = await makeCluster({ workers: { web: { count: 2, skip: [1] } } });
-  expect(droplets(world).slice(3)).toEqual(["web-0", "web-2"]);
-});
-
-test("a pool's revision renames all its nodes, a node's own just that one", async () => {
-  const pool = await makeCluster({ workers: { web: { count: 2, revision: "r2" } } });
-  expect(droplets(pool).slice(3)).toEqual(["web-0-r2", "web-1-r2"]);
-  const one = await makeCluster({
-    workers: { web: { count: 2, revision: "1", nodes: { "1": { revision: "x" } } } },
-  });
-  expect(droplets(one).slice(3)).toEqual(["web-0-1", "web-1-x"]);
+test("`skip` and revisions name the nodes, and a node's own revision goes before its pool's", async () => {
+  const web = { count: 2, skip: [1], revision: "r2", nodes: { "2": { revision: "x" } } };
+  const world = await makeCluster({ managers: { count: 1 }, workers: { web } });
+  expect(droplets(world)).toEqual(["manager-0", "web-0-r2", "web-2-x"]);
 });
 
 test("pools of the same program do not mix", async () => {
@@ -96,7 +86,6 @@ test("a node's own settings go before its pool's", () => {
       revision: "",
     },
   ]);
-  expect(indices(3, [0, 2, 9])).toEqual([1, 3, 4]);
 });
 
 describe("replacing a host changes what it must and nothing else", () => {
@@ -122,7 +111,7 @@ describe("replacing a host changes what it must and nothing else", () => {
     ],
     ["web-0", ["demo-web-0-join", "demo-web-0-leave", "demo-web-0-scripts", "demo-web-reconcile"]],
   ])("%s", async (node, names) => {
-    const before = await makeCluster();
+    const before = await sharedCluster();
     const after = await makeCluster({}, { generations: { [`demo-${node}`]: 1 }, bornAt: "10.110.0.10:2377" });
     expect(changed(before, after)).toEqual([...names].sort());
     const triggers = (world: Recording, name: string) => world.get(name).inputs.triggers;
@@ -138,7 +127,7 @@ describe("replacing a host changes what it must and nothing else", () => {
   });
 });
 
-/** Names of the resources that both have with different inputs. What they keep, whatever the program says, is no difference. */
+/** Returns the names of the resources whose inputs differ, apart from the inputs that Pulumi ignores. */
 function changed(before: Recording, after: Recording): string[] {
   const key = ({ type, name }: { type: string; name: string }) => `${type} ${name}`;
   const compared = ({ inputs, ignoreChanges }: Recorded) =>

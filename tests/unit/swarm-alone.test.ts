@@ -17,11 +17,18 @@ const node = (name: string, role: "manager" | "worker", last: number): SwarmNode
   availability: "active",
 });
 
+/** Makes a swarm of hosts in the current world. The other arguments may be wrong ones. */
+function makeSwarm(more: object): Swarm {
+  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
+  const args = { nodes: [node("a", "manager", 1)], ssh: { privateKey: "KEY" }, controlAddress: "192.0.2.9" };
+  return new Swarm("rack", { ...args, deletedWith, ...more });
+}
+
 test("hosts behind a bastion are reached through it, at the port and by the user that is named", async () => {
   const world = await startRecording();
-  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
-  const ssh = { user: "admin", port: 2222, privateKey: "KEY", proxy: { host: "192.0.2.1", user: "jump" } };
-  new Swarm("rack", { nodes: [node("a", "manager", 1)], ssh, controlAddress: "192.0.2.9", deletedWith });
+  makeSwarm({
+    ssh: { user: "admin", port: 2222, privateKey: "KEY", proxy: { host: "192.0.2.1", user: "jump" } },
+  });
   await quiet();
   for (const { inputs } of world.commands())
     expect(inputs.connection).toMatchObject({
@@ -31,43 +38,33 @@ test("hosts behind a bastion are reached through it, at the port and by the user
   expect(world.get("rack-a-join").inputs.create).toMatch(/ && sudo -n timeout /);
 });
 
-test("wrong settings of SSH are faults", async () => {
+test.each([
+  [
+    "wrong settings of SSH",
+    { ssh: { user: "a b", port: 0, privateKey: "KEY", proxy: { host: "" } } },
+    /ssh\.port: is 0[^]*ssh\.user: "a b" is not[^]*ssh\.proxy\.host: "" is/,
+  ],
+  [
+    "a misspelt argument, together with other faults",
+    { optoins: {}, ssh: { privateKey: "KEY", port: 0 } },
+    /2 faults[^]* optoins: is no argument; did you mean options\?/,
+  ],
+  ["a misspelt option", { options: { autolok: true } }, / options\.autolok: .* did you mean autolock\?/],
+  [
+    "managers and workers in one pool",
+    { nodes: [node("a", "manager", 1), { ...node("b", "worker", 2), pool: "manager" }] },
+    /nodes\[1\]\.pool: "manager" has managers and workers/,
+  ],
+])("a swarm refuses %s", async (_, more, fault) => {
   await startRecording();
-  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
-  const nodes = [node("a", "manager", 1)];
-  const ssh = { user: "a b", port: 0, privateKey: "KEY", proxy: { host: "" } };
-  const make = () => new Swarm("rack", { nodes, ssh, controlAddress: "192.0.2.9", deletedWith });
-  expect(make).toThrow(/ssh\.port: is 0[^]*ssh\.user: "a b" is not[^]*ssh\.proxy\.host: "" is/);
-});
-
-test("a name with a slip of the pen is a fault, with the others", async () => {
-  await startRecording();
-  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
-  const ssh = { privateKey: "KEY", port: 0 };
-  const args = { nodes: [node("a", "manager", 1)], ssh, controlAddress: "192.0.2.9", deletedWith };
-  const make = (more: object) => () => new Swarm("rack", { ...args, ...more });
-  expect(make({ optoins: {} })).toThrow(/2 faults[^]* optoins: is no argument; did you mean options\?/);
-  expect(make({ options: { autolok: true } })).toThrow(/ options\.autolok: .* did you mean autolock\?/);
-});
-
-test("managers and workers in one pool are a fault: its nodes get their role together", async () => {
-  await startRecording();
-  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
-  const nodes = [node("a", "manager", 1), { ...node("b", "worker", 2), pool: "manager" }];
-  const make = () =>
-    new Swarm("rack", { nodes, ssh: { privateKey: "KEY" }, controlAddress: "192.0.2.9", deletedWith });
-  expect(make).toThrow(/nodes\[1\]\.pool: "manager" has managers and workers/);
+  expect(() => makeSwarm(more)).toThrow(fault);
+  await quiet();
 });
 
 test("hosts that answer SSH become a swarm, with nothing of DigitalOcean", async () => {
   const world = await startRecording();
-  const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
-  new Swarm("rack", {
-    nodes: [node("a", "manager", 1), node("b", "worker", 2)],
-    ssh: { user: "admin", privateKey: "KEY" },
-    controlAddress: "192.0.2.9",
-    deletedWith,
-  });
+  const nodes = [node("a", "manager", 1), node("b", "worker", 2)];
+  makeSwarm({ nodes, ssh: { user: "admin", privateKey: "KEY" } });
   await quiet();
   expect(world.list().filter(line => line.includes("digitalocean:"))).toEqual([]);
   expect(
@@ -90,4 +87,15 @@ test("hosts that answer SSH become a swarm, with nothing of DigitalOcean", async
   // Nodes leave through the control address; without a host key, no host is verified.
   expect(world.get("rack-b-leave").inputs.connection).toMatchObject({ host: "192.0.2.9", user: "admin" });
   expect(world.get("rack-b-join").inputs.connection).not.toHaveProperty("hostKey");
+});
+
+test("no swarm is made if the SSH agent is gone", async () => {
+  const world = await startRecording();
+  process.env.SSH_AUTH_SOCK = `${__dirname}/no-such-socket`;
+  expect(() => makeSwarm({})).toThrow(
+    /one fault in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not answer/,
+  );
+  delete process.env.SSH_AUTH_SOCK;
+  await quiet();
+  expect(world.list()).toEqual(["Hosts hosts"]);
 });

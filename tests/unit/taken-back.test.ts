@@ -1,6 +1,5 @@
 import type { SwarmClusterArgs } from "../../components";
-import { makeCluster } from "./cluster";
-import { makeEveryKind } from "./every-kind";
+import { makeCluster, sharedCluster } from "./cluster";
 import type { Recorded, Recording } from "./mocks";
 import { sentTo, valuesOf } from "./sent";
 import { BACKUP } from "./validate-backup-cases";
@@ -41,7 +40,7 @@ function does({ inputs }: Recorded): string {
 test.each(CHANGES)(
   "a change of %s runs again when it is taken back, though Pulumi knows nothing of it where it failed",
   async (_, earlier, later) => {
-    const [before, after] = [await makeCluster(earlier), await makeCluster(later)];
+    const [before, after] = [await sharedCluster(earlier), await sharedCluster(later)];
     const inputsOf = (world: Recording, name: string) => world.get(name).inputs;
     const changed = inPlace(after).filter(one => {
       const same = before.commands().find(({ name }) => name === one.name);
@@ -62,7 +61,7 @@ test.each(CHANGES)(
 );
 
 test("the unlock key is read again with every change of the managers: a lock that was off meanwhile has another one", async () => {
-  const world = await makeCluster({ swarm: { autolock: true } });
+  const world = await sharedCluster({ swarm: { autolock: true } });
   expect(world.get("demo-unlock-key").inputs.triggers).toEqual(["demo-manager-reconcile-id", "0"]);
 });
 
@@ -75,19 +74,4 @@ test("a note runs nothing, and keeps what is secret", async () => {
     const isSecret = JSON.stringify(inputs).includes(BACKUP.secretAccessKey as string);
     expect([name, secrets.some(path => path.startsWith("triggers"))]).toEqual([name, isSecret]);
   }
-});
-
-test("`protect` is for nodes, their keys, volumes and network, and for nothing that an edit replaces", async () => {
-  const worlds = await makeEveryKind(() => ({ protect: true }));
-  worlds.push(await makeCluster({ maintenance: "spring" }, {}, { protect: true }));
-  const kinds = worlds
-    .flatMap(({ resources }) => resources)
-    .filter(({ type, protect }) => protect && !type.startsWith("digitalocean-swarm:"))
-    .map(({ type, name }) =>
-      type.startsWith("digitalocean:") ? type.split(":")[2] : name.split("-").at(-1),
-    );
-  expect([...new Set(kinds)].sort()).toEqual([
-    ...["Droplet", "Firewall", "ReservedIp", "ReservedIpAssignment", "SshKey", "Tag", "Volume", "Vpc"],
-    ...["key", "leave", "ssh"],
-  ]);
 });

@@ -21,13 +21,3 @@ test("two clusters of one program have no name in common, and nothing to do with
     if (one.type !== COMMAND) expect(JSON.stringify(one.inputs)).not.toContain(other);
   }
 });
-
-test("nothing that an account takes once is given a fixed name", async () => {
-  const world = await startRecording();
-  new SwarmCluster("swarm", { ...CLUSTER });
-  await quiet();
-  const kinds = ["Tag", "Firewall", "SshKey", "Droplet"];
-  const found = world.resources.filter(({ type }) => kinds.includes(type.split(":").at(-1) ?? ""));
-  expect(found).toHaveLength(8);
-  for (const one of found) expect([one.type, one.inputs.name]).toEqual([one.type, undefined]);
-});

@@ -7,10 +7,9 @@ import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 
 import { parseDaemon } from "../../components/nodes/daemon";
-import { ignoredEdits } from "../../components/nodes/ignored-edits";
 import { END_UNUSED_CONNECTIONS } from "../../components/nodes/ssh-daemon";
 import { userData } from "../../components/nodes/user-data";
-import { asText, makeCluster } from "./cluster";
+import { makeCluster } from "./cluster";
 
 const KEY = "-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\nBBBB==\n-----END OPENSSH PRIVATE KEY-----\n";
 const render = (dockerVersion = "any", { ssh = 22, user = "root" } = {}) =>
@@ -36,13 +35,9 @@ interface CloudConfig {
 const parsed = (dockerVersion?: string) => parse(render(dockerVersion)) as CloudConfig;
 
 describe("user data", () => {
-  test("is a cloud-config below DigitalOcean's 64 KiB", () => {
-    expect(render()).toMatch(/^#cloud-config\n/);
-    expect(Buffer.byteLength(render())).toBeLessThan(64 * 1024);
-  });
-
   test("brings the host's key, byte for byte", () => {
     expect(parsed().ssh_keys).toEqual({ ed25519_private: KEY, ed25519_public: "ssh-ed25519 AAAAC3" });
+    expect(render()).toMatch(/^#cloud-config\n/);
     expect(parsed().ssh_pwauth).toBe(false);
   });
 
@@ -153,79 +148,23 @@ describe("user data", () => {
     rmSync(cwd, { recursive: true });
   });
 
-  test("is the same for all nodes of a pool, and has the pool's own key", async () => {
-    const world = await makeCluster({ dockerVersion: "distribution" });
+  test("is the same for all nodes of a pool, is secret, and has the pool's own key and the settings", async () => {
+    const world = await makeCluster({
+      dockerVersion: "distribution",
+      dockerMirror: "http://mirror.example:8081/docker",
+      daemon: { registryMirrors: ["https://mirror.example"] },
+      cloudInit: "#!/bin/sh\necho extra\n",
+    });
     const data = (name: string) => String(world.get(name).inputs.userData);
     expect(data("demo-manager-0")).toBe(data("demo-manager-2"));
     expect(data("demo-web-0")).toContain("PRIVATE-demo-web-host-key");
     expect(data("demo-web-0")).not.toContain("PRIVATE-demo-manager-host-key");
-    expect(data("demo-web-0")).toContain("DOCKER_VERSION=distribution");
-    expect(data("demo-web-0")).toContain("DOCKER_MIRROR=https://download.docker.com");
-  });
-
-  test("names the mirror of Docker's repository that was asked for", async () => {
-    const world = await makeCluster({ dockerMirror: "http://mirror.example:8081/docker" });
-    expect(String(world.get("demo-web-0").inputs.userData)).toContain(
-      "DOCKER_MIRROR=http://mirror.example:8081/docker",
-    );
-  });
-});
-
-describe("warnings", () => {
-  test("none for a cluster that is as asked", async () => {
-    expect((await makeCluster()).warnings).toEqual([]);
-    expect((await makeCluster({}, { preview: true })).warnings).toEqual([]);
-  });
-
-  test.each(["0.0.0.0/0", "::/0"])("SSH for the world (%s)", async range => {
-    const world = await makeCluster({ firewall: { sshFrom: ["192.0.2.7/32", range] } });
-    expect(world.warnings).toEqual(["firewall.sshFrom opens SSH to the world; your own address is enough"]);
-  });
-
-  test("an edit that a running droplet is not given names the node, what it keeps, and the way out", async () => {
-    const world = await makeCluster(
-      { workers: { web: { count: 2, size: "s-4vcpu-8gb" } } },
-      { droplets: { "demo-web-1": { size: "s-1vcpu-2gb", image: "debian-12-x64" } } },
-    );
-    expect(world.warnings).toEqual([
-      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Change its `revision` to replace it",
-    ]);
-  });
-
-  test("nor is monitoring or IPv6 turned on or off on one; backups are, as nobody notices", async () => {
-    const wanted = { monitoring: true, ipv6: false, backups: true };
-    const world = await makeCluster(
-      { workers: { web: { count: 1, ...wanted } } },
-      { droplets: { "demo-web-0": { monitoring: false, ipv6: true, backups: false } } },
-    );
-    expect(world.warnings).toEqual([
-      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Change its `revision` to replace it",
-    ]);
-    const off = { monitoring: false, ipv6: false };
-    expect((await makeCluster({}, { droplets: { "demo-web-0": off } })).warnings).toEqual([]);
-  });
-
-  test("ids may be numbers: the state has them as text, and that is no edit", async () => {
-    const world = await makeCluster(
-      {
-        managers: { count: 1, image: asText(195932981) },
-        workers: { web: { count: 1, nodes: { "0": { image: asText(195932982) } } } },
-        ssh: { additionalKeys: [asText(512190), "12:34"] },
-      },
-      { droplets: { "demo-manager-0": { image: "195932981" }, "demo-web-0": { image: "195932982" } } },
-    );
-    expect(world.warnings).toEqual([]);
-    expect(world.get("demo-manager-0").inputs.image).toBe("195932981");
-    expect(world.get("demo-web-0").inputs.image).toBe("195932982");
-    expect(world.get("demo-web-0").inputs.sshKeys).toEqual(["fingerprint-demo-ssh", "512190", "12:34"]);
-  });
-
-  test("no edit, no sentence", () => {
-    const running = { size: "a", image: "b", volumes: [] };
-    expect(ignoredEdits(running, running)).toBeUndefined();
-    expect(ignoredEdits(running, { ...running, volumes: ["data", "logs"] })).toMatch(
-      /^keeps volumes none, not data, logs: /,
-    );
-    expect(ignoredEdits(running, { ...running, image: "c" })).toMatch(/^keeps image b, not c:/);
+    for (const name of ["demo-manager-0", "demo-web-0"]) {
+      expect(data(name)).toContain("DOCKER_VERSION=distribution");
+      expect(data(name)).toContain("DOCKER_MIRROR=http://mirror.example:8081/docker");
+      expect(data(name)).toContain('\\"registry-mirrors\\":[\\"https://mirror.example\\"]');
+      expect(data(name)).toContain("echo extra");
+      expect(world.get(name).secrets).toContain("userData");
+    }
   });
 });

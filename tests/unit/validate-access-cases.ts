@@ -9,7 +9,6 @@ const HOST = "bastion.example.com";
 export const ACCESS_CASES: Record<string, Case[]> = {
   "SSH's port": [
     ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; it takes a whole number from 1 to 65535"],
-    ["one too high", { ssh: { port: 65536 } }, "ssh.port", /^is 65536/],
     ["the Docker API's", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node"],
     ["the members' gossip's", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
     [

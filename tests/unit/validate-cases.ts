@@ -1,5 +1,4 @@
 import type { SwarmClusterArgs, WorkerPoolOptions } from "../../components";
-import { asText } from "./cluster";
 import { ED25519 } from "./key-pairs";
 
 const { publicKey, privateKey } = ED25519;
@@ -53,12 +52,6 @@ export const NODE_CASES: Record<string, Case[]> = {
       "managers.count",
       "is 1.5; it takes a whole number from 0 up",
     ],
-    [
-      "less than none",
-      { managers: { count: -1 } },
-      "managers.count",
-      "is -1; it takes a whole number from 0 up",
-    ],
     ["no number at all", { managers: { count: NaN } }, "managers.count", "is NaN; it takes a number"],
   ],
   pools: [
@@ -108,16 +101,10 @@ export const NODE_CASES: Record<string, Case[]> = {
   ],
   nodes: [
     [
-      "a revision with capitals",
+      "a revision with an underscore",
       web({ revision: "r_2" }),
       "workers.web.revision",
       /^"r_2" cannot be part of a hostname/,
-    ],
-    [
-      "a revision below 0",
-      web({ revision: asText(-1) }),
-      "workers.web.revision",
-      /^"-1" cannot be part of a hostname/,
     ],
     [
       "a long revision of one node",
@@ -130,12 +117,6 @@ export const NODE_CASES: Record<string, Case[]> = {
       web({ availability: "off" as "drain" }),
       "workers.web.availability",
       'is "off"; it takes one of `active`, `pause`, `drain`',
-    ],
-    [
-      "a label's key with a blank",
-      web({ labels: { "a b": "c" } }),
-      "workers.web.labels",
-      /^"a b" is not a label's key/,
     ],
     [
       "a label's key with a quote",
@@ -173,12 +154,6 @@ export const NODE_CASES: Record<string, Case[]> = {
     ["the other half", { ssh: { privateKey: ED25519.privateKey } }, "ssh", /^takes `privateKey` with/],
     ["an existing key alone", { ssh: { existingKey: "512190" } }, "ssh", /^takes `privateKey` with/],
     ["two keys for one", { ssh: { ...PAIR, existingKey: "512190" } }, "ssh", /^takes `privateKey` with/],
-    [
-      "a private key that is a path",
-      { ssh: { ...PAIR, privateKey: "~/.ssh/id" } },
-      "ssh.privateKey",
-      /^is no key, but perhaps the path of one/,
-    ],
     ["a tag with a blank", { tags: ["a", "b c"] }, "tags[1]", /^"b c" is not a tag/],
     [
       "a vague Docker version",

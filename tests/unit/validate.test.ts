@@ -1,6 +1,14 @@
-import * as pulumi from "@pulumi/pulumi";
+import * as path from "node:path";
+import { inspect } from "node:util";
 
-import { InvalidArgsError, SwarmCluster, type SwarmClusterArgs } from "../../components";
+import * as pulumi from "@pulumi/pulumi";
+import { ComponentProvider, getPulumiComponents } from "@pulumi/pulumi/provider/experimental/provider";
+
+import { InvalidArgsError, SwarmCluster, type SwarmClusterArgs, UserError } from "../../components";
+import * as plugin from "../../components/plugin";
+import { resolve } from "../../components/resolve";
+import { CLUSTER as SHAPE } from "../../components/table";
+import { name as packageName } from "../../package.json";
 import { asText, CLUSTER, faultsOf } from "./cluster";
 import { quiet, startRecording } from "./mocks";
 import { ACCESS_CASES, PROXY } from "./validate-access-cases";
@@ -40,14 +48,14 @@ test("names that make a hostname too long together are a fault", () => {
   ]);
 });
 
-describe.each<[string, Partial<SwarmClusterArgs>]>([
+test.each<[string, Partial<SwarmClusterArgs>]>([
   ["an even number of managers when it is wanted", { managers: { count: 2, allowEvenCount: true } }],
   [
     "the Docker API for the world when it is wanted",
     firewall({ dockerApiFrom: ["::/0"], allowWorldDockerApi: true }),
   ],
   ["a pool of nothing", web({ count: 0 })],
-  ["the largest and smallest VPC", { vpc: { range: "192.168.0.0/16" } }],
+  ["the largest VPC", { vpc: { range: "192.168.0.0/16" } }],
   ["a time for `reconcile`", { swarm: { reconcile: "2026-11-25T06:38:00.5", generation: 3 } }],
   ["the longest `reconcile`", { swarm: { reconcile: "r".repeat(64) } }],
   ["a number for `reconcile`", { swarm: { reconcile: asText(0) } }],
@@ -59,8 +67,8 @@ describe.each<[string, Partial<SwarmClusterArgs>]>([
     { backup: { ...BACKUP, restore: { identity: `# made today\n${IDENTITY}\n` } } },
   ],
   ["the longest names", { workers: { [`w${"0".repeat(18)}z`]: { count: 1, revision: "r".repeat(12) } } }],
-])("%s", (_, args) => {
-  test("is no fault", () => expect(faultsOf("demo", { ...CLUSTER, ...args })).toEqual([]));
+])("there is no fault in %s", (_, args) => {
+  expect(faultsOf("demo", { ...CLUSTER, ...args })).toEqual([]);
 });
 
 test("all faults come in one error, and nothing is made", async () => {
@@ -81,14 +89,155 @@ test("all faults come in one error, and nothing is made", async () => {
   expect(world.resources).toEqual([]);
 });
 
-test("one fault is said in the singular", () => {
-  expect(new InvalidArgsError("X", [{ path: "a", reason: "is b" }]).message).toBe(
-    "X: one fault in the arguments\n  - a: is b",
-  );
-});
-
 test("no resource puts its name in front of the faults", () => {
   const error = new InvalidArgsError("X", [{ path: "a", reason: "is b" }]);
   error.message = `error serializing property "c": ${error.message}`;
   expect(error.message).toBe("X: one fault in the arguments\n  - a: is b");
+});
+
+/** The cluster with other keys, as a program without types may give them. */
+const withKeys = (keys: object) => ({ ...CLUSTER, ...keys });
+const slip = (path: string, meant: string) => ({ path, reason: `is no argument; did you mean ${meant}?` });
+
+test("each argument is known by a letter that is missing, added, wrong or swapped, and by other ways to join its words", () => {
+  for (const key of Object.keys(SHAPE).filter(word => word.length > 3)) {
+    const slips = [
+      key.slice(1),
+      key.slice(0, -1),
+      `${key}s`,
+      key.replace(/^(.)./, "$1q"),
+      key.replace(/^(.)(.)/, "$2$1"),
+      key.toUpperCase(),
+      key.replaceAll(/[A-Z]/g, letter => `_${letter.toLowerCase()}`),
+      key.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`),
+    ].filter(word => word !== key);
+    expect(slips.length).toBeGreaterThan(5);
+    for (const word of slips)
+      expect(faultsOf("demo", withKeys({ [key]: undefined, [word]: {} }))).toContainEqual(slip(word, key));
+  }
+});
+
+test.each([
+  ["wrokesr", "workers"],
+  ["securityupdate", "securityUpdates"],
+  ["vcp", "vpc"],
+  ["SSH", "ssh"],
+])("%s is a slip of %s", (word, meant) => {
+  expect(faultsOf("demo", withKeys({ [meant]: undefined, [word]: {} }))).toEqual([slip(word, meant)]);
+});
+
+test.each([
+  ["workers.web.volums", "volumes", { workers: { web: { count: 1, volums: { data: { size: 1 } } } } }],
+  ["managers.nodes.0.revison", "revision", { managers: { count: 1, nodes: { 0: { revison: "r2" } } } }],
+  ["firewall.pubilsh", "publish", { firewall: { ...CLUSTER.firewall, pubilsh: ["80/tcp"] } }],
+  [
+    "firewall.inbound[1].adresses",
+    "addresses",
+    {
+      firewall: {
+        ...CLUSTER.firewall,
+        inbound: [
+          { ports: "80", tags: ["a"] },
+          { ports: "81", tags: ["a"], adresses: ["0.0.0.0/0"] },
+        ],
+      },
+    },
+  ],
+  ["swarm.auto_lock", "autolock", { swarm: { auto_lock: true } }],
+])("%s is a slip of %s", (path, meant, keys) => {
+  expect(faultsOf("demo", withKeys(keys))).toEqual([slip(path, meant)]);
+});
+
+test("names of pools, labels and volumes are never taken for slips", () => {
+  const pool = { count: 1, labels: { siez: "1" }, volumes: { size: { size: 1 } } };
+  expect(faultsOf("demo", withKeys({ workers: { cuont: pool, sizes: pool } }))).toEqual([]);
+});
+
+test("an argument may be part of a larger object", () => {
+  const others = {
+    vpn: {},
+    ssl: true,
+    env: "prod",
+    owner: "me",
+    regions: ["fra1"],
+    wrokers: undefined,
+    work: 1,
+  };
+  expect(faultsOf("demo", withKeys(others))).toEqual([]);
+});
+
+test("a slip in a required argument is reported with the other faults", () => {
+  const { managers, firewall, ...rest } = CLUSTER;
+  expect(faultsOf("Demo", { ...rest, mangers: managers, firewal: firewall } as never)).toEqual([
+    expect.objectContaining({ path: "name" }),
+    slip("mangers", "managers"),
+    slip("firewal", "firewall"),
+  ]);
+});
+
+test("Pulumi hands a slip of YAML or Python through to the component, which refuses it", async () => {
+  const world = await startRecording();
+  const dirname = path.join(__dirname, "../..");
+  const provider = new ComponentProvider({
+    name: packageName,
+    dirname,
+    components: getPulumiComponents(plugin),
+  });
+  const { workers, ...rest } = CLUSTER;
+  const inputs = { ...rest, wrokers: workers } as never;
+  const made = provider.construct("demo", `${packageName}:index:SwarmCluster`, inputs, {});
+  const said = await made.then(String, String);
+  await quiet();
+  expect(said).toMatch(/SwarmCluster "demo": one fault in the arguments\n {2}- wrokers: .* workers\?$/);
+  expect(world.resources).toEqual([]);
+});
+
+const ID = "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab";
+const ssh = { proxy: { host: "192.0.2.9" } };
+const large = `#!/bin/sh\n${"#".repeat(30_000)}`;
+
+test.each<[string, object, object]>([
+  ["publicAddress .* name a bastion", { publicAddress: false }, {}],
+  ["publicAddress .* `reservedIps` needs", { publicAddress: false, reservedIps: true }, { ssh }],
+  ["publicAddress .* `ipv6` needs", { publicAddress: false, nodes: { 0: { ipv6: true } } }, { ssh }],
+  [
+    "publicAddress .* `swarm.dataPath` needs",
+    { publicAddress: false },
+    { ssh, swarm: { dataPath: "public" } },
+  ],
+  ["data.existing fits one droplet", { count: 2, volumes: { data: { existing: ID } } }, {}],
+  ["data.existing takes the volume as it is", { volumes: { data: { existing: ID, size: 3 } } }, {}],
+  ['data.snapshot "monday" is not an id', { volumes: { data: { snapshot: "monday" } } }, {}],
+  ['db.dockerVersion "latest" is none of', { dockerVersion: "latest" }, {}],
+  ["db.daemon.raw.live-restore", { daemon: { raw: { "live-restore": true } } }, {}],
+  ["db.cloudInit takes 60\\d+ bytes", { cloudInit: large }, { cloudInit: large }],
+  ["reservedIp .* is not an IPv4 address", {}, { reservedIp: "mine" }],
+  ["reservedIp is not used", {}, { reservedIp: "192.0.2.1", controlEndpoint: "firstManager" }],
+  ["volumeSnapshots.keep is 0", {}, { volumeSnapshots: { token: "t", keep: 0 } }],
+  ["imageCleanup .* turn it off by", {}, { imageCleanup: false }],
+])("a pool has this one fault: %s", (fault, pool, args) => {
+  const faults = faultsOf("demo", { ...CLUSTER, ...args, workers: { db: { count: 1, ...pool } } });
+  expect(faults.map(({ path, reason }) => `${path} ${reason}`)).toEqual([expect.stringMatching(fault)]);
+});
+
+test("a pool's lists follow the cluster's, and its other keys replace them", () => {
+  const cloudInit = (name: string) => `#cloud-config\n{ packages: [${name}], timezone: ${name} }`;
+  const { software, rollout } = resolve("demo", {
+    ...CLUSTER,
+    cloudInit: cloudInit("a"),
+    daemon: { raw: { mtu: 1400 } },
+    workers: { db: { count: 1, cloudInit: cloudInit("b"), daemon: { logDriver: "journald" } } },
+  });
+  expect(software.db?.cloudInit).toEqual({ config: { packages: ["a", "b"], timezone: "b" }, script: "" });
+  expect(software.db?.daemon).toEqual({
+    defaults: {},
+    wanted: { mtu: 1400, "log-driver": "journald", "log-opts": {} },
+  });
+  expect(Object.keys(rollout.pools)).toEqual(["db"]);
+});
+
+test("the CLI gets the message and no trace, whose lines Node.js 20.20 can be unable to colour", () => {
+  const error = new UserError("vpc.id: is a VPC of nyc3, not of fra1");
+  expect(error.stack).toBe(error.message);
+  expect(inspect(error, { colors: true })).not.toContain("    at ");
 });

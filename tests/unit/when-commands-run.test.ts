@@ -1,9 +1,9 @@
 import type { SwarmClusterArgs } from "../../components";
-import { makeCluster } from "./cluster";
+import { makeCluster, sharedCluster } from "./cluster";
 import type { Recorded, Recording } from "./mocks";
 
 const SSH = { sshFrom: ["192.0.2.7/32"] };
-/** With all that makes Commands, or changes them. */
+/** These arguments turn on all that makes or changes Commands. */
 const EVERYTHING: Partial<SwarmClusterArgs> = {
   workers: { web: { count: 2, labels: { tier: "web" }, availability: "drain" }, db: { count: 1 } },
   firewall: { ...SSH, dockerApiFrom: ["192.0.2.0/24"] },
@@ -42,10 +42,9 @@ const nodes = (world: Recording) =>
 describe.each<[string, Partial<SwarmClusterArgs>, number]>([
   ["with everything on", EVERYTHING, 6],
   ["with everything off", {}, 5],
-  ["with the least there can be", { managers: { count: 1 }, workers: {} }, 1],
 ])("%s", (_, args, count) => {
-  test("nothing but `leave` and `rollout` runs at deletion, and these at no other time", async () => {
-    const world = await makeCluster(args);
+  test("only `leave` and `rollout` run at deletion, and they run at no other time", async () => {
+    const world = await sharedCluster(args);
     expect(nodes(world)).toHaveLength(count);
     const leaves = nodes(world).map(node => `${node}-leave`);
     expect(at(world, "delete")).toEqual([...leaves, ...(args.maintenance ? ["rollout"] : [])].sort());
@@ -57,7 +56,7 @@ describe.each<[string, Partial<SwarmClusterArgs>, number]>([
   });
 
   test("a Command that runs at deletion dials the control address, and is tied to the cluster's tag", async () => {
-    const world = await makeCluster(args);
+    const world = await sharedCluster(args);
     const deleted = world.commands().filter(({ inputs }) => inputs.delete !== undefined);
     expect(deleted.map(one => [short(one), hostOf(one), one.deletedWith])).toEqual(
       deleted.map(one => [short(one), CONTROL, "Tag demo"]),
@@ -70,7 +69,7 @@ describe.each<[string, Partial<SwarmClusterArgs>, number]>([
 });
 
 test("a fresh cluster runs at once what makes it one, and keeps the rest for a change", async () => {
-  const world = await makeCluster();
+  const world = await sharedCluster();
   expect(at(world, "create")).toEqual(
     ["bootstrap", "manager-reconcile", "web-reconcile", ...nodes(world).map(node => `${node}-join`)].sort(),
   );

@@ -24,21 +24,12 @@ test("a seed gives the same walk each time, and another seed another one", () =>
   expect(plan(8, LENGTH)).not.toEqual(plan(7, LENGTH));
 });
 
-test("the program accepts every configuration of a walk", () => {
-  fc.assert(
-    fc.property(seeds, seed => {
-      for (const model of modelsOf(plan(seed, LENGTH)))
-        expect(faultsOf("swarm", { region: "fra1", ...wayOut(model).asked })).toEqual([]);
-    }),
-    SOME,
-  );
-});
-
-test("the managers lose their quorum only if that is the step, and then `up` has another generation", () => {
+test("every configuration is sound, and only a step that deletes managers ends the quorum and raises the generation", () => {
   fc.assert(
     fc.property(seeds, seed => {
       const walk = plan(seed, LENGTH);
       modelsOf(walk).forEach((model, i) => {
+        expect(faultsOf("swarm", { region: "fra1", ...wayOut(model).asked })).toEqual([]);
         if (hasQuorum(model)) return;
         const sinceLast = walk.slice(0, i + 1).filter(text => text.startsWith("delete the droplets of all"));
         expect(sinceLast).not.toEqual([]);

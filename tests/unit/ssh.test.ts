@@ -1,10 +1,76 @@
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import type { NetworkInterfaceInfo } from "node:os";
+import { type NetworkInterfaceInfo, tmpdir } from "node:os";
+import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { SwarmCluster } from "../../components";
+import { deadAgent } from "../../components/ssh/agent";
 import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../components/ssh/silence";
+import { CLUSTER } from "./cluster";
+import { quiet, startRecording } from "./mocks";
+
+const directory = mkdtempSync(path.join(tmpdir(), "agent-"));
+const at = (name: string) => path.join(directory, name);
+afterAll(() => {
+  rmSync(directory, { recursive: true });
+});
+afterEach(() => {
+  delete process.env.SSH_AUTH_SOCK;
+});
+
+const fault = (socket: string, why: string) => [
+  {
+    path: "SSH_AUTH_SOCK",
+    reason: `names an SSH agent that does not answer (${socket}: ${why}): every connection would fail with it, though none needs an agent. Run \`unset SSH_AUTH_SOCK\`, or start the agent again, and then this`,
+  },
+];
+
+test.each([undefined, ""])("no agent, %j, is no fault", socket => {
+  if (socket !== undefined) process.env.SSH_AUTH_SOCK = socket;
+  expect(deadAgent()).toEqual([]);
+});
+
+test("an agent that answers is no fault", async () => {
+  const agent = createServer().listen(at("live"));
+  await once(agent, "listening");
+  process.env.SSH_AUTH_SOCK = at("live");
+  expect(deadAgent()).toEqual([]);
+  agent.close();
+});
+
+test("an agent whose socket is gone is a fault", () => {
+  process.env.SSH_AUTH_SOCK = at("gone");
+  expect(deadAgent()).toEqual(fault(at("gone"), "ENOENT"));
+});
+
+test("an agent that was killed and has left its socket is a fault", async () => {
+  const program = `require("node:net").createServer().listen(process.argv[1], () => console.log("listening"))`;
+  const agent = spawn(process.execPath, ["-e", program, at("stale")], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  await once(agent.stdout, "data");
+  agent.kill("SIGKILL");
+  await once(agent, "exit");
+  expect(deadAgent(at("stale"))).toEqual(fault(at("stale"), "ECONNREFUSED"));
+});
+
+test("a path that is no socket is a fault", () => {
+  writeFileSync(at("file"), "");
+  expect(deadAgent(at("file"))).toEqual(fault(at("file"), "ECONNREFUSED"));
+});
+
+test("nothing is made if the agent is gone", async () => {
+  const world = await startRecording();
+  process.env.SSH_AUTH_SOCK = at("nowhere");
+  const said = /one fault in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not answer/;
+  expect(() => new SwarmCluster("demo", CLUSTER)).toThrow(said);
+  await quiet();
+  expect(world.resources).toEqual([]);
+});
 
 const DOOR = { host: "203.0.113.10", port: 2222, sshFrom: ["192.0.2.1/32", "2a00::/16"] };
 
@@ -20,21 +86,31 @@ describe("the warning about a silent host", () => {
       ["8.8.4.4"],
       `${allowed}; this machine's address is 8.8.4.4`,
     ],
-    ["two of them", DOOR, ["8.8.4.4", "2b00::1"], `${allowed}; this machine's address is 8.8.4.4 or 2b00::1`],
     [
-      "one that is let in",
+      "two such addresses",
+      DOOR,
+      ["8.8.4.4", "2b00::1"],
+      `${allowed}; this machine's address is 8.8.4.4 or 2b00::1`,
+    ],
+    [
+      "an address that is let in",
       DOOR,
       ["8.8.4.4", "2a00::1"],
       /among them\? `curl https:\/\/api\.ipify\.org` shows it$/,
     ],
-    ["none of its own", DOOR, [], /is the address by which this machine reaches the internet among them\?/],
+    [
+      "a machine without a public address",
+      DOOR,
+      [],
+      /is the address by which this machine reaches the internet among them\?/,
+    ],
     [
       "a host that is not behind that firewall",
       { host: DOOR.host, port: 2222 },
       [],
       "Let this machine in there",
     ],
-  ])("%s", (_, door, own, end) => {
+  ])("has advice for %s", (_, door, own, end) => {
     const said = adviceOn(door, own);
     expect(said.startsWith(`${silent}. `)).toBe(true);
     expect(said.slice(silent.length + 2)).toEqual(
@@ -43,7 +119,7 @@ describe("the warning about a silent host", () => {
   });
 });
 
-test("public addresses are those that are no machine's but this one's", () => {
+test("private, local and shared addresses are not taken for public ones", () => {
   const of = (...addresses: string[]) => addresses.map(address => ({ address }) as NetworkInterfaceInfo);
   const interfaces = {
     lo: of("127.0.0.1", "::1"),
@@ -91,7 +167,7 @@ describe("a watch", () => {
       const end = own.begin({ ...DOOR, host });
       if (answered.includes(host)) end();
     }
-    // Those that are asked, their answers, and what is made of them.
+    // It takes a turn each to ask the hosts, to get their answers, and to warn.
     for (let turn = 0; turn < 3; turn++) await nextTurn(undefined);
     return looked;
   }
