@@ -8,11 +8,11 @@ import execa from "execa";
 import { parse } from "yaml";
 
 import { version } from "../../package.json";
-import { CLUSTER, makeCluster } from "../unit/cluster";
+import { CLUSTER, sharedCluster } from "../unit/cluster";
 import { DROPLET } from "../unit/mocks";
 import { unwrap } from "../unit/unwrap";
 import { install, pack, type Packed, runGraph } from "./consumer";
-import { PROJECTS } from "./programs";
+import { PROGRAM, PROJECTS } from "./programs";
 import type { Asked } from "./run-graph";
 import { faultsInTypes } from "./types";
 
@@ -89,16 +89,14 @@ describe.each(Object.entries(PROJECTS))("a program in %s", (title, project) => {
     const place = path.join(dir, title.replace(/\W+/g, "-"));
     await mkdir(place);
     await writeFile(path.join(place, "package.json"), JSON.stringify({ type: project.type }));
-    await writeFile(path.join(place, project.file), project.program);
-    if (project.compiler) {
-      const declarations = packed.files.filter(file => file.endsWith(".d.ts"));
-      const file = path.join(place, project.file);
-      const installed = path.join(dir, "node_modules/digitalocean-swarm");
-      expect(faultsInTypes(file, installed, declarations, project.compiler)).toEqual([]);
-    }
+    const file = path.join(place, "index.ts");
+    await writeFile(file, PROGRAM);
+    const declarations = packed.files.filter(name => name.endsWith(".d.ts"));
+    const installed = path.join(dir, "node_modules/digitalocean-swarm");
+    expect(faultsInTypes(file, installed, declarations, project.compiler)).toEqual([]);
 
     const { resources, outputs } = await runGraph(dir, path.join(place, "index.js"));
-    const here = await makeCluster();
+    const here = await sharedCluster();
     const asked = here.resources.map(({ type, name, inputs }) => ({
       type,
       name,
@@ -119,7 +117,7 @@ test("the last commit can be installed from git, and makes a cluster", async () 
     const program = `new (require("digitalocean-swarm").SwarmCluster)("demo", ${JSON.stringify(CLUSTER)});`;
     await writeFile(path.join(place, "index.js"), program);
     const { resources } = await runGraph(place, path.join(place, "index.js"));
-    expect(resources).toHaveLength((await makeCluster()).resources.length);
+    expect(resources).toHaveLength((await sharedCluster()).resources.length);
   } finally {
     await rm(place, { recursive: true, force: true });
   }
