@@ -39,17 +39,9 @@ test("without the passphrase of the stack's secrets, no Docker context is made, 
 
 test("without an output that leads to the cluster no Docker context is made, and the error names it", async () => {
   fake = new FakePrograms({ docker: "" });
-  const outputs = { ...OUTPUTS, controlEndpoint: undefined };
-  for (const [name, empty] of Object.entries({
-    dockerHost: ["", "ssh://"],
-    sshPrivateKey: [""],
-    managers: [[]],
-  }))
-    for (const value of empty) {
-      fake.write("outputs.json", JSON.stringify({ ...outputs, [name]: value }));
-      const { code, stderr } = await fake.start("--outputs", "outputs.json", "context").end;
-      expect([code, stderr]).toEqual([2, expect.stringContaining(`are missing: ${name}.`)]);
-    }
+  fake.write("outputs.json", JSON.stringify({ ...OUTPUTS, sshPrivateKey: "" }));
+  const { code, stderr } = await fake.start("--outputs", "outputs.json", "context").end;
+  expect([code, stderr]).toEqual([2, expect.stringContaining("are missing: sshPrivateKey.")]);
   expect([fake.calls(), existsSync(fake.at(".ssh"))]).toEqual([[], false]);
 });
 

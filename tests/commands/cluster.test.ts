@@ -89,3 +89,12 @@ test("a program's other outputs may be secret", () => {
     [sshPrivateKey, workerToken, managerToken, unlockKey, KEY, "correct horse", "0123456"].sort(),
   );
 });
+
+test.each<[string, unknown]>([
+  ["dockerHost", ""],
+  ["dockerHost", "ssh://"],
+  ["managers", []],
+])("an empty output is missing: %s is %j", (name, value) => {
+  const outputs = { ...OUTPUTS, controlEndpoint: undefined, [name]: value };
+  expect(() => readCluster(outputs)).toThrow(`are missing: ${name}.`);
+});

@@ -21,16 +21,18 @@ async function account(lab: Lab, wanted: Partial<Wanted> = {}): Promise<string[]
   return checks.flatMap(({ what, todo }) => (todo === undefined ? [] : `${what}: ${todo}`));
 }
 
-let lab: Lab;
-beforeEach(async () => {
-  lab = await Lab.start({ limits: { reservedIpLimit: 1 }, behaviour: { dropletLimit: 5 } });
+/** Starts the API of an account with room for five droplets and a reserved IP. */
+async function startLab(): Promise<Lab> {
+  const lab = await Lab.start({ limits: { reservedIpLimit: 1 }, behaviour: { dropletLimit: 5 } });
   await lab.api.app.listen({ host: "127.0.0.1", port: 0 });
-});
+  return lab;
+}
 
-const refuse = (path: string, status: number, method = "*") =>
+const refuse = (lab: Lab, path: string, status: number, method = "*") =>
   lab.post("/lab/faults", { method, path, status, times: 100 });
 
 test("an account that has room lets the cluster be made, and nothing is made there", async () => {
+  const lab = await startLab();
   expect(await account(lab)).toEqual([]);
   for (const [path, key] of Object.entries({
     tags: "tags",
@@ -41,15 +43,17 @@ test("an account that has room lets the cluster be made, and nothing is made the
 });
 
 test("a token that is refused, and one that may only read, are said to be so", async () => {
-  await refuse("droplets$", 403, "POST");
+  const lab = await startLab();
+  await refuse(lab, "droplets$", 403, "POST");
   expect(await account(lab)).toEqual([expect.stringMatching(/may not make: droplets: Give it the right/)]);
-  await refuse("account", 401);
+  await refuse(lab, "account", 401);
   expect(await account(lab)).toEqual([
     expect.stringMatching(/^DigitalOcean refuses the API token: Make one/),
   ]);
 });
 
 test("a region and a size that are not there, and limits that are too low, are named", async () => {
+  const lab = await startLab();
   expect(await account(lab, { region: "fra9" })).toEqual([expect.stringMatching(/no region "fra9"/)]);
   expect(await account(lab, { region: "nyc2", sizes: ["c-2"] })).toEqual([
     expect.stringMatching(/^nyc2 has no droplets of the size c-2: .* one of these regions: .*fra1/),

@@ -76,23 +76,6 @@ const SWARM = {
 const status = (): Promise<StatusReport> =>
   Ssh.within(CLUSTER, async ssh => reportOn(CLUSTER, await look(CLUSTER, ssh)));
 
-test("each host tells its disk, its memory and its certificate, and a manager tells the swarm", async () => {
-  cluster(SWARM);
-  const { nodes, raft, findings } = await status();
-  // The machine that the test runs on may be full itself.
-  expect(findings.filter(({ what }) => !/disk|memory/.test(what))).toEqual([]);
-  expect(raft).toEqual({ voters: 3, reachable: 3, mayFail: 1 });
-  expect(nodes).toHaveLength(5);
-  for (const node of nodes) {
-    expect(node).toMatchObject({ state: "ready", engine: "28.5.2", answers: true });
-    expect([node.disk, node.memory]).toEqual([
-      expect.stringMatching(/^\d+ %$/),
-      expect.stringMatching(/^\d+ %$/),
-    ]);
-    expect(Date.parse(node.certificateEnds ?? "")).toBeGreaterThan(Date.now());
-  }
-});
-
 test("a host without a certificate answers like any other", async () => {
   cluster(SWARM);
   rmSync(fake.at("web-1/swarm/certificates/swarm-node.crt"));

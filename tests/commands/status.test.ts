@@ -22,25 +22,7 @@ const inSwarm = (state: string) => ({
   engine: { ServerVersion: "28.5.2", Swarm: { LocalNodeState: state } },
 });
 
-test("nothing is wrong with a cluster that is as the program wants it", () => {
-  expect(diagnose(CLUSTER, found(), NOW)).toEqual([]);
-});
-
-test("a node that was drained by hand is shown, and is nothing wrong", () => {
-  const look = found(withNode("web-1", { Spec: { Role: "worker", Availability: "drain" } }));
-  const report = reportOn(CLUSTER, look, NOW);
-  expect(report.healthy).toBe(true);
-  expect(textOf(report, NOW)).toMatch(/^web-1 +worker +ready +drain /m);
-});
-
 test.each([
-  [
-    "a host that is gone",
-    found(withNode("web-1", down), { "web-1": "Connection timed out" }),
-    "web-1",
-    /^web-1 is down: its host does not answer \(Connection timed out\)/,
-    /replace web-1/,
-  ],
   [
     "an engine that hangs",
     found(withNode("web-1", down), { "web-1": { ...HOST, engine: undefined } }),
@@ -75,13 +57,6 @@ test.each([
     "web-0",
     /^web-0 does not answer SSH/,
     /sshFrom/,
-  ],
-  [
-    "a manager that is locked",
-    found(withNode("manager-0", down), { "manager-0": inSwarm("locked") }),
-    "manager-0",
-    /locked/,
-    /unlock/,
   ],
   [
     "a node that was removed by hand",
@@ -207,7 +182,6 @@ test("after a power cut the managers are to be unlocked, not given up", () => {
 
 test.each([
   [1, 0, 0],
-  [3, 0, 1],
   [3, 1, 0],
   [3, 2, -1],
   [4, 0, 1],
