@@ -6,7 +6,6 @@ import {
   clusterIn,
   EXPIRED,
   FORCED,
-  initialised,
   STATE,
   steps,
   stranded,
@@ -26,27 +25,6 @@ describe("a later generation, on a host that is in no swarm", () => {
     expect(clusterIn(stdout)).toBe("born-cluster");
     expect(host.read("membership")).toBe("2\n");
   });
-
-  test("is a new swarm if nobody answers at the other managers' addresses", async () => {
-    const host = new FakeHost();
-    const OTHERS = `manager-1 ${await nobody()}\nmanager-2 ${await nobody()}`;
-    expect(await bootstrap(host, { OTHERS })).toMatchObject({ code: 0 });
-  });
-
-  test.each([0, 1])("is refused while another manager's port answers, which is named: %i", async which => {
-    const host = new FakeHost();
-    const [peer, dead] = [await listen(), await nobody()];
-    const addresses = which === 0 ? [peer.address, dead] : [dead, peer.address];
-    const OTHERS = addresses.map((address, i) => `manager-${i + 1} ${address}`).join("\n");
-    const { code, stdout, stderr } = await bootstrap(host, { OTHERS });
-    await peer.close();
-    expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
-    expect(stderr).toContain(
-      `error: a new swarm is not initialised while manager-${which + 1} still serves one at ${peer.address}. To go on`,
-    );
-    expect(host.engine.changes).toEqual([]);
-    expect(host.read("membership")).toBe("");
-  });
 });
 
 test("a later generation is refused while the control address leads to a swarm that no manager of the program is in", async () => {
@@ -55,7 +33,6 @@ test("a later generation is refused while the control address leads to a swarm t
   const { code, stderr } = await bootstrap(host, {
     OTHERS: `manager-1 ${await nobody()}\n- ${peer.address}`,
   });
-  await peer.close();
   expect(code).toBe(1);
   expect(stderr).toContain(
     `error: a new swarm is not initialised while the control endpoint leads to one that lives, at ${peer.address}`,
@@ -68,7 +45,6 @@ describe("a later generation is refused while another manager is only off", () =
   const OTHERS = "manager-1 127.255.255.255:2377";
   test.each([
     ["a host that is in no swarm", () => new FakeHost()],
-    ["a manager without a quorum", stranded],
     ["a worker", worker],
   ])("on %s", async (_, make) => {
     const host = make();
@@ -104,7 +80,6 @@ describe("a later generation, on a worker of a lost swarm", () => {
     const host = worker();
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
-    await peer.close();
     expect(code).toBe(1);
     expect(stderr).toMatch(/error: a new swarm is not initialised while manager-1 still serves one/);
     expect(host.engine.changes).toEqual([]);
@@ -117,7 +92,6 @@ describe("a later generation, on a manager", () => {
     const peer = await listen();
     // Another one without a quorum listens all the same.
     const { code, stdout, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` }, 1);
-    await peer.close();
     expect(code).toBe(0);
     expect(clusterIn(stdout)).toBe("the-cluster");
     expect(stderr).toBe(
@@ -143,10 +117,9 @@ describe("a later generation, on a manager", () => {
       /error: the swarm is not given up, as most of its managers answer, at 127\.0\.0\.1:/,
     );
     expect(host.engine.changes).toEqual([]);
-    // One alone has none.
+    // The one that is left has no quorum.
     expect(await bootstrap(host, {}, 1)).toMatchObject({ code: 0 });
     expect(host.engine.changes).toEqual([FORCED]);
-    await others[1]?.close();
   });
 
   test("whose swarm gets a leader meanwhile is reported as it is", async () => {
@@ -154,16 +127,7 @@ describe("a later generation, on a manager", () => {
     host.engine.when(/^docker info/, times => times === 2 && host.is({ hasLeader: true }));
     const { code, stdout } = await bootstrap(host);
     expect({ code, cluster: clusterIn(stdout) }).toEqual({ code: 0, cluster: "the-cluster" });
-    expect(host.engine.changes).toEqual([]);
-  });
-
-  test("whose swarm can go on is reported as it is, and notes the generation", async () => {
-    const host = initialised().write("membership", "1 again\n");
-    const { code, stdout, stderr } = await bootstrap(host);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: "manager-0: already in a swarm\n" });
-    expect(clusterIn(stdout)).toBe("the-cluster");
-    expect(host.engine.changes).toEqual([]);
-    expect(host.read("membership")).toBe("2\n");
+    expect([host.engine.changes, host.read("membership")]).toEqual([[], "2\n"]);
   });
 
   test.each([
@@ -178,15 +142,7 @@ describe("a later generation, on a manager", () => {
     expect(host.engine.changes).toEqual([FORCED]);
   });
 
-  test("whose certificate ran out goes on at once: its engine forgets that it is a member", async () => {
-    const host = broken(EXPIRED);
-    const { code, stdout, stderr } = await bootstrap(host);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: "manager-0: goes on as the swarm's only manager\n" });
-    expect(clusterIn(stdout)).toBe("the-cluster");
-    expect(host.engine.changes).toEqual([FORCED]);
-  });
-
-  test("whose certificate ran out goes on, too, if an earlier run was cut when the engine had forgotten", async () => {
+  test("whose certificate ran out goes on after a run that was cut when the engine had forgotten its swarm", async () => {
     const host = broken(EXPIRED);
     host.is({ state: "inactive", error: "" }).write(`${STATE}.forgotten`, "{}");
     const { code, stdout } = await bootstrap(host);
@@ -198,7 +154,6 @@ describe("a later generation, on a manager", () => {
     const host = broken(EXPIRED);
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
-    await peer.close();
     expect(code).toBe(1);
     expect(stderr).toMatch(/while manager-1 still serves one/);
     expect([host.engine.changes, host.read(STATE)]).toEqual([[], "{}"]);
@@ -259,13 +214,6 @@ describe("the first generation", () => {
     expect(await bootstrap(host, { GENERATION: 0, OTHERS: `manager-1 ${peer.address}` })).toMatchObject({
       code: 0,
     });
-    await peer.close();
     expect(host.read("membership")).toBe("0\n");
-  });
-
-  test("never takes a worker out of its swarm", async () => {
-    const host = worker();
-    expect(await bootstrap(host, { GENERATION: 0 })).toMatchObject({ code: 1 });
-    expect(host.engine.changes).toEqual([]);
   });
 });

@@ -1,6 +1,5 @@
-import { createServer } from "node:net";
-
 import { FakeHost, type Outcome } from "./fake-host";
+import { listen } from "./machine";
 
 const PEM = { CA: "the CA\n", CERTIFICATE: "the certificate\n", KEY: "the key\n" };
 /** The text of docker.service without the API. */
@@ -12,16 +11,11 @@ export const UNIT = [
 ].join("\n");
 export const DROP_IN = "docker.service.d/50-digitalocean-swarm-api.conf";
 
-/** On which somebody answers. */
+/** The API's port, on which the test answers. */
 export let port = "";
-let close: () => Promise<void>;
 beforeAll(async () => {
-  const server = createServer(socket => socket.destroy());
-  await new Promise<void>(resolve => server.listen(0, "127.0.0.1", resolve));
-  port = String((server.address() as { port: number }).port);
-  close = () => new Promise(resolve => server.close(() => resolve()));
+  port = String((await listen()).port);
 });
-afterAll(() => close());
 
 /** Makes the only manager of its swarm, whose docker.service reads `unit`. */
 export function manager(unit = UNIT): FakeHost {

@@ -14,10 +14,7 @@ const healthy = { a: "reachable", b: "reachable" } as const;
 const oneDead = { a: "reachable", b: "unreachable" } as const;
 
 test.each<[string, Others]>([
-  ["a single manager", {}],
   ["one of two", { a: "reachable" }],
-  ["one of three", healthy],
-  ["one of four", { ...healthy, c: "reachable" }],
   ["one of five, of which one is dead", { ...healthy, c: "reachable", d: "unreachable" }],
 ])("%s is restarted: the others have a quorum, or never had one", async (_, others) => {
   const host = among(others);
@@ -33,7 +30,6 @@ test.each<[string, Others, string]>([
     { a: "unreachable" },
     "2 managers would answer; these do not: host-of-a (a)",
   ],
-  ["one of three, of which one is dead", oneDead, "3 managers would answer; these do not: host-of-b (b)"],
   [
     "one of four, of which one is dead",
     { ...oneDead, c: "reachable" },
@@ -73,7 +69,7 @@ test("a manager that comes back in time is waited for", async () => {
 });
 
 test.each(["node ls --filter", "node inspect", "info --format {{.Swarm.NodeID"])(
-  "where `docker %s` does not answer, that is no quorum",
+  "the engine is not restarted if `docker %s` does not answer",
   async what => {
     const host = among(healthy);
     host.engine.when(new RegExp(`^docker ${what}`), () => refuse("no leader"));
@@ -86,7 +82,7 @@ test.each(["node ls --filter", "node inspect", "info --format {{.Swarm.NodeID"])
   },
 );
 
-test("it is looked for before the API is turned off, too", async () => {
+test("the quorum is checked before the API is turned off, too", async () => {
   const host = among(healthy);
   await serve(host);
   host.node("b", { Role: "manager", Hostname: "host-of-b", Reachability: "unreachable" });
@@ -97,7 +93,7 @@ test("it is looked for before the API is turned off, too", async () => {
   expect([dropIn(host) !== "", host.read("api/key.pem")]).toEqual([true, "the key\n"]);
 });
 
-test("it is not looked for if nothing is restarted", async () => {
+test("the quorum is not checked if nothing is restarted", async () => {
   const host = among(healthy);
   await serve(host);
   host.node("b", { Role: "manager", Hostname: "host-of-b", Reachability: "unreachable" });

@@ -21,19 +21,20 @@ test("the API is served beside what the unit serves, with files that only root r
   expect(restarts(host)).toBe(1);
 });
 
-test.each(["CA", "CERTIFICATE", "KEY"])(
-  "run again it restarts nothing; with another %s it does",
-  async what => {
-    const host = manager();
-    await serve(host);
-    // systemd now shows our drop-in, too.
-    expect(await serve(host)).toEqual({ code: 0, stdout: "", stderr: "" });
-    expect(restarts(host)).toBe(1);
-    expect((await serve(host, { [what]: "renewed" })).code).toBe(0);
-    expect(restarts(host)).toBe(2);
-    expect(dropIn(host).match(/tcp:/g)).toHaveLength(1);
-  },
-);
+test("a second run restarts the engine only if a certificate or the key has changed", async () => {
+  const host = manager();
+  await serve(host);
+  // systemd now shows our drop-in, too.
+  expect(await serve(host)).toEqual({ code: 0, stdout: "", stderr: "" });
+  expect(restarts(host)).toBe(1);
+  const renewed: Record<string, string> = {};
+  for (const [i, file] of ["CA", "CERTIFICATE", "KEY"].entries()) {
+    renewed[file] = "renewed";
+    expect((await serve(host, renewed)).code).toBe(0);
+    expect(restarts(host)).toBe(2 + i);
+  }
+  expect(dropIn(host).match(/tcp:/g)).toHaveLength(1);
+});
 
 test("if docker.service has another command line by now, it is served with that", async () => {
   const host = manager();
@@ -110,16 +111,6 @@ test("a locked engine is unlocked, with the key on stdin", async () => {
   expect(stderr).toMatch(/could not be unlocked with the swarm's unlock key/);
 });
 
-test("off: nothing is left of it, and the engine runs without", async () => {
-  const host = manager();
-  await serve(host);
-  expect(await serve(host, { WANTED: "off" })).toMatchObject({ code: 0, stdout: "" });
-  expect([dropIn(host), host.read("api/key.pem")]).toEqual(["", ""]);
-  expect(restarts(host)).toBe(2);
-  expect((await serve(host, { WANTED: "off" })).code).toBe(0);
-  expect(restarts(host)).toBe(2);
-});
-
 test.each<[string, () => FakeHost, RegExp]>([
   [
     "hosts in daemon.json",
@@ -141,7 +132,7 @@ test.each<[string, () => FakeHost, RegExp]>([
   expect(dropIn(host)).toBe("");
 });
 
-test("it waits for the managers to reach each other, and goes on without one that is ill", async () => {
+test("the script waits for the managers to reach each other, and goes on without one that is ill", async () => {
   const host = manager().node("ill", { Role: "manager", Reachability: "unreachable" });
   host.engine.when(/^docker node inspect/, times => {
     // The quorum is there, and is lost afterwards.

@@ -16,7 +16,6 @@ export function updateSwarm(engine: FakeEngine, query: URLSearchParams, spec: Sw
   const flags = [...query.keys()].filter(key => key !== "version" && query.get(key) === "true");
   engine.changed(["update swarm", ...differences(swarm.Spec, spec), ...flags].join(" "));
   if (flags.includes("rotateWorkerToken")) swarm.JoinTokens.Worker += "-rotated";
-  if (flags.includes("rotateManagerToken")) swarm.JoinTokens.Manager += "-rotated";
   if (flags.includes("rotateManagerUnlockKey")) engine.unlockKey = "SWMKEY-rotated";
   if ((spec.CAConfig.ForceRotate ?? 0) !== (swarm.Spec.CAConfig.ForceRotate ?? 0))
     swarm.RootRotationInProgress = true;

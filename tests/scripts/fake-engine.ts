@@ -25,8 +25,6 @@ type Rule = (times: number) => unknown;
  */
 export class FakeEngine {
   public down = false;
-  /** Of before version 23, which does not say its state when it is pinged. */
-  public old = false;
   public version = "28.5.1";
   public state: "inactive" | "pending" | "active" | "locked" | "error" = "inactive";
   public error = "";
@@ -45,7 +43,7 @@ export class FakeEngine {
   public readonly nodes = new Map<string, EngineNode>();
   /** By service: how many tasks run, and how many are wanted. */
   public services: Record<string, [number, number]> = {};
-  /** Those that are tied to a node that takes no tasks. */
+  /** The services that are tied to a node that takes no tasks. */
   public readonly placeless = new Set<string>();
   /** By service; the others are replicated. */
   public readonly modes: Record<string, "Global" | "ReplicatedJob"> = {};
@@ -117,7 +115,7 @@ export class FakeEngine {
   }
 
   private pingHeaders(): Record<string, string> {
-    return this.old ? {} : { Swarm: this.state === "active" && this.manager ? "active/manager" : this.state };
+    return { Swarm: this.state === "active" && this.manager ? "active/manager" : this.state };
   }
 
   private ruled(what: string): Refusal | undefined {

@@ -18,12 +18,12 @@ export const steps = (host: FakeHost) =>
   host.engine.changes.map(change => change.split(" ").slice(0, 2).join(" "));
 
 /** Makes a manager of a swarm that an earlier run has initialised. */
-export function initialised(): FakeHost {
+function initialised(): FakeHost {
   const host = new FakeHost().manager("the-cluster");
   host.engine.swarm.Spec.Labels = LABELS;
   return host;
 }
-/** One whose swarm has lost its quorum. */
+/** Makes a manager whose swarm has lost its quorum. */
 export const stranded = () => initialised().is({ hasLeader: false });
 /** Makes a host whose engine does not start its swarm. After a restart it is a member, if its state file says so. */
 export function broken(error: string): FakeHost {

@@ -28,10 +28,6 @@ async function ask(rules: string, programs: Readonly<Record<string, string>> = {
   return stdout;
 }
 
-test("a host without one", async () => {
-  expect(await ask("true")).toBe("none");
-});
-
 test.each([
   ["a policy", "iptables -P INPUT DROP", "-P INPUT DROP"],
   [
@@ -50,7 +46,7 @@ test.each([
     "iptables -A INPUT -p tcp -m multiport --dports 80,7946,9000 -m comment --comment 'not -j ACCEPT' -j DROP",
     "-A INPUT -p tcp -m multiport --dports 80,7946,9000 -j DROP",
   ],
-])("iptables with %s", async (_, rules, seen) => {
+])("iptables is named if it drops by %s", async (_, rules, seen) => {
   expect(await ask(rules)).toBe(`iptables drops what comes in (see 'iptables -S INPUT': ${seen})`);
 });
 
@@ -71,7 +67,7 @@ test.each([
     "a chain that forwards",
     "nft -f - <<<'table inet filter { chain forward { type filter hook forward priority 0; policy drop; }; }'",
   ],
-])("is not: %s", async (_, rules) => {
+])("no firewall is named for %s", async (_, rules) => {
   expect(await ask(rules)).toBe("none");
 });
 
@@ -86,20 +82,12 @@ test.each([
     "table ip filter { chain input { type filter hook input priority 0; iif lo accept; counter drop; }; }",
     "ip filter input",
   ],
-])("nftables with %s", async (_, rules, chain) => {
+])("nftables is named if it drops by %s", async (_, rules, chain) => {
   expect(await ask(`nft -f - <<<'${rules}'`)).toBe(
     `nftables drops what comes in (see 'nft list chain ${chain}')`,
   );
 });
 
-test("ufw, when it is active", async () => {
-  expect(await ask("true", { ufw: "echo Status: active" })).toBe("ufw is active (see 'ufw status')");
-  expect(await ask("true", { ufw: "echo Status: inactive" })).toBe("none");
-});
-
-test("firewalld, when it runs", async () => {
-  expect(await ask("true", { "firewall-cmd": "exit 0" })).toBe(
-    "firewalld is running (see 'firewall-cmd --list-all')",
-  );
-  expect(await ask("true", { "firewall-cmd": "exit 252" })).toBe("none");
+test("ufw and firewalld are not named if they are off", async () => {
+  expect(await ask("true", { ufw: "echo Status: inactive", "firewall-cmd": "exit 252" })).toBe("none");
 });

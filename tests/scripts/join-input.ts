@@ -17,5 +17,3 @@ export const JOIN: Inputs["join"] = {
   RECONCILE: "",
   KNOWN: "",
 };
-/** Managers that it may join through, in order of preference. */
-export const managers = (...addresses: string[]) => addresses.join(" ");

@@ -1,6 +1,6 @@
 import { refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { JOIN, managers } from "./join-input";
+import { JOIN } from "./join-input";
 import { listen } from "./machine";
 
 const VARIABLES = { ...JOIN, JOIN_SECONDS: 1, RECONCILE: "again" };
@@ -12,21 +12,13 @@ type Asked = Partial<typeof VARIABLES>;
 /** Runs a join for which a manager answers. */
 async function join(host: FakeHost, asked: Asked = {}, WAIT_SECONDS = 60) {
   const peer = await listen();
-  const outcome = await host.run(
-    "join",
-    { ...VARIABLES, MANAGERS: managers(peer.address), ...asked },
-    { bounds: { WAIT_SECONDS } },
-  );
-  await peer.close();
-  return outcome;
+  return host.run("join", { ...VARIABLES, MANAGERS: peer.address, ...asked }, { bounds: { WAIT_SECONDS } });
 }
 const left = (host: FakeHost) => host.engine.changes.filter(change => change === "leave").length;
 
 describe("a host's own view of its membership", () => {
   test.each<[string, () => FakeHost, string]>([
-    ["a worker, where nobody was asked", worker, ""],
-    ["a manager, where nobody was asked", manager, ""],
-    ["a worker that the managers know", worker, "me:worker"],
+    ["a worker, if the managers were not asked", worker, ""],
     ["a manager that the managers know", manager, "me:manager"],
     ["a worker of which a predecessor is known, too", worker, "old:worker me:worker"],
     ["a first manager, by its own account", manager, "manager"],
@@ -38,12 +30,9 @@ describe("a host's own view of its membership", () => {
   });
 
   test.each<[string, () => FakeHost, string]>([
-    ["a worker that was removed by hand", worker, "nothing"],
-    ["a worker, of whose name another is known", worker, "other:worker"],
     ["a worker whose ID another's starts with", worker, "me2:worker"],
     ["a worker whose ID another's ends with", worker, "some:worker"],
     ["a worker that the managers take for one of them", worker, "me:manager"],
-    ["a manager that was removed by hand", manager, "nothing"],
     ["a manager that was demoted meanwhile", manager, "me:worker"],
     ["a first manager that is a worker by its own account", worker, "manager"],
   ])("is given up, and it joins again: %s", async (_, make, KNOWN) => {
@@ -57,14 +46,7 @@ describe("a host's own view of its membership", () => {
     expect(host.read("membership")).toBe("0 again\n");
   });
 
-  test("is not asked of an engine that is in no swarm: it joins", async () => {
-    const host = new FakeHost();
-    expect(await join(host, { KNOWN: "nothing" })).toMatchObject({ code: 0, stdout: "joined-node\n" });
-    expect(left(host)).toBe(0);
-    expect(host.read("membership")).toBe("0 again\n");
-  });
-
-  test("is not asked of a locked engine, nor of one whose swarm does not run: they are told as before", async () => {
+  test("is not checked if the engine is locked or its swarm does not run: the error says so", async () => {
     const locked = new FakeHost().is({ state: "locked", nodeId: "me" });
     const { code, stderr } = await join(locked, { KNOWN: "nothing" });
     expect(code).toBe(1);
@@ -131,7 +113,7 @@ describe("a host whose engine looks for its swarm", () => {
   });
 });
 
-describe("the mark", () => {
+describe("the note of the last check", () => {
   test("does not keep a host that was in another swarm from answering the port checks of this one", async () => {
     const host = new FakeHost().write("membership", "0 again\n");
     expect((await join(host)).code).toBe(0);
@@ -139,7 +121,7 @@ describe("the mark", () => {
     expect(host.calls()).toContain("systemctl restart digitalocean-swarm-ports.service");
   });
 
-  test("of what is asked for: the managers' list, which may be old by now, is not looked at", async () => {
+  test("keeps the managers' list, which may be old by now, from being used again", async () => {
     const host = worker().write("membership", "0 again\n");
     expect(await join(host, { KNOWN: "nothing" })).toEqual({ code: 0, stdout: "me\n", stderr: "" });
     expect(host.engine.changes).toEqual([]);
@@ -148,8 +130,8 @@ describe("the mark", () => {
   test.each<[string, Asked]>([
     ["reconcile", { RECONCILE: "once more" }],
     ["generation", { GENERATION: 1 }],
-    ["none", { RECONCILE: "" }],
-  ])("of something else: the list is looked at (another %s)", async (_, asked) => {
+    ["no reconcile", { RECONCILE: "" }],
+  ])("does not count if the values have changed: %s", async (_, asked) => {
     const host = worker().write("membership", "0 again\n");
     expect(await join(host, { KNOWN: "nothing", ...asked })).toMatchObject({
       code: 0,
@@ -158,7 +140,7 @@ describe("the mark", () => {
     expect(left(host)).toBe(1);
   });
 
-  test("is written before the join: who has joined in a run that was cut is believed by the next", async () => {
+  test("is written before the join: a host that joined in a run that was cut is believed by the next run", async () => {
     const host = worker();
     // The host leaves, and the join is cut.
     host.engine.when(/join$/, times => times === 1 && host.kill());

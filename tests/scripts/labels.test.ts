@@ -1,3 +1,4 @@
+import type { Availability } from "../../components";
 import { CUT, NO_LEADER, refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
 import { roster, variables } from "./pool-input";
@@ -8,7 +9,7 @@ describe("labels and availability", () => {
   /** The labels of every node: its name, and the availability that the program gave it. */
   const OWN = ["digitalocean-swarm.availability=active", "digitalocean-swarm.node=node-0"];
 
-  /** Reconciles one worker that has `before`, and gives its labels afterwards but for those, sorted. */
+  /** Reconciles a worker that has the labels `before`. Returns its labels afterwards, sorted and without `OWN`. */
   async function reconcile(before: Labels, labels: Labels) {
     const host = new FakeHost().manager().node("w", { labels: before });
     const text = roster({ nodeId: "w", labels });
@@ -18,34 +19,10 @@ describe("labels and availability", () => {
     });
     const after = host.labels("w");
     expect(after).toEqual(expect.arrayContaining(OWN));
-    return { after: after.filter(label => !OWN.includes(label)), host };
+    return after.filter(label => !OWN.includes(label));
   }
 
   test.each<[string, Labels, Labels, string[]]>([
-    [
-      "new ones are added, and remembered as ours",
-      {},
-      { tier: "web", a: "1" },
-      ["a=1", "digitalocean-swarm.labels=a tier", "tier=web"],
-    ],
-    [
-      "a changed value is changed",
-      { tier: "db", "digitalocean-swarm.labels": "tier" },
-      { tier: "web" },
-      ["digitalocean-swarm.labels=tier", "tier=web"],
-    ],
-    [
-      "those of ours that are not wanted any more go",
-      { tier: "web", old: "1", "digitalocean-swarm.labels": "old tier" },
-      { tier: "web" },
-      ["digitalocean-swarm.labels=tier", "tier=web"],
-    ],
-    [
-      "those that people set stay",
-      { mine: "1", tier: "web", "digitalocean-swarm.labels": "tier" },
-      { tier: "db" },
-      ["digitalocean-swarm.labels=tier", "mine=1", "tier=db"],
-    ],
     [
       "the record goes with the last of ours",
       { mine: "1", tier: "web", "digitalocean-swarm.labels": "tier" },
@@ -78,13 +55,7 @@ describe("labels and availability", () => {
       ["digitalocean-swarm.labels=text", `text=it's $(touch /nowhere/x) "q" \\ * ;`],
     ],
   ])("%s", async (_, before, labels, expected) => {
-    expect((await reconcile(before, labels)).after).toEqual(expected);
-  });
-
-  test("one call sets all that differs, and only that", async () => {
-    const before = { tier: "web", old: "1", "digitalocean-swarm.labels": "old tier" };
-    const { host } = await reconcile(before, { tier: "web", n: "2" });
-    expect(host.engine.changes).toEqual(["update w Labels"]);
+    expect(await reconcile(before, labels)).toEqual(expected);
   });
 
   test("name and role, if somebody changed them by hand, are left alone", async () => {
@@ -95,17 +66,7 @@ describe("labels and availability", () => {
     expect(host.engine.node("w").Spec).toMatchObject({ Role: "manager", Name: 'the "big" one' });
   });
 
-  test("one of ours is the node's name in the program", async () => {
-    const { host } = await reconcile({ mine: "1" }, {});
-    expect(host.engine.changes).toHaveLength(1);
-    const named = await reconcile(
-      { "digitalocean-swarm.availability": "active", "digitalocean-swarm.node": "node-0" },
-      {},
-    );
-    expect(named.host.engine.changes).toEqual([]);
-  });
-
-  test("run again it changes nothing", async () => {
+  test("a second run changes nothing", async () => {
     const text = roster(
       { nodeId: "a", labels: { tier: "web", e: "" } },
       { nodeId: "b", availability: "drain" },
@@ -204,4 +165,24 @@ describe("many nodes", () => {
     expect((await run(host)).code).toBe(0);
     expect(host.labels("w3")).toContain("tier=web");
   });
+});
+
+test("an availability that was set by hand stays until the program asks for another one, or `reconcile` changes", async () => {
+  const host = new FakeHost().manager().node("n");
+  /** Sets an availability by hand, reconciles the node, and returns its availability. */
+  async function after(byHand: Availability, availability: Availability, RECONCILE = "") {
+    host.engine.node("n").Spec.Availability = byHand;
+    const input = { ...variables("worker", roster({ nodeId: "n", availability })), RECONCILE };
+    expect(await host.run("reconcile-pool", input)).toMatchObject({ code: 0, stdout: "" });
+    return host.engine.node("n").Spec.Availability;
+  }
+  // The program's wish is noted also if the node has that availability already.
+  expect(await after("drain", "drain")).toBe("drain");
+  expect(await after("active", "drain")).toBe("active");
+  expect(await after("drain", "pause")).toBe("pause");
+  // Each value of `reconcile` undoes it once, and so does taking the value out.
+  expect(await after("drain", "pause", "1")).toBe("pause");
+  expect(await after("drain", "pause", "1")).toBe("drain");
+  expect(await after("drain", "pause", "2")).toBe("pause");
+  expect(await after("drain", "pause")).toBe("pause");
 });

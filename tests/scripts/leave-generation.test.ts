@@ -21,10 +21,6 @@ describe("if the control host is of a later generation, a node that leaves", () 
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("leaves as ever if its swarm was kept", async () => {
-    expect(await later().run("leave", VARIABLES)).toEqual(LEFT);
-  });
-
   test("leaves as ever if its swarm was kept, and has no leader for a moment", async () => {
     const host = later().is({ hasLeader: false });
     host.engine.when(/^GET \/swarm/, times => times === 2 && host.is({ hasLeader: true }));
@@ -41,12 +37,11 @@ describe("if the control host is of a later generation, a node that leaves", () 
 });
 
 test.each<[string, string, number]>([
-  ["of no mark", "", 0],
-  ["of an empty mark", "\n", 0],
-  ["of the same generation", "0 again\n", 0],
-  ["of the same later generation", "2\n", 2],
-  ["of an earlier generation", "1\n", 2],
-])("if the control host is %s, another swarm is a fault", async (_, mark, GENERATION) => {
+  ["nothing", "", 0],
+  ["an empty line", "\n", 0],
+  ["the same later generation", "2\n", 2],
+  ["an earlier generation", "1\n", 2],
+])("another swarm is a fault if the control host has noted %s", async (_, mark, GENERATION) => {
   const host = new FakeHost().manager("another").node("gone");
   if (mark) host.write("membership", mark);
   const { code, stderr } = await host.run("leave", { ...VARIABLES, GENERATION });

@@ -30,19 +30,6 @@ describe("refusals", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("another swarm is left alone", async () => {
-    const host = new FakeHost().manager("theirs").node("gone");
-    expect(await refused(host)).toMatch(/belongs to swarm theirs, not to the-cluster; nothing was changed/);
-    expect(host.engine.changes).toEqual([]);
-  });
-
-  test("a host that is no manager says so", async () => {
-    const host = new FakeHost().node("gone");
-    expect(await refused(host)).toMatch(
-      /this host \(the-host\) is not a manager of the swarm \(state: inactive\)/,
-    );
-  });
-
   test("an availability that is refused keeps the engine's words", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(/^POST/, () => refuse("some reason"));

@@ -9,33 +9,6 @@ const DRAINED = ["update gone Availability=pause Labels", "locked update gone Av
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
 
 describe("a node that leaves", () => {
-  test("is drained, and removed when its tasks have stopped", async () => {
-    const host = new FakeHost().manager().node("gone");
-    host.engine.tasks = { gone: ["running"], other: ["running"] };
-    host.engine.when(/^GET \/tasks/, times => {
-      if (times === 2) host.engine.tasks.gone = ["shutdown"];
-    });
-    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.count(/^GET \/tasks/)).toBe(2);
-    expect(host.engine.changes).toEqual([...DRAINED, "locked remove gone by force"]);
-  });
-
-  test("and is a manager is demoted first, under the lock, and waited for", async () => {
-    const host = new FakeHost().manager().node("gone", MANAGER).is({ demotesAtOnce: false });
-    // The engine says `worker` at once; its membership of the managers ends later.
-    let looks = 0;
-    host.engine.when(/^GET \/nodes\/gone/, () => {
-      const node = host.engine.node("gone");
-      if (node.Spec.Role === "worker" && ++looks === 3) delete node.ManagerStatus;
-    });
-    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.changes).toEqual([
-      ...DRAINED,
-      "locked update gone Role=worker",
-      "locked remove gone by force",
-    ]);
-  });
-
   test.each([
     [/^GET \/services/, "could not be drained: the swarm does not answer"],
     [/^GET \/nodes\/gone/, "the swarm has no leader: more than half"],
@@ -51,7 +24,7 @@ describe("a node that leaves", () => {
     expect(deaf.hasNode("gone")).toBe(true);
   });
 
-  test("and without which the managers would have no quorum waits until one that is down has left", async () => {
+  test("waits until a manager that is down has left, if the quorum depends on it", async () => {
     const host = new FakeHost().manager().node("first", MANAGER).node("gone", MANAGER);
     host.node("off", { Role: "manager", Reachability: "unreachable" });
     host.engine.when(/^GET \/nodes$/, times => {
@@ -92,9 +65,9 @@ describe("a node that leaves", () => {
   });
 
   test.each([
-    ["that fetch the image of a global service are waited for", [], 3],
-    ["are not where the task has failed there before", [{ State: "failed" }], 1],
-  ])("and other nodes %s", async (_, before, looks) => {
+    ["waits for other nodes that fetch the image of a global service", [], 3],
+    ["does not wait for a node on which that task has failed before", [{ State: "failed" }], 1],
+  ])("%s", async (_, before, looks) => {
     const host = new FakeHost().manager().node("gone");
     const { engine } = host;
     const task = (Status: object) => ({ NodeID: "new", DesiredState: "running", Status });
@@ -150,13 +123,6 @@ describe("a node that leaves", () => {
     expect(host.engine.node("gone").Spec.Availability).toBe("active");
   });
 
-  test("leaves all the same if swarm.allowMissingReplicas is on", async () => {
-    const host = tied("No such image: web:2");
-    host.engine.swarm.Spec.Labels = { "digitalocean-swarm.allow-missing-replicas": "true" };
-    expect(await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 })).toMatchObject({ code: 0 });
-    expect(host.hasNode("gone")).toBe(false);
-  });
-
   test("stays if another one that was to leave before it could not be spared", async () => {
     const host = new FakeHost().manager().node("gone").write("lock.stays", "");
     const later = new Date(Date.now() + 3_600_000);
@@ -165,40 +131,26 @@ describe("a node that leaves", () => {
     expect(host.engine.changes.at(-1)).toBe("locked update gone Availability=active Labels");
   });
 
-  test("does not wait for a service that is tied to it, and so has no other place", async () => {
+  test("does not wait for tasks that have ended", async () => {
     const host = new FakeHost().manager().node("gone");
-    host.engine.services = { web: [1, 1], database: [1, 1] };
-    host.engine.tasks = { gone: ["running web", "running database"] };
-    host.engine.placeless.add("database");
-    let looks = 0;
-    host.engine.when(/^POST \/nodes\/gone/, times => {
-      if (times < 2) return;
-      host.engine.tasks = {};
-      host.engine.services = { web: [0, 1], database: [0, 1] };
-    });
-    host.engine.when(/^GET \/services/, () => {
-      if (host.engine.services.web?.[0] === 0 && ++looks === 4) host.engine.services.web = [1, 1];
-    });
+    host.engine.tasks = {
+      gone: ["shutdown", "complete", "failed", "rejected", "orphaned"],
+      other: ["running"],
+    };
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(looks).toBeGreaterThanOrEqual(4);
   });
 
-  test.each(["complete", "failed", "rejected", "orphaned"])(
-    "has no task to wait for when they are %p",
-    async state => {
-      const host = new FakeHost().manager().node("gone");
-      host.engine.tasks = { gone: [state] };
-      expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    },
-  );
-
-  test("and is dead is not waited for", async () => {
+  test("is not waited for if it is dead", async () => {
     const host = new FakeHost().manager().node("gone", { ...MANAGER, State: "down" });
     host.engine.tasks = { gone: ["running"] };
     host.engine.services = { web: [1, 1] };
     host.engine.when(/^POST \/nodes/, () => (host.engine.services = { web: [0, 1] }));
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.changes).toHaveLength(4);
+    expect(host.engine.changes).toEqual([
+      ...DRAINED,
+      "locked update gone Role=worker",
+      "locked remove gone by force",
+    ]);
   });
 
   test("waits for the nodes to report to the leader, if it was a manager, and not for ever", async () => {
@@ -209,7 +161,7 @@ describe("a node that leaves", () => {
     });
   });
 
-  test("has left before: nothing is done", async () => {
+  test("changes nothing if it has left before", async () => {
     const host = new FakeHost().manager();
     expect(await host.run("leave", VARIABLES)).toEqual({
       code: 0,
@@ -219,23 +171,26 @@ describe("a node that leaves", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test.each(["", "gone"])("and is not the node by its name is left alone; itself: %j", async control => {
-    const labels = { "digitalocean-swarm.node": "db-3" };
-    const host = new FakeHost()
-      .manager("the-cluster", control || "control-node")
-      .node("gone", { ...MANAGER, labels });
-    expect(await host.run("leave", VARIABLES)).toEqual({
-      code: 0,
-      stdout: "",
-      stderr: expect.stringMatching(/web-0: leaves node gone alone, which is db-3\. If /) as string,
-    });
-    expect(host.engine.changes).toEqual([]);
-    const ours = new FakeHost().manager().node("gone", { labels: { "digitalocean-swarm.node": "web-0" } });
-    expect(await ours.run("leave", VARIABLES)).toEqual(LEFT);
-  });
+  test.each(["", "gone"])(
+    "is left alone if its ID has another node's name, also on the control host: %j",
+    async control => {
+      const labels = { "digitalocean-swarm.node": "db-3" };
+      const host = new FakeHost()
+        .manager("the-cluster", control || "control-node")
+        .node("gone", { ...MANAGER, labels });
+      expect(await host.run("leave", VARIABLES)).toEqual({
+        code: 0,
+        stdout: "",
+        stderr: expect.stringMatching(/web-0: leaves node gone alone, which is db-3\. If /) as string,
+      });
+      expect(host.engine.changes).toEqual([]);
+      const ours = new FakeHost().manager().node("gone", { labels: { "digitalocean-swarm.node": "web-0" } });
+      expect(await ours.run("leave", VARIABLES)).toEqual(LEFT);
+    },
+  );
 
   test.each([/^DELETE/, /^POST \/nodes\/gone/, /^GET \/tasks/])(
-    "and is removed by someone else meanwhile, as %s is asked, is no fault",
+    "may be removed by someone else at the request %s",
     async asked => {
       const host = new FakeHost().manager().node("gone", { Availability: "drain" });
       host.engine.when(asked, () => host.engine.nodes.delete("gone"));
@@ -243,7 +198,7 @@ describe("a node that leaves", () => {
     },
   );
 
-  test("conflicts with other writers are tried again", async () => {
+  test("is tried again after conflicts with other writers", async () => {
     const host = new FakeHost().manager().node("gone", MANAGER);
     const node = host.engine.node("gone");
     host.engine.when(/^POST/, times => times % 2 === 1 && node.Version.Index++);

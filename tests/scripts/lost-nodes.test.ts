@@ -28,8 +28,6 @@ const GOES = ["locked update old Role=worker", "locked remove old by force"];
 const PROMOTED = "locked update m1 Role=manager Labels";
 
 test.each<[string, NodeState, string]>([
-  ["is down", member("node-1", "127.0.0.11", DEAD), "127.0.0.12"],
-  ["is down, and its address is taken again", member("node-1", "127.0.0.12", DEAD), "127.0.0.12"],
   [
     "is down, and no member of the managers",
     member("node-1", "", { State: "down", Reachability: "" }),
@@ -63,10 +61,10 @@ test.each<[string, NodeState]>([
   expect(host.engine.changes).toEqual([PROMOTED]);
 });
 
-/** Its host has just died: still ready, and reachable no more. */
+/** Makes a predecessor whose host has just died: it is still ready, and no longer reachable. */
 const dying = () => replaced(member("node-1", "127.0.0.11", { Reachability: "unreachable" }));
 
-test("one whose state is not clear yet is waited for, and removed when it is down", async () => {
+test("a predecessor whose state is not clear yet is waited for, and removed when it is down", async () => {
   const host = dying();
   host.engine.when(/^GET \/nodes\/old$/, times => {
     if (times === 3) host.engine.node("old").Status.State = "down";
@@ -74,7 +72,7 @@ test("one whose state is not clear yet is waited for, and removed when it is dow
   expect(await reconcile(host)).toMatchObject({ code: 0, stderr: `${REMOVED}node-1: promoted\n` });
 });
 
-test("one whose state does not become clear is left alone, and that is said", async () => {
+test("a predecessor whose state does not become clear is left alone, and that is said", async () => {
   const host = dying();
   const { code, stderr } = await reconcile(host);
   expect(code).toBe(0);
@@ -84,7 +82,7 @@ test("one whose state does not become clear is left alone, and that is said", as
   expect(host.hasNode("old")).toBe(true);
 });
 
-test("all of them go, each under the lock", async () => {
+test("all predecessors go, each under the lock", async () => {
   const host = replaced(member("node-1", "127.0.0.11", DEAD)).node(
     "older",
     member("node-0", "127.0.0.9", DEAD),

@@ -1,16 +1,20 @@
 import { createSocket } from "node:dgram";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, createServer, type Server } from "node:net";
 
-/** Listens on a port of the loopback as a manager does; `close` frees the port. */
-export async function listen(): Promise<{ address: string; close: () => Promise<void> }> {
+const servers: Server[] = [];
+afterAll(() => {
+  for (const server of servers.splice(0)) server.close();
+});
+
+/** Listens on a port of the loopback as a manager does, until `close` is called or the file's tests are over. */
+export async function listen(): Promise<{ address: string; port: number; close: () => Promise<void> }> {
   const server = createServer(socket => socket.destroy());
+  servers.push(server);
   await new Promise<void>(resolve => server.listen(0, "127.0.0.1", resolve));
-  // A test that fails before it closes the port must not keep the run from ending.
-  server.unref();
   const { port } = server.address() as AddressInfo;
   const close = () => new Promise<void>(resolve => server.close(() => resolve()));
-  return { address: `127.0.0.1:${port}`, close };
+  return { address: `127.0.0.1:${port}`, port, close };
 }
 
 /** Returns an address at which nobody answers. */

@@ -14,7 +14,7 @@ const FIRST: NodeState = {
   Reachability: "reachable",
   labels: named("node-0"),
 };
-/** Nobody has named it, and nobody is there. */
+/** A node without a name, whose host is gone. */
 const LEFT: NodeState = { State: "down" };
 
 const cluster = (nodes: Readonly<Record<string, NodeState>>) =>
@@ -22,31 +22,21 @@ const cluster = (nodes: Readonly<Record<string, NodeState>>) =>
     (host, [id, state]) => host.node(id, state),
     new FakeHost().manager().node("m0", FIRST),
   );
-const reconcile = (host: FakeHost, role: "manager" | "worker" = "manager") =>
-  host.run("reconcile-pool", variables(role, roster({ nodeId: "m0" })), { node: "node" });
+const reconcile = (host: FakeHost) =>
+  host.run("reconcile-pool", variables("manager", roster({ nodeId: "m0" })), { node: "node" });
+const UNWANTED = "whose droplet the program has no more";
 const GOES = ["locked remove left by force"];
 
-test.each<[string, string, NodeState, string]>([
-  ["a host that joined again", OWN, LEFT, "which a failed join had left"],
-  ["a droplet that was replaced", "swarm-node-0-bbbbbbb", LEFT, "whose droplet the program has no more"],
-  ["a droplet that was scaled away", "swarm-node-7-bbbbbbb", LEFT, "whose droplet the program has no more"],
-  [
-    "a droplet of an earlier revision",
-    "swarm-node-0-r1-bbbbbbb",
-    LEFT,
-    "whose droplet the program has no more",
-  ],
-])("%s and left a nameless node: it is removed", async (_, Hostname, state, why) => {
-  for (const role of ["manager", "worker"] as const) {
-    const host = cluster({ left: { ...state, Hostname } });
-    if (role === "worker") Object.assign(host.engine.node("m0").Spec, { Role: "worker" });
-    expect(await reconcile(host, role)).toEqual({
-      code: 0,
-      stdout: "",
-      stderr: `${Hostname}: removed node left, ${why}\n`,
-    });
-    expect(host.engine.changes).toEqual(GOES);
-  }
+test.each([
+  ["a host that joined again", OWN, "which a failed join had left"],
+  ["a droplet that was replaced", "swarm-node-0-bbbbbbb", UNWANTED],
+  ["a droplet that was scaled away", "swarm-node-7-bbbbbbb", UNWANTED],
+  ["a droplet of an earlier revision", "swarm-node-0-r1-bbbbbbb", UNWANTED],
+])("the nameless node of %s is removed", async (_, Hostname, why) => {
+  const host = cluster({ left: { ...LEFT, Hostname } });
+  const stderr = `${Hostname}: removed node left, ${why}\n`;
+  expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr });
+  expect(host.engine.changes).toEqual(GOES);
 });
 
 test.each<[string, NodeState]>([

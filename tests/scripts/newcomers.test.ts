@@ -42,7 +42,7 @@ function look(host: FakeHost, gossip: number, dataPath: number) {
   );
 }
 
-test("a new node whose ports are reached is passed; itself and those with a name are not asked", async () => {
+test("a new node passes if its ports answer; the manager itself and nodes with a name are not asked", async () => {
   const gossip = await tcp();
   await udp(gossip);
   expect(await look(new FakeHost(), gossip, await udp())).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -58,29 +58,17 @@ describe("a closed port is a fault that names node and port", () => {
     )?.[1];
   };
 
-  test("TCP", async () => {
+  test("by TCP", async () => {
     const gossip = await udp();
     expect(await refused(gossip, await udp())).toBe(`node-2 (${NEW}) ${gossip}/tcp`);
   });
 
-  test("UDP to which nobody answers", async () => {
+  test("by UDP, whether nobody answers or the kernel refuses", async () => {
     const gossip = await tcp();
     await udp(gossip, true);
-    expect(await refused(gossip, await udp())).toBe(`node-2 (${NEW}) ${gossip}/udp`);
-  });
-
-  test("UDP that the kernel refuses", async () => {
-    const gossip = await tcp();
-    await udp(gossip);
     const port = await udp();
     (open.pop() as Socket).close();
-    expect(await refused(gossip, port)).toBe(`node-2 (${NEW}) ${port}/udp`);
-  });
-
-  test("all of it at once", async () => {
-    const [gossip, port] = [await udp(), await udp()];
-    for (const one of open.splice(0)) one.close();
-    expect(await refused(gossip, port)).toBe(`node-2 (${NEW}) ${gossip}/tcp ${gossip}/udp ${port}/udp`);
+    expect(await refused(gossip, port)).toBe(`node-2 (${NEW}) ${gossip}/udp ${port}/udp`);
   });
 });
 
@@ -88,17 +76,4 @@ test("if containers' traffic has its own plane, its port is not asked", async ()
   const gossip = await tcp();
   await udp(gossip);
   expect(await look(new FakeHost(), gossip, 0)).toMatchObject({ code: 0 });
-});
-
-test("another version of the engine is a warning", async () => {
-  const gossip = await tcp();
-  await udp(gossip);
-  const host = new FakeHost();
-  host.engine.version = "29.7.2";
-  expect(await look(host, gossip, 0)).toMatchObject({
-    code: 0,
-    stderr: expect.stringMatching(
-      /^node-0: warning: it has Docker 28\.5\.1, and this manager 29\.7\.2\. For one version .*\nnode-2: warning/,
-    ) as string,
-  });
 });

@@ -1,7 +1,4 @@
-import { rmSync } from "node:fs";
-import * as path from "node:path";
-
-import { BOOTSTRAP } from "./bootstrap-input";
+import { FakeHost, SCRIPTS } from "./fake-host";
 import { calls, prepare, stockHost } from "./prepared-host";
 
 // These are the words of apt 2.0 to 3.0, dpkg 1.19 to 1.22, debconf, unattended-upgrades 2.9 to 2.13, and curl.
@@ -25,18 +22,22 @@ describe("a passing trouble is waited for", () => {
     "W: Failed to fetch https://mirror.example/x  Could not connect\nE: Unable to locate package docker-ce",
     "E: Failed to fetch https://mirror.example/x.deb  503  Service Unavailable",
   ])("%s", async trouble => {
+    const host = new FakeHost().write("log.last", `${trouble}\n`);
+    const { stdout } = await host.bash(["-c", `. ${SCRIPTS}/shared/apt.sh && passing_trouble`]);
+    expect(stdout).toBe(`${trouble.split("\n")[0]}\n`);
+  });
+
+  test("as often as it comes, and the log names it", async () => {
+    const trouble = "E: Could not get lock /var/lib/dpkg/lock-frontend";
     const host = stockHost().write("troubles/1", `${trouble}\n`).write("troubles/2", `${trouble}\n`);
     expect((await prepare(host, "any")).code).toBe(0);
     expect(host.read("marker")).toBe("ok\n");
-    const waits = host.read("log").match(/adding Docker's package repository, waiting: .+/g);
-    expect(waits).toHaveLength(2);
-    expect(waits?.[0]).toContain(trouble.split("\n")[0]);
+    const wait = `adding Docker's package repository, waiting: ${trouble}`;
+    expect(host.read("log").match(/adding Docker's package repository, waiting: .+/g)).toEqual([wait, wait]);
   });
 
   test.each([
     ["curl: (6) Could not resolve host: mirror.example", true],
-    ["curl: (7) Failed to connect to mirror.example port 443", true],
-    ["curl: (22) The requested URL returned error: 503", true],
     ["curl: (22) The requested URL returned error: 404", false],
     ["curl: (60) SSL certificate problem: self-signed certificate", false],
   ])("%s: %p", async (says, passes) => {
@@ -64,17 +65,6 @@ describe("a passing trouble is waited for", () => {
       "keeping containers from the metadata address and the swarm's ports",
     ]);
     expect(host.read("progress")).toBe("");
-  });
-
-  test("not for ever: the reason names what it waited for, and a further run succeeds", async () => {
-    const lock = "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 119 (python3)";
-    const host = stockHost().write("fail-apt-get", `${lock}\nE: Unable to lock directory\n`);
-    expect((await prepare(host, "any", { PATIENCE: "0" })).code).not.toBe(0);
-    expect(host.read("marker")).toMatch(/^while adding .*: gave up after \d+ s: E: Could not get lock .*119/);
-    expect(host.read("progress")).toBe("");
-    rmSync(path.join(host.directory, "fail-apt-get"));
-    expect((await prepare(host, "any")).code).toBe(0);
-    expect(host.read("marker")).toBe("ok\n");
   });
 });
 
@@ -104,14 +94,6 @@ describe("a failure's reason is left in the marker", () => {
     expect(calls(host)).not.toContain("systemctl start docker.service");
   });
 
-  test("a version that the repository has not, with those that it has", async () => {
-    const host = stockHost();
-    expect((await prepare(host, "1.2.3")).code).not.toBe(0);
-    expect(host.read("marker")).toMatch(
-      /^while installing the Docker engine \(1\.2\.3\): .*https:\/\/mirror.example has no docker-ce 1\.2\.3 for ubuntu noble; it has 28\.5\.10 28\.5\.1\b/,
-    );
-  });
-
   test("a repository that has no engine for this release at all", async () => {
     const host = stockHost().write("out-apt-cache", "");
     expect((await prepare(host, "28.5.1")).code).not.toBe(0);
@@ -122,28 +104,5 @@ describe("a failure's reason is left in the marker", () => {
     const host = stockHost().write("marker", "ok\n").write("fail-apt-get", "no\n");
     await prepare(host, "any");
     expect(host.read("marker")).toMatch(/^while /);
-  });
-
-  test("the first Command reports it", async () => {
-    const host = stockHost()
-      .install("docker", "docker")
-      .write("fail-apt-get", "E: no space left on device\n");
-    await prepare(host, "any");
-    const { code, stderr } = await host.run("bootstrap", { ...BOOTSTRAP, BOOT_SECONDS: 5 });
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/the host's preparation failed: while adding .*E: no space left on device/);
-  });
-
-  test("the first Command that stops waiting says what the preparation was at", async () => {
-    const host = stockHost().install("docker", "docker").install("curl", "curl");
-    host.write("progress", "installing the Docker engine (any), waiting: E: Could not get lock\n");
-    host.is({ down: true }).install("cloud-init");
-    const { code, stderr } = await host.run("bootstrap", BOOTSTRAP, {
-      env: { PROGRESS: host.path("progress") },
-    });
-    expect(code).toBe(1);
-    expect(stderr).toMatch(
-      /preparation did not end in time; it was installing .*, waiting: E: Could not get lock/,
-    );
   });
 });

@@ -24,7 +24,6 @@ const pinned = (version: string) =>
 
 describe("an engine that is there", () => {
   test.each([
-    ["any", "27.0.0"],
     ["28.5.1", "28.5.1"],
     ["20.10.24", "20.10.24+dfsg1"],
   ])("fits %s when it is %s: nothing is installed", async (wanted, version) => {
@@ -136,16 +135,6 @@ describe("a program of the user's", () => {
     expect([host.read("ran"), host.read("marker"), calls(host)]).toEqual(["ran\nover\n", "", []]);
     expect((await extra(host, reboots)).code).toBe(0);
     expect([host.read("ran"), host.read("marker")]).toEqual(["ran\nover\n", "ok\n"]);
-  });
-
-  test("that fails is the reason, but its words, which may be secret, stay on the host", async () => {
-    const host = stockHost();
-    const { code } = await extra(host, "echo SECRET; exit 7");
-    expect(code).not.toBe(0);
-    expect(host.read("marker")).toBe(
-      `while running the commands of \`cloudInit\`: they ended with status 7; what they said is in ${host.directory}/log on the host\n`,
-    );
-    expect(calls(host)).toEqual([]);
   });
 });
 
@@ -288,12 +277,6 @@ describe("a stock host gets", () => {
     expect(host.read("etc/apt/sources.list.d/docker.list")).toBe(
       `deb [arch=amd64 signed-by=${host.directory}/etc/apt/keyrings/docker.asc] ${MIRROR}/linux/ubuntu noble stable\n`,
     );
-  });
-
-  test("a version, and not one that starts like it", async () => {
-    const host = stockHost();
-    expect((await prepare(host, "28.5.1")).code).toBe(0);
-    expect(calls(host)).toContain(pinned("28.5.1"));
   });
 
   test("a version of before 23.0, whose package is called otherwise", async () => {

@@ -8,24 +8,24 @@ const files = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" }).filter
   file.endsWith(".py"),
 );
 
-/** Runs a program with a text as its stdin. */
-function python(program: string, input: string): string {
-  const { status, stdout, stderr } = spawnSync("python3", ["-c", program], { input, encoding: "utf8" });
-  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-  return stdout;
-}
 /** Fails on syntax that Debian 11's Python does not know. */
-const PARSE = "import ast, sys; tree = ast.parse(sys.stdin.read(), feature_version=(3, 9))";
+const PARSE = `
+import ast, sys
+for file in sys.argv[1:]:
+    compile(ast.parse(open(file, encoding="utf-8").read(), file, feature_version=(3, 9)), file, "exec")`;
 
-test("there are some", () => {
-  expect(files.length).toBeGreaterThan(10);
+test("no script has newer syntax than Python 3.9", () => {
   expect(files).toContain("leave.py");
+  const { status, stderr } = spawnSync("python3", ["-c", PARSE, ...files], {
+    cwd: SCRIPTS,
+    encoding: "utf8",
+  });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
 });
 
-test.each(files)("%s has no newer syntax than Python 3.9, and no long line", file => {
-  const text = readFileSync(path.join(SCRIPTS, file), "utf8");
-  python(`${PARSE}; compile(tree, "text", "exec")`, text);
-  expect(text.split("\n").filter(line => line.length > 110)).toEqual([]);
+test.each(files)("%s has no long line", file => {
+  const lines = readFileSync(path.join(SCRIPTS, file), "utf8").split("\n");
+  expect(lines.filter(line => line.length > 110)).toEqual([]);
 });
 
 const pyflakes = spawnSync("python3", ["-m", "pyflakes", "--version"]).status === 0;

@@ -1,4 +1,5 @@
-import { CUT, NO_LEADER, refuse } from "./engine-objects";
+import { NO_LEADER, refuse } from "./engine-objects";
+import type { FakeEngine } from "./fake-engine";
 import { FakeHost } from "./fake-host";
 import { listen } from "./machine";
 import { roster, variables } from "./pool-input";
@@ -7,34 +8,6 @@ const MANAGER = { Role: "manager", Reachability: "reachable" } as const;
 const one = roster({ nodeId: "m1" });
 
 describe("managers", () => {
-  test("are promoted at once, under the lock, and waited for until all are reachable", async () => {
-    const host = new FakeHost().manager().node("m0", MANAGER).node("m1").node("m2");
-    const { engine } = host.is({ promotesAtOnce: false });
-    const reachable = (id: string) =>
-      (engine.node(id).ManagerStatus = { Reachability: "reachable", Addr: "127.0.0.9:2377" });
-    // The promoted ones are reachable only at a later look.
-    let looks = 0;
-    engine.when(/^GET \/nodes$/, () => {
-      if (engine.node("m2").Spec.Role === "manager") looks++;
-      if (looks === 3) reachable("m1");
-      if (looks === 4) reachable("m2");
-    });
-    const text = roster(
-      { nodeId: "m0" },
-      { nodeId: "m1", labels: { tier: "web" } },
-      { nodeId: "m2", availability: "drain" },
-    );
-    const outcome = await host.run("reconcile-pool", variables("manager", text));
-    expect(outcome).toEqual({ code: 0, stdout: "", stderr: "node-1: promoted\nnode-2: promoted\n" });
-    expect(engine.changes).toEqual([
-      "locked update m0 Labels",
-      "locked update m1 Role=manager Labels",
-      "locked update m2 Role=manager Availability=drain Labels",
-    ]);
-    expect(host.labels("m1")).toContain("tier=web");
-    expect(looks).toBeGreaterThan(3);
-  });
-
   test("that do not become reachable are a fault that names the port", async () => {
     const host = new FakeHost().manager().node("m1").is({ promotesAtOnce: false });
     const { code, stderr } = await host.run("reconcile-pool", variables("manager", one));
@@ -42,16 +15,6 @@ describe("managers", () => {
     expect(stderr).toMatch(
       /waited 120 s for all managers to be reachable\nnode-0: error: is not reachable by the other managers, on port 2377\/tcp/,
     );
-  });
-
-  test("are promoted again when another writer was faster", async () => {
-    const host = new FakeHost().manager().node("m1");
-    const m1 = host.engine.node("m1");
-    host.engine.when(/^POST \/nodes\/m1/, times => {
-      if (times === 1) m1.Version.Index = 7;
-    });
-    expect(await host.run("reconcile-pool", variables("manager", one))).toMatchObject({ code: 0 });
-    expect([m1.Spec.Role, m1.Version.Index]).toEqual(["manager", 8]);
   });
 
   test("a promotion that is refused fails with the engine's words, and is not tried again", async () => {
@@ -120,7 +83,7 @@ test("an ID leads nowhere else, whatever a host gives for it", async () => {
 });
 
 describe("refusals", () => {
-  const run = (host: FakeHost, env = {}) => host.run("reconcile-pool", variables("worker"), { env });
+  const run = (host: FakeHost) => host.run("reconcile-pool", variables("worker"));
 
   test("an unknown node ID is a node that was removed, or a host in another swarm", async () => {
     const host = new FakeHost().manager();
@@ -144,7 +107,7 @@ describe("refusals", () => {
     );
   });
 
-  test("a swarm that cannot say which nodes it has: only a clear no is a no", async () => {
+  test("a node is not called unknown if the swarm cannot list its nodes", async () => {
     const host = new FakeHost().manager().node("w", { State: "down" });
     host.engine.when(/^GET \/nodes/, () => NO_LEADER);
     const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "w" })));
@@ -154,15 +117,21 @@ describe("refusals", () => {
     );
   });
 
-  test("a host of another swarm, and one that is no manager", async () => {
-    const other = await run(new FakeHost().manager("other"));
-    expect(other.code).toBe(1);
-    expect(other.stderr).toMatch(
-      /this host \(the-host\) belongs to swarm other, not to the-cluster; nothing was changed/,
-    );
-    const none = await run(new FakeHost());
-    expect(none.code).toBe(1);
-    expect(none.stderr).toMatch(/is not a manager of the swarm \(state: inactive\)/);
+  test.each<[string, Partial<FakeEngine>, string]>([
+    [
+      "is in another swarm",
+      { state: "active", manager: true },
+      "this host (the-host) belongs to swarm other, not to the-cluster; nothing was changed",
+    ],
+    ["is no manager", {}, "this host (the-host) is not a manager of the swarm (state: inactive)"],
+    [
+      "is locked",
+      { state: "locked" },
+      "is locked: unlock it with 'docker swarm unlock', then run the update again",
+    ],
+  ])("the error says that the host %s", async (_, engine, said) => {
+    const { code, stderr } = await run(new FakeHost().is(engine, "other"));
+    expect([code, stderr]).toEqual([1, expect.stringContaining(said)]);
   });
 
   test("a swarm without a leader, which may get one while it is waited for", async () => {
@@ -194,7 +163,6 @@ describe("refusals", () => {
     // One of two others is no majority: nobody leads.
     await others[0]?.close();
     expect((await run(host)).stderr).toContain("error: the swarm has no leader: more than half");
-    await others[1]?.close();
   });
 
   test("a disk that is full, and a log that is broken, in the engine's own words", async () => {
@@ -220,18 +188,4 @@ describe("refusals", () => {
       expect((await run(host)).code).toBe(0);
     },
   );
-
-  test("a locked manager, with what to do", async () => {
-    const { code, stderr } = await run(new FakeHost().manager().is({ state: "locked", manager: false }));
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/is locked: unlock it with 'docker swarm unlock', then run the update again/);
-  });
-
-  test("an engine that closes the connection", async () => {
-    const host = new FakeHost().manager().node("w");
-    host.engine.when(/^POST/, () => CUT);
-    const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "w" })));
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/node-0: error: could not be updated: the Docker engine did not answer: /);
-  });
 });

@@ -8,12 +8,18 @@ import type { FakeStorage } from "./fake-storage";
 
 const MARK = "root/swarm/digitalocean-swarm-restoring";
 
-/** Makes a host in no swarm, and a bucket with the backup of another's. Its engine knows what is in the backup. */
+/** The objects that another manager's backup has put into a bucket. They are made once. */
+let backups: FakeStorage["objects"] | undefined;
+
+/** Makes a host in no swarm, and a bucket with that backup. Its engine knows what is in the backup. */
 async function fresh(): Promise<{ host: FakeHost; storage: FakeStorage }> {
-  const old = await manager({ "a-leader": "reachable", "z-node": "reachable" });
-  await take(old.host, old.storage);
+  if (!backups) {
+    const old = await manager({ "a-leader": "reachable", "z-node": "reachable" });
+    await take(old.host, old.storage);
+    backups = old.storage.objects;
+  }
   const { host, storage } = await backupHost();
-  for (const [key, content] of old.storage.objects) storage.objects.set(key, content);
+  for (const [key, content] of backups) storage.objects.set(key, content);
   const labels = {
     "digitalocean-swarm.node": "manager-2",
     "digitalocean-swarm.backup": "then",
@@ -92,7 +98,7 @@ test("a bucket without a backup is an error, and no new swarm is initialised", a
   expect(host.engine.changes).toEqual([]);
 });
 
-test("a backup that is named is the one", async () => {
+test("the backup that the program names is fetched", async () => {
   const { host, storage } = await fresh();
   const { stderr } = await bootstrap(host, storage, { BACKUP: "elsewhere/x" });
   expect(stderr).toMatch(/refused GET \/the-bucket\/elsewhere\/x, or did not answer: 404/);

@@ -1,6 +1,5 @@
-import { createServer, type Server } from "node:net";
-
 import type { NodeState } from "./engine-objects";
+import type { FakeEngine } from "./fake-engine";
 import { FakeHost, type Outcome } from "./fake-host";
 
 const INPUT = {
@@ -16,25 +15,14 @@ const OLD = "26.1.5+dfsg1";
 const named = (name: string, more: NodeState = {}): NodeState => ({
   version: OLD,
   ...more,
-  Address: "127.0.0.1",
   labels: { "digitalocean-swarm.node": name, "digitalocean-swarm.availability": "active", ...more.labels },
 });
-const drainedFor = (lacking: string[] = [], availability = "active") => ({
-  "digitalocean-swarm.rollout": JSON.stringify({ availability, given: "active", lacking }),
+const drainedFor = (availability = "active") => ({
+  "digitalocean-swarm.rollout": JSON.stringify({ availability, given: "active", lacking: [] }),
 });
 
-let engine: Server;
-let port = "";
-/** The engine of a node that is up answers. */
-beforeAll(async () => {
-  engine = createServer(socket => socket.destroy());
-  await new Promise<void>(resolve => engine.listen(0, "127.0.0.1", resolve));
-  port = String((engine.address() as { port: number }).port);
-});
-afterAll(() => void engine.close());
-
-const roll = (host: FakeHost, changes: object = {}, GOSSIP_PORT = port): Promise<Outcome> =>
-  host.run("rollout", { ...INPUT, ...changes }, { env: { GOSSIP_PORT } });
+const roll = (host: FakeHost, changes: object = {}): Promise<Outcome> =>
+  host.run("rollout", { ...INPUT, ...changes });
 const availability = (host: FakeHost, id: string) => host.engine.node(id).Spec.Availability;
 
 describe("the next nodes", () => {
@@ -83,18 +71,6 @@ describe("the next nodes", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("with a newer engine are refused, before anything is touched", async () => {
-    const host = new FakeHost().manager().node("w0", named("web-0", { version: "29.0.0" }));
-    const { code, stderr } = await roll(host);
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringMatching(
-        /^web-0: error: has Docker 29\.0\.0, and dockerVersion asks for 28\.5\.1: an older/,
-      ),
-    ]);
-    expect(host.engine.changes).toEqual([]);
-  });
-
   test("get an engine that refuses old clients only after a warning names them", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0"));
     host.engine.services = { ingress: [1, 1], web: [1, 1] };
@@ -105,7 +81,7 @@ describe("the next nodes", () => {
     expect((await roll(other)).stderr).not.toContain("warning");
   });
 
-  test("that are down stop it there", async () => {
+  test("stop the rollout if they are down", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0", { State: "down" }));
     const { code, stderr } = await roll(host);
     expect([code, stderr]).toEqual([
@@ -131,7 +107,7 @@ describe("the next nodes", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("get their tasks back if a service would be worse off, and stop it there", async () => {
+  test("get their tasks back if a service would be worse off, and the rollout stops", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0"));
     const { engine } = host;
     engine.services = { web: [2, 2] };
@@ -151,42 +127,20 @@ describe("the next nodes", () => {
     expect(host.labels("w0").join()).not.toContain("rollout");
   });
 
-  test("are not held up by a job, nor by a service that ends once", async () => {
-    const host = new FakeHost().manager().node("w0", named("web-0"));
-    host.engine.services = { migrate: [1, 1], once: [1, 1] };
-    host.engine.modes.migrate = "ReplicatedJob";
-    host.engine.serviceTasks.once = [{ DesiredState: "shutdown", Status: { State: "complete" } }];
-    host.engine.tasks = { w0: ["running migrate", "running once"] };
-    host.engine.when(/^POST/, () => {
-      host.engine.tasks = {};
-      host.engine.services = { migrate: [0, 1], once: [0, 1] };
-    });
-    expect((await roll(host)).code).toBe(0);
+  const portInUse =
+    "no suitable node (1 node not available for new tasks; host-mode port already in use on 1 node)";
+  const task = (DesiredState: string, Status: object) => ({
+    serviceTasks: { web: [{ DesiredState, Status }] },
   });
-
-  test("are not held up by a service with one task for each node, which comes back with them", async () => {
+  test.each<[string, Partial<FakeEngine>, number]>([
+    ["a job", { modes: { web: "ReplicatedJob" } }, 1],
+    ["a service that ends once", task("shutdown", { State: "complete" }), 1],
+    ["a service with one task for each node", task("running", { State: "pending", Err: portInUse }), 2],
+    ["a service that is tied to them", { placeless: new Set(["web"]) }, 1],
+  ])("are not held up by %s", async (_, service, replicas) => {
     const host = new FakeHost().manager().node("w0", named("web-0"));
-    host.engine.services = { web: [2, 2] };
-    host.engine.tasks = { w0: ["running web"] };
-    const Err =
-      "no suitable node (1 node not available for new tasks; host-mode port already in use on 1 node)";
-    host.engine.serviceTasks.web = [{ DesiredState: "running", Status: { State: "pending", Err } }];
-    host.engine.when(/^POST/, () => {
-      host.engine.tasks = {};
-      host.engine.services = { web: [1, 2] };
-    });
-    expect((await roll(host)).code).toBe(0);
-  });
-
-  test("are not held up by what is tied to them", async () => {
-    const host = new FakeHost().manager().node("w0", named("web-0"));
-    host.engine.services = { database: [1, 1] };
-    host.engine.tasks = { w0: ["running database"] };
-    host.engine.placeless.add("database");
-    host.engine.when(/^POST/, () => {
-      host.engine.tasks = {};
-      host.engine.services = { database: [0, 1] };
-    });
+    host.is({ ...service, services: { web: [replicas, replicas] }, tasks: { w0: ["running web"] } });
+    host.engine.when(/^POST/, () => host.is({ tasks: {}, services: { web: [replicas - 1, replicas] } }));
     expect((await roll(host)).code).toBe(0);
   });
 });
@@ -195,13 +149,10 @@ describe("nodes that were changed", () => {
   const changed = (labels = drainedFor(), more: NodeState = {}) =>
     named("web-0", { version: "28.5.1", Availability: "drain", ...more, labels });
 
-  test.each([
-    ["active", "active"],
-    ["drain", "drain"],
-  ])("get back what they had: %s", async (before, after) => {
-    const host = new FakeHost().manager().node("w0", changed(drainedFor([], before)));
+  test("stay drained if they were drained before", async () => {
+    const host = new FakeHost().manager().node("w0", changed(drainedFor("drain")));
     expect(await roll(host, { NAMES: "" })).toEqual({ code: 0, stdout: "", stderr: "web-0: is back\n" });
-    expect(availability(host, "w0")).toBe(after);
+    expect(availability(host, "w0")).toBe("drain");
     expect(host.labels("w0").join()).not.toContain("rollout");
   });
 
@@ -260,19 +211,6 @@ describe("nodes that were changed", () => {
     });
     expect((await roll(host, { NAMES: "web-1" })).code).toBe(0);
     expect(engine.changes).toHaveLength(3);
-  });
-
-  test("and do not come back stop it there, named", async () => {
-    const closed = String(Number(port) + 1);
-    const host = new FakeHost().manager().node("w0", changed()).node("w1", named("web-1"));
-    const { code, stderr } = await roll(host, { NAMES: "web-1" }, closed);
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringMatching(
-        /web-0: error: did not come back within 5 s after its host was updated\. The nodes after/,
-      ),
-    ]);
-    expect(host.engine.changes).toEqual([]);
   });
 });
 

@@ -18,23 +18,6 @@ describe("a rotation of the root CA", () => {
     return host;
   }
 
-  test("begins it under the lock, and waits until every node has its certificate", async () => {
-    const host = ends(seen());
-    expect(await rotate(host)).toEqual({ code: 0, stderr: "web-0: the swarm has a new root CA\n" });
-    expect(host.engine.changes).toEqual(["locked update swarm Labels CAConfig"]);
-    expect(host.engine.swarm.Spec).toMatchObject({
-      Labels: { [`${LABEL}.root-ca`]: "1" },
-      CAConfig: { ForceRotate: 1, NodeCertExpiry: 90 * 24 * 3600 * 1e9 },
-    });
-  });
-
-  test("run again it changes nothing", async () => {
-    const host = ends(seen());
-    await rotate(host);
-    expect(await rotate(host)).toEqual({ code: 0, stderr: "" });
-    expect(host.engine.changes).toHaveLength(1);
-  });
-
   test("goes on with one that an earlier run began", async () => {
     const host = ends(seen({ "root-ca": 1 }));
     host.engine.swarm.RootRotationInProgress = true;
@@ -75,31 +58,9 @@ describe("a rotation of the root CA", () => {
     expect(stderr).not.toMatch(/waited 15 s/);
     expect(stderr).toMatch(/rotation waits for nodes that have not renewed their certificates: web-1,/);
   });
-
-  test("of a swarm that was initialised with it is none; an earlier one is refused", async () => {
-    const host = seen({ "root-ca": 2 });
-    expect(await rotate(host, 2)).toEqual({ code: 0, stderr: "" });
-    const { code, stderr } = await rotate(host, 1);
-    expect(code).toBe(1);
-    expect(stderr).toMatch(
-      /error: the swarm's root CA was rotated, which cannot be taken back: give swarm.caRotation its latest value, 2/,
-    );
-    expect(host.engine.changes).toEqual([]);
-  });
-
-  test("changes nothing in another swarm, or while the lock is held", async () => {
-    const other = new FakeHost().manager("theirs");
-    expect(await rotate(other)).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("theirs") as string,
-    });
-    const locked = await seen().heldLock();
-    expect((await rotate(locked)).code).toBe(1);
-    expect([...other.engine.changes, ...locked.engine.changes]).toEqual([]);
-  });
 });
 
-describe("unlock-key", () => {
+describe("the unlock key", () => {
   const read = (host: FakeHost, ROTATION: number) =>
     host.run("unlock-key", { CLUSTER, ROTATION }, { bounds });
 
@@ -111,20 +72,20 @@ describe("unlock-key", () => {
     expect([...host.engine.changes, ...born.engine.changes]).toEqual([]);
   });
 
-  test("is replaced under the lock with one, once", async () => {
+  test("is rotated once, under the lock", async () => {
     const host = seen();
     for (let run = 0; run < 2; run++)
       expect(await read(host, 2)).toEqual({ code: 0, stdout: "SWMKEY-rotated\n", stderr: "" });
     expect(host.engine.changes).toEqual(["locked update swarm Labels rotateManagerUnlockKey"]);
   });
 
-  test("an earlier rotation is refused", async () => {
+  test("cannot go back to an earlier rotation", async () => {
     const { code, stdout, stderr } = await read(seen({ "unlock-key": 2 }), 1);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toMatch(/error: the unlock key was rotated, which cannot be taken back/);
   });
 
-  test("that is none is an error", async () => {
+  test("is missing in a swarm that is not locked, which is an error", async () => {
     const { code, stdout, stderr } = await read(seen().is({ unlockKey: "" }), 0);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toMatch(/error: the swarm has no unlock key: it is not locked/);

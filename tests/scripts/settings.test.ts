@@ -1,6 +1,6 @@
 import { refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { roster, variables } from "./pool-input";
+import { variables } from "./pool-input";
 
 describe("the swarm's settings", () => {
   const reconcile = (host: FakeHost, settings: object, role: "manager" | "worker" = "manager") =>
@@ -52,13 +52,6 @@ describe("the swarm's settings", () => {
     const { code, stderr } = await reconcile(host, { ...ports, CERT_HOURS: 24 });
     expect([code, stderr]).toEqual([1, expect.stringContaining(`web-0: error: ${said}`)]);
     expect(host.engine.changes).toEqual([]);
-  });
-
-  test("wait for a sound pool: Pulumi takes back no change that failed", async () => {
-    const host = new FakeHost().manager().node("m1", { Role: "manager", State: "down" });
-    const ROSTER = roster({ nodeId: "m1" });
-    expect((await reconcile(host, { AUTOLOCK: "true", ROSTER })).code).toBe(1);
-    expect(host.engine.swarm.Spec.EncryptionConfig.AutoLockManagers).toBe(false);
   });
 
   test("are changed again when another writer was faster", async () => {

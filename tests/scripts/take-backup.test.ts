@@ -5,7 +5,7 @@ import { OUT_OF_SEQUENCE } from "./engine-objects";
 import type { FakeHost } from "./fake-host";
 
 const HEALTHY = { "a-leader": "reachable", "z-node": "reachable" } as const;
-/** In which state the engine is by now. */
+/** Returns the state of the engine's process. */
 const engineState = (host: FakeHost) =>
   /State:\s+(\w)/.exec(readFileSync(`/proc/${host.read("engine-pid")}/status`, "utf8"))?.[1];
 
@@ -89,7 +89,7 @@ test("if copying takes too long, the engine goes on before the other nodes give 
   const { host, storage } = await manager(HEALTHY);
   host.write(
     "bin/cp",
-    '#!/bin/bash\nwhile grep -q "State:.T" "/proc/$(<"$FAKE/engine-pid")/status"; do :; done\n',
+    '#!/bin/bash\nwhile grep -q "State:.T" "/proc/$(<"$FAKE/engine-pid")/status"; do command sleep 0.1; done\n',
   );
   const { code, stderr } = await take(host, storage);
   expect(code).toBe(1);

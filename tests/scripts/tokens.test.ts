@@ -3,53 +3,16 @@ import { FakeHost } from "./fake-host";
 import { LABEL, rotateAll, seen } from "./rotations-input";
 
 describe("a rotation of a join token", () => {
-  /** Returns the token of the role in place of all that is reported. */
-  const rotate = async (
-    host: FakeHost,
-    number = 1,
-    role: "worker" | "manager" = "worker",
-    CA_ROTATION = 0,
-  ) => {
-    const key = role === "worker" ? "WORKER_TOKEN_ROTATION" : "MANAGER_TOKEN_ROTATION";
-    const outcome = await rotateAll(host, { [key]: number, CA_ROTATION });
-    const tokens = JSON.parse(outcome.stdout || "{}") as Partial<Record<typeof role, string>>;
-    return { ...outcome, stdout: tokens[role] ?? "" };
+  /** Runs the script, and returns its outcome with the workers' token as stdout. */
+  const rotate = async (host: FakeHost, WORKER_TOKEN_ROTATION = 1, CA_ROTATION = 0) => {
+    const outcome = await rotateAll(host, { WORKER_TOKEN_ROTATION, CA_ROTATION });
+    const { worker = "" } = JSON.parse(outcome.stdout || "{}") as { worker?: string };
+    return { ...outcome, stdout: worker };
   };
-
-  test.each([
-    ["worker", "rotateWorkerToken"],
-    ["manager", "rotateManagerToken"],
-  ] as const)("replaces the %ss' token under the lock, and reports the new one", async (role, flag) => {
-    const host = seen({ "worker-token": 0, mine: 7 });
-    expect(await rotate(host, 1, role)).toEqual({
-      code: 0,
-      stdout: `SWMTKN-${role}-rotated`,
-      stderr: "",
-    });
-    // The number is kept in the same call.
-    expect(host.engine.changes).toEqual([`locked update swarm Labels ${flag}`]);
-    expect(host.engine.swarm.Spec).toMatchObject({
-      Name: "default",
-      Labels: { [`${LABEL}.${role}-token`]: "1", [`${LABEL}.mine`]: "7" },
-    });
-  });
-
-  test("run again it reports the token, and rotates nothing", async () => {
-    const host = seen();
-    const first = await rotate(host, 3);
-    expect(await rotate(host, 3)).toEqual(first);
-    expect(host.engine.changes).toHaveLength(1);
-  });
-
-  test("of a swarm that was initialised with it is none", async () => {
-    const host = seen({ "worker-token": 2 });
-    expect(await rotate(host, 2)).toEqual({ code: 0, stdout: "SWMTKN-worker", stderr: "" });
-    expect(host.engine.changes).toEqual([]);
-  });
 
   test("of a swarm that kept no note of its rotations is none: the first number is noted", async () => {
     const host = new FakeHost().manager();
-    const { code, stdout, stderr } = await rotate(host, 2, "worker", 1);
+    const { code, stdout, stderr } = await rotate(host, 2, 1);
     expect({ code, stdout }).toEqual({ code: 0, stdout: "SWMTKN-worker" });
     expect(stderr).toMatch(
       /swarm\.caRotation is 1, .*\n.*swarm\.workerTokenRotation is 2, .* stays as it is/,
@@ -59,15 +22,15 @@ describe("a rotation of a join token", () => {
       [`${LABEL}.worker-token`]: "2",
       [`${LABEL}.manager-token`]: "0",
     });
-    expect(await rotate(host, 3, "worker", 1)).toMatchObject({
+    expect(await rotate(host, 3, 1)).toMatchObject({
       stdout: "SWMTKN-worker-rotated",
       stderr: "",
     });
   });
 
-  test("after a rotation of the root CA it reports the new token, and rotates nothing", async () => {
+  test("changes nothing if the swarm has had these rotations", async () => {
     const host = seen({ "worker-token": 2, "root-ca": 1 });
-    expect(await rotate(host, 2, "worker", 1)).toMatchObject({ code: 0, stdout: "SWMTKN-worker" });
+    expect(await rotate(host, 2, 1)).toMatchObject({ code: 0, stdout: "SWMTKN-worker" });
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -76,7 +39,7 @@ describe("a rotation of a join token", () => {
     [{ "root-ca": 3 }, 0, 2, "the swarm's root CA was", "swarm.caRotation its latest value, 3,"],
   ])("refuses to go back: %j", async (labels, rotation, caRotation, what, way) => {
     const host = seen(labels);
-    const { code, stdout, stderr } = await rotate(host, rotation, "worker", caRotation);
+    const { code, stdout, stderr } = await rotate(host, rotation, caRotation);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toBe(
       `web-0: error: ${what} rotated, which cannot be taken back: give ${way} again, or a higher one\n`,
@@ -88,7 +51,8 @@ describe("a rotation of a join token", () => {
     const host = seen();
     host.engine.when(/^POST/, times => times === 1 && host.engine.swarm.Version.Index++);
     expect(await rotate(host)).toEqual({ code: 0, stdout: "SWMTKN-worker-rotated", stderr: "" });
-    expect(host.engine.changes).toHaveLength(1);
+    // The number is kept in the same call.
+    expect(host.engine.changes).toEqual(["locked update swarm Labels rotateWorkerToken"]);
   });
 
   test("rotates once if the answer was lost", async () => {

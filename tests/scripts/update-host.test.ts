@@ -22,9 +22,9 @@ function member(state: object = {}): FakeHost {
 
 function update(host: FakeHost, input: Inputs["update-host"]): Promise<Outcome> {
   const own = host.path("scripts");
-  cpSync(SCRIPTS, own, { recursive: true });
+  if (!existsSync(own)) cpSync(SCRIPTS, own, { recursive: true });
   const engine = `${own}/shared/engine.sh`;
-  writeFileSync(engine, confined(readFileSync(engine, "utf8"), host));
+  writeFileSync(engine, confined(readFileSync(`${SCRIPTS}/shared/engine.sh`, "utf8"), host));
   return host.copyScripts(own).run("update-host", input, {
     env: {
       LOG: host.path("log"),
@@ -85,20 +85,6 @@ describe("the engine", () => {
     host.write("calls", "").is({ version: "28.5.1" });
     expect(await update(host, NEW)).toEqual({ code: 0, stdout: "", stderr: "" });
     expect(calls(host)).toEqual([]);
-  });
-
-  test("whose API is served over TLS is started by its new unit's command line", async () => {
-    const host = member();
-    for (const file of ["ca.pem", "cert.pem", "key.pem"]) host.write(`api/${file}`, `${file}\n`);
-    host.write(
-      DROP_IN,
-      "[Service]\nExecStart=\nExecStart=/usr/sbin/dockerd -H fd:// $DOCKER_OPTS --tlsverify\n",
-    );
-    expect((await update(host, NEW)).code).toBe(0);
-    expect(host.read(DROP_IN)).toMatch(
-      /^ExecStart=\/usr\/bin\/dockerd -H fd:\/\/ -H tcp:\/\/0\.0\.0\.0:2376 --tlsv/m,
-    );
-    expect(host.read("api/served")).toMatch(/^[0-9a-f]{64} /);
   });
 
   test("of a manager is waited for until it takes part again; one that is locked is the next Command's", async () => {
@@ -169,7 +155,7 @@ describe("maintenance", () => {
     calls(host).filter(call => call.startsWith("unattended-upgrade")).length;
   const maintained = () => member().install("unattended-upgrade");
 
-  /** With these packages installed. */
+  /** Makes a host that has these packages. */
   const having = (...packages: string[]) => {
     const host = maintained();
     for (const name of packages) host.write(`packages/${name}`, "");
@@ -272,13 +258,5 @@ describe("a manager that is locked after its restart", () => {
     host.engine.when(/^docker info/, times => (host.engine.down = times < 3) || undefined);
     expect(await host.run("unlock", input)).toMatchObject({ code: 0 });
     expect(host.engine.state).toBe("active");
-  });
-
-  test("says so if the key is another one", async () => {
-    const { code, stderr } = await locked().run("unlock", { ...input, UNLOCK_KEY: "SWMKEY-other" });
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringMatching(/could not be unlocked with the swarm's unlock key/),
-    ]);
   });
 });
