@@ -167,14 +167,14 @@ describe("backups", () => {
 });
 
 test.each([
-  ["docker-api", { UNLOCK_KEY: "" }],
-  ["backup", {}],
-])("while it is off, a change runs %s.sh to turn it off, with no secret", async (script, more) => {
+  ["docker-api", { UNLOCK_KEY: "" }, true],
+  ["backup", {}, false],
+])("while %s is not asked for, a change runs its script to turn it off", async (script, more, isHidden) => {
   const world = await sharedCluster();
   for (const node of ["manager-0", "manager-1", "manager-2"]) {
     const { name, inputs, secrets } = world.get(`demo-${node}-${script}`);
     expect(inputs.update).toMatch(new RegExp(` timeout 600 bash ${script}\\.sh ${node}$`));
     expect(sentTo(world, name)).toEqual({ WANTED: "off", CHANGE: "demo-managers-settings-id", ...more });
-    expect(secrets).not.toContain("stdin");
+    expect(secrets.includes("stdin")).toBe(isHidden);
   }
 });

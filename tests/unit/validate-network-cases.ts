@@ -81,6 +81,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
     ["too large", { vpc: { range: "10.0.0.0/15" } }, "vpc.range", "is a /15; DigitalOcean takes /16 to /28"],
     ["too small", { vpc: { range: "10.0.0.0/29" } }, "vpc.range", "is a /29; DigitalOcean takes /16 to /28"],
     ["a public one", { vpc: { range: "192.0.2.0/24" } }, "vpc.range", /is not private \(RFC 1918/],
+    ["half a private one", { vpc: { range: "172.32.0.0/16" } }, "vpc.range", /is not private/],
     ["host bits", { vpc: { range: "10.0.0.1/20" } }, "vpc.range", /has host bits set/],
     [
       "one that is reserved",
