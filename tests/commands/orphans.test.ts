@@ -39,7 +39,7 @@ test("a droplet with the cluster's tag that no state knows is an orphan; one tha
   );
 });
 
-test("a stack without a cluster is no stack without orphans", async () => {
+test("a stack without a cluster is an error", async () => {
   await expect(findOrphans(api, resourcesOf('{"version":3,"deployment":{}}'))).rejects.toThrow(
     "has no cluster",
   );

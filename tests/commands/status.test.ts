@@ -138,7 +138,7 @@ test("a backup is missed from the moment on by which it is due", () => {
   expect(missed(1)).toEqual(["two turns of the backups' schedule went by without a backup: none is known"]);
 });
 
-test("a service that has done its work is nothing wrong; one that failed last, or that is to run for ever, is", () => {
+test("a service that has ended is a finding only if it failed last, or is to run for ever", () => {
   const wrong = (Condition: "any" | "on-failure" | "none", ...ended: EngineTask[]) => {
     const { Spec, ...rest } = service("migration", 0, 1);
     const once = { ...rest, Spec: { ...Spec, TaskTemplate: { RestartPolicy: { Condition } } } };
@@ -231,7 +231,7 @@ One thing is wrong:
   );
 });
 
-test("nodes of one engine whose containerd differs are told of", () => {
+test("the report says if nodes of one engine have different builds of containerd", () => {
   const built = (ID: string) => ({
     ...HOST,
     engine: { ServerVersion: "28.5.2", ContainerdCommit: { ID } },

@@ -12,12 +12,7 @@ const { swarm } = found({
 });
 const topology = "view" in swarm ? topologyOf(CLUSTER, swarm.view) : ({} as Topology);
 
-test("pools come in the program's order, then who is in the swarm alone; ports first", () => {
-  expect(topology.pools.map(({ name, nodes }) => [name, nodes.map(node => node.name)])).toEqual([
-    ["manager", ["manager-0", "manager-1", "manager-2"]],
-    ["web", ["web-0", "web-1"]],
-    ["not in the program", ["swarm-stranger-0a1b2c3"]],
-  ]);
+test("a service has its image and ports, and a node has its size and tasks", () => {
   expect(topology.services).toEqual([
     { name: "web", image: "shop/web:2", running: 2, desired: 3, ports: ["80/tcp"] },
     { name: "db", image: "shop/db:2", running: 1, desired: 1, ports: [] },

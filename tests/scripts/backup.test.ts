@@ -28,7 +28,7 @@ test("backups are taken on the schedule, and root alone can read the credentials
   expect(systemctl(here).at(-1)).toBe("systemctl restart digitalocean-swarm-backup.timer");
 });
 
-test("the timer's time is since when its schedule holds", async () => {
+test("the timer's file is written only if its schedule changes", async () => {
   const here = host();
   await run(here);
   const changed = () => statSync(here.path(TIMER)).mtimeMs;
@@ -39,7 +39,7 @@ test("the timer's time is since when its schedule holds", async () => {
   expect(changed()).toBeGreaterThan(1000);
 });
 
-test("turned off, nothing of them is left; if there were none, nothing is done", async () => {
+test("nothing is left of backups that are turned off, and a second run does nothing", async () => {
   const here = host();
   await run(here);
   expect(await run(here, OFF)).toMatchObject({ code: 0 });
@@ -83,7 +83,7 @@ describe("a host without age", () => {
     expect(stderr).toMatch(/error: age, .* could not be installed: E: Unable to locate package age \n$/);
   });
 
-  test("and without apt says what to install", async () => {
+  test("says what to install if it has no apt", async () => {
     expect((await run(host().uninstall("age"))).stderr).toMatch(/error: there is no age, .*: install it/);
   });
 });

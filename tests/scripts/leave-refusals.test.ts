@@ -73,9 +73,7 @@ describe("refusals", () => {
   test("nothing is removed while another change holds the lock", async () => {
     const host = await new FakeHost().manager().node("gone").heldLock();
     expect(await refused(host)).toMatch(/other membership changes have held/);
-    expect(host.engine.changes).toEqual(
-      ["update gone Availability=pause Labels"].map(step => `locked ${step}`),
-    );
+    expect(host.engine.changes).toEqual(["locked update gone Availability=pause Labels"]);
   });
 
   test("a removal that is refused keeps the engine's words", async () => {

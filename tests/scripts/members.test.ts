@@ -14,7 +14,7 @@ const swarm = () =>
     .node("m1", { Role: "manager", Hostname: "swarm-manager-1-b2" })
     .node("w0", { Hostname: "swarm-web-0-c3", labels: { tier: "web", "digitalocean-swarm.node": "web-0" } });
 
-test("all nodes are listed, each with what it is by now: who is to be a manager and is none is a worker", async () => {
+test("all nodes are listed with their roles, and a node whose promotion has not ended is a worker", async () => {
   const host = swarm();
   const { code, stdout, stderr } = await host.run("members", VARIABLES);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });

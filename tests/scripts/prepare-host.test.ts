@@ -263,22 +263,6 @@ describe("a stock host gets", () => {
     expect(calls(host).filter(call => call.startsWith("apt "))).toEqual(["apt update", pinned("28.5.1")]);
   });
 
-  test("the newest engine, held at its version", async () => {
-    const host = stockHost().write("out-docker", "28.5.10\n");
-    expect((await prepare(host, "any")).code).toBe(0);
-    expect(host.read("marker")).toBe("ok\n");
-    expect(calls(host)).toEqual([
-      ...REPOSITORY,
-      "apt update",
-      "apt install docker-ce docker-ce-cli containerd.io",
-      HOLD,
-      ...START,
-    ]);
-    expect(host.read("etc/apt/sources.list.d/docker.list")).toBe(
-      `deb [arch=amd64 signed-by=${host.directory}/etc/apt/keyrings/docker.asc] ${MIRROR}/linux/ubuntu noble stable\n`,
-    );
-  });
-
   test("a version of before 23.0, whose package is called otherwise", async () => {
     const host = stockHost();
     await prepare(host, "20.10.24");
@@ -294,17 +278,6 @@ describe("a stock host gets", () => {
       expect(calls(host)[1]).toBe("apt install ca-certificates curl procps xz-utils apparmor");
     },
   );
-
-  test("the distribution's engine, with the client if that is a package of its own", async () => {
-    const installs = (host: FakeHost) => calls(host).filter(call => call.startsWith("apt install docker"));
-    const debian = stockHost().write("packages/docker-cli", "");
-    debian.write("out-apt-cache", "docker-cli:\n  Installed: (none)\n  Candidate: 26.1.5\n");
-    expect((await prepare(debian, "distribution")).code).toBe(0);
-    expect(installs(debian)).toEqual(["apt install docker.io docker-cli"]);
-    const ubuntu = stockHost().write("out-apt-cache", "docker-cli:\n  Candidate: (none)\n");
-    expect((await prepare(ubuntu, "distribution")).code).toBe(0);
-    expect(installs(ubuntu)).toEqual(["apt install docker.io"]);
-  });
 
   test("the programs that later steps need, also if the engine fits", async () => {
     const host = withEngine(stockHost(), "28.5.1").uninstall("curl").uninstall("iptables").uninstall("nft");

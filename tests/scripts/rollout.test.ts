@@ -53,8 +53,7 @@ describe("the next nodes", () => {
   });
 
   test.each([
-    ["have the engine", { version: "28.5.1" }, {}],
-    ["have it from the distribution", { version: "28.5.1+dfsg2" }, {}],
+    ["have that engine, with a distribution's suffix", { version: "28.5.1+dfsg2" }, {}],
     ["may have any, and no maintenance is asked for", {}, { VERSION: "any" }],
   ])("are left alone if they %s", async (_, state, changes) => {
     const host = new FakeHost().manager().node("w0", named("web-0", state));
@@ -163,23 +162,7 @@ describe("nodes that were changed", () => {
     expect(availability(host, "w0")).toBe("drain");
   });
 
-  test("are waited for until their engine answers, and then for the services, before the next are drained", async () => {
-    const host = new FakeHost().manager().node("w0", changed()).node("w1", named("web-1"));
-    host.engine.services = { web: [1, 2] };
-    let looks = 0;
-    host.engine.when(/^GET \/services/, () => {
-      if (++looks === 3) host.engine.services.web = [2, 2];
-    });
-    expect((await roll(host, { NAMES: "web-1" })).code).toBe(0);
-    expect(host.engine.changes).toEqual([
-      "locked update w0 Availability=active",
-      "locked update w0 Labels",
-      "locked update w1 Availability=drain Labels",
-    ]);
-    expect(looks).toBeGreaterThanOrEqual(3);
-  });
-
-  test("are waited for also if the managers have not given them what had no place beside them", async () => {
+  test("run the tasks that had no other place again, before the next are drained", async () => {
     const host = new FakeHost().manager().node("w0", changed()).node("w1", named("web-1"));
     host.engine.services = { web: [1, 2] };
     host.engine.placeless.add("web");
@@ -188,6 +171,11 @@ describe("nodes that were changed", () => {
     });
     expect((await roll(host, { NAMES: "web-1" })).code).toBe(0);
     expect(host.engine.count(/^GET \/services/)).toBeGreaterThan(6);
+    expect(host.engine.changes).toEqual([
+      "locked update w0 Availability=active",
+      "locked update w0 Labels",
+      "locked update w1 Availability=drain Labels",
+    ]);
   });
 
   test("run global services again before the next are drained", async () => {

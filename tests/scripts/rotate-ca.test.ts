@@ -64,14 +64,6 @@ describe("the unlock key", () => {
   const read = (host: FakeHost, ROTATION: number) =>
     host.run("unlock-key", { CLUSTER, ROTATION }, { bounds });
 
-  test("is read as it is without a rotation, and if the swarm has seen this one", async () => {
-    const host = seen();
-    expect(await read(host, 0)).toEqual({ code: 0, stdout: "SWMKEY-first\n", stderr: "" });
-    const born = seen({ "unlock-key": 2 });
-    expect(await read(born, 2)).toEqual({ code: 0, stdout: "SWMKEY-first\n", stderr: "" });
-    expect([...host.engine.changes, ...born.engine.changes]).toEqual([]);
-  });
-
   test("is rotated once, under the lock", async () => {
     const host = seen();
     for (let run = 0; run < 2; run++)

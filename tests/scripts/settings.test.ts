@@ -47,7 +47,7 @@ describe("the swarm's settings", () => {
   test.each([
     [{ LISTEN_PORT: 2400 }, "swarm.listenPort is 2400, and the swarm uses 2377, "],
     [{ DATA_PATH_PORT: 4800 }, "swarm.dataPathPort is 4800, and the swarm uses 4789, "],
-  ])("leave out its ports, which no running swarm changes: %j", async (ports, said) => {
+  ])("are refused with another port, which no running swarm can change: %j", async (ports, said) => {
     const host = new FakeHost().manager().node("m0", { Role: "manager", Reachability: "reachable" });
     const { code, stderr } = await reconcile(host, { ...ports, CERT_HOURS: 24 });
     expect([code, stderr]).toEqual([1, expect.stringContaining(`web-0: error: ${said}`)]);

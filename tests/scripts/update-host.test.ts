@@ -87,7 +87,7 @@ describe("the engine", () => {
     expect(calls(host)).toEqual([]);
   });
 
-  test("of a manager is waited for until it takes part again; one that is locked is the next Command's", async () => {
+  test("of a manager is waited for until it takes part again, unless it is locked: the next Command unlocks it", async () => {
     const manager = member({ manager: true }).node("this", { Role: "manager", Reachability: "unreachable" });
     let looks = 0;
     manager.engine.when(/^docker node ls --format/, () => {
@@ -183,14 +183,17 @@ describe("maintenance", () => {
       `${only} containerd runc docker.io docker-cli`,
       "runc\n",
     ],
-  ])("brings what unattended-upgrade leaves out of the engine of %j", async (packages, install, held) => {
-    const host = having(...packages).write("held", held);
-    expect((await update(host, SPRING)).code).toBe(0);
-    const all = calls(host);
-    expect(all[all.indexOf("unattended-upgrade --verbose") + 1]).toBe(install);
-    expect(all.at(-1)).toBe("systemctl restart docker.service");
-    expect(host.read("held")).toBe(packages.includes("runc") ? "runc\n" : "docker-ce\ncontainerd.io\n");
-  });
+  ])(
+    "upgrades the engine's packages that unattended-upgrade leaves out: %j",
+    async (packages, install, held) => {
+      const host = having(...packages).write("held", held);
+      expect((await update(host, SPRING)).code).toBe(0);
+      const all = calls(host);
+      expect(all[all.indexOf("unattended-upgrade --verbose") + 1]).toBe(install);
+      expect(all.at(-1)).toBe("systemctl restart docker.service");
+      expect(host.read("held")).toBe(packages.includes("runc") ? "runc\n" : "docker-ce\ncontainerd.io\n");
+    },
+  );
 
   test("has Docker's repository follow `dockerMirror`, and leaves the one that an image has in a file of its own", async () => {
     const host = having("docker-ce", "containerd.io");
