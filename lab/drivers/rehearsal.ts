@@ -103,8 +103,7 @@ export class RehearsalDriver implements Driver {
       timeout: LONGEST_RUN,
       maxBuffer: 1 << 28,
       stdin: "ignore",
-      // An SSH agent that has ended would be an error. None is needed, because the program brings its own key.
-      env: { SSH_AUTH_SOCK: undefined, ...options.env },
+      env: options.env,
     });
     child.all?.on("data", (chunk: Buffer) => options.onOutput?.(chunk.toString()));
     const end = () => void child.kill("SIGKILL");

@@ -1,12 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { readdirSync } from "node:fs";
-import { connect } from "node:net";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
-import { type Client, utils } from "ssh2";
+import type { Client } from "ssh2";
 
 import { messageOf } from "../engine/errors";
 import { execute, login, NO_STATUS, type SshTarget } from "../ssh";
@@ -15,11 +13,10 @@ import { type Handler, type Props, text } from "./entry";
 /** Receives the output of a Command, line by line. */
 export type Tell = (resource: string, line: string) => void;
 
-interface Connection extends Omit<SshTarget, "user" | "proxy"> {
+interface Connection extends Omit<SshTarget, "user"> {
   readonly user?: string;
   readonly dialErrorLimit?: number;
   readonly perDialTimeout?: number;
-  readonly proxy?: Omit<SshTarget, "user"> & { readonly user?: string };
 }
 
 /** Handles `command:remote:Command`. */
@@ -69,12 +66,7 @@ async function copyFolder(client: Client, source: string, target: string): Promi
 }
 
 async function loggedIn<T>(inputs: Props, work: (client: Client) => Promise<T>): Promise<T> {
-  const connection = inputs.connection as Connection;
-  // The provider also checks keys and agent before it dials. More tries would not help against an error in them.
-  checkKey(connection);
-  if (connection.proxy) checkKey(connection.proxy);
-  await dialAgent();
-  const client = await dial(connection);
+  const client = await dial(inputs.connection as Connection);
   try {
     return await work(client);
   } finally {
@@ -100,36 +92,19 @@ const newId = (name: string) => `${name}${randomBytes(4).toString("hex")}`;
  * is half as long again, up to 5 s, as in the provider.
  */
 async function dial(connection: Connection): Promise<Client> {
-  const { dialErrorLimit: limit = 10, perDialTimeout = 15, user = "root", proxy } = connection;
-  const target = { ...connection, user, proxy: proxy && { ...proxy, user: proxy.user ?? "root" } };
+  const { dialErrorLimit: limit = 10, perDialTimeout = 15, user = "root" } = connection;
+  if (connection.proxy) throw new Error("the rehearsal connects through no bastion");
+  const target = { ...connection, user };
   for (let tries = 1, wait = 100; ; tries++, wait = Math.min(wait * 1.5, 5000)) {
     try {
       return await login(target, perDialTimeout * 1000);
     } catch (error) {
       if (limit > 0 && tries >= limit)
-        throw new Error(`${proxy ? "proxy: " : ""}after ${tries} failed attempts: ${messageOf(error)}`, {
+        throw new Error(`after ${tries} failed attempts: ${messageOf(error)}`, {
           cause: error,
         });
       await sleep(wait);
     }
-  }
-}
-
-function checkKey({ privateKey }: Pick<SshTarget, "privateKey">): void {
-  const parsed = privateKey === undefined ? undefined : utils.parseKey(privateKey);
-  if (parsed instanceof Error) throw new Error(`ssh: the private key cannot be read: ${parsed.message}`);
-}
-
-/** Connects to the SSH agent, if one is set. The agent is not needed, but the provider fails if it has ended. */
-async function dialAgent(path = process.env.SSH_AUTH_SOCK): Promise<void> {
-  if (!path) return;
-  const socket = connect(path);
-  try {
-    await once(socket, "connect");
-  } catch (error) {
-    throw new Error(`dial unix ${path}: ${messageOf(error)}`, { cause: error });
-  } finally {
-    socket.destroy();
   }
 }
 

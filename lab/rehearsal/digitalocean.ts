@@ -1,38 +1,23 @@
-import { type Action, type ApiClient, POLL_MS, RequestFailed } from "../client";
-import { messageOf } from "../engine/errors";
+import { type Action, type ApiClient, POLL_MS } from "../client";
 import { waitFor } from "../engine/wait";
 import { droplet } from "./droplet";
-import { type Handler, type Props, text, texts } from "./entry";
+import { type Handler, type Props, text } from "./entry";
 
 interface ReservedIp {
   readonly ip: string;
   readonly droplet: { readonly id: number } | null;
 }
 
-/** Returns the handlers for the resources of `@pulumi/digitalocean` that the program uses, by type. */
+/** Returns the handlers for the resources of `@pulumi/digitalocean` that a cluster of the core scenarios has, by type. */
 export function digitalOcean(api: ApiClient): Record<string, Handler> {
   return {
     "digitalocean:index/tag:Tag": tag(api),
-    "digitalocean:index/vpc:Vpc": vpc(api),
     "digitalocean:index/firewall:Firewall": firewall(api),
     "digitalocean:index/droplet:Droplet": droplet(api),
-    "digitalocean:index/volume:Volume": volume(api),
     "digitalocean:index/sshKey:SshKey": sshKey(api),
     "digitalocean:index/reservedIp:ReservedIp": reservedIp(api),
-    "digitalocean:index/projectResources:ProjectResources": projectResources(api),
     "digitalocean:index/reservedIpAssignment:ReservedIpAssignment": assignment(api),
   };
-}
-
-/**
- * Reads a resource that was just made, as the provider does. If it is not found yet, the creation fails: the resource
- * stays in the account, but nothing remembers it, and the next run makes another one. The provider does the same.
- */
-async function readNew(api: ApiClient, path: string): Promise<void> {
-  if ((await api.find(path)) === undefined)
-    throw new Error(
-      `expected non-empty ID for new state during Create: ${path} was not found just after it was made`,
-    );
 }
 
 const gone = (found: unknown): Props | undefined => (found === undefined ? undefined : {});
@@ -47,67 +32,6 @@ function tag(api: ApiClient): Handler {
     },
     delete: ({ id }) => api.call("DELETE", `tags/${id}`),
     read: async ({ id }) => gone(await api.find(`tags/${id}`)),
-  };
-}
-
-function vpc(api: ApiClient): Handler {
-  return {
-    replaceOn: ["region", "ipRange"],
-    autoName: true,
-    async create({ name, region, ipRange, description }) {
-      const body = { name, region, ip_range: ipRange, description };
-      const { vpc: made } = await api.call<{
-        vpc: { id: string; urn: string; ip_range: string; default: boolean };
-      }>("POST", "vpcs", body);
-      await readNew(api, `vpcs/${made.id}`);
-      const outputs = { vpcUrn: made.urn, ipRange: made.ip_range, default: made.default };
-      return { id: made.id, outputs };
-    },
-    async update({ id, outputs }, { name, description }) {
-      await api.call("PUT", `vpcs/${id}`, { name, description });
-      return outputs;
-    },
-    // The droplets of a VPC stay its members for a moment after they are gone.
-    async delete({ id, deleteSeconds = 120 }) {
-      const busy = (error: unknown) => error instanceof RequestFailed && [403, 409].includes(error.status);
-      let answer = "";
-      const wait = {
-        what: `vpc ${id} to be empty`,
-        timeoutMs: deleteSeconds * 1000,
-        intervalMs: POLL_MS,
-        // The answer says whether it is a default VPC or one with members.
-        advice: () => answer,
-      };
-      await waitFor(wait, () =>
-        api.call("DELETE", `vpcs/${id}`).catch((error: unknown) => {
-          if (!busy(error)) throw error;
-          answer = messageOf(error);
-          return undefined;
-        }),
-      );
-    },
-    read: async ({ id }) => gone(await api.find(`vpcs/${id}`)),
-  };
-}
-
-function volume(api: ApiClient): Handler {
-  return {
-    replaceOn: ["name", "region", "initialFilesystemType", "initialFilesystemLabel"],
-    autoName: true,
-    async create({ name, region, size, initialFilesystemType, initialFilesystemLabel }) {
-      const { volume: made } = await api.call<{ volume: { id: string } }>("POST", "volumes", {
-        ...{ name, region, size_gigabytes: size },
-        filesystem_type: initialFilesystemType,
-        filesystem_label: initialFilesystemLabel,
-      });
-      return { id: made.id, outputs: { volumeUrn: `do:volume:${made.id}` } };
-    },
-    async update({ id, outputs }, { size }) {
-      await api.act(`volumes/${id}`, { type: "resize", size_gigabytes: size });
-      return outputs;
-    },
-    delete: ({ id }) => api.call("DELETE", `volumes/${id}`),
-    read: async ({ id }) => gone(await api.find(`volumes/${id}`)),
   };
 }
 
@@ -175,40 +99,10 @@ function reservedIp(api: ApiClient): Handler {
     async create({ region }) {
       const made = await api.call<{ reserved_ip: ReservedIp }>("POST", "reserved_ips", { region });
       const ip = made.reserved_ip.ip;
-      await readNew(api, `reserved_ips/${ip}`);
       return { id: ip, outputs: { ipAddress: ip, reservedIpUrn: `do:reservedip:${ip}` } };
     },
     delete: ({ id }) => api.call("DELETE", `reserved_ips/${id}`),
     read: async ({ id }) => gone(await api.find(`reserved_ips/${id}`)),
-  };
-}
-
-/** Handles a project's resources. The program retains these when it removes them, so there is nothing to delete. */
-function projectResources(api: ApiClient): Handler {
-  const assign = (project: unknown, resources: readonly string[]) =>
-    api.call("POST", `projects/${String(project)}/resources`, { resources });
-  return {
-    replaceOn: ["project"],
-    async create({ project, resources }) {
-      await assign(project, texts(resources));
-      return { id: String(project), outputs: {} };
-    },
-    async update({ inputs: old, outputs }, { project, resources }) {
-      const [before, after] = [texts(old.resources), texts(resources)];
-      const leaving = before.filter(urn => !after.includes(urn));
-      const coming = after.filter(urn => !before.includes(urn));
-      if (leaving.length > 0) await assign("default", leaving);
-      if (coming.length > 0) await assign(project, coming);
-      return outputs;
-    },
-    async read({ id, inputs }) {
-      const path = `projects/${id}/resources?per_page=200`;
-      const found = await api.find<{ resources: { urn: string }[] }>(path);
-      if (!found) return undefined;
-      const there = new Set(found.resources.map(({ urn }) => urn));
-      const resources = texts(inputs.resources).filter(urn => there.has(urn));
-      return resources.length === texts(inputs.resources).length ? {} : { resources };
-    },
   };
 }
 

@@ -8,7 +8,6 @@ import { type Handler, type Props, text, texts } from "./entry";
 interface Droplet {
   readonly id: number;
   readonly status: string;
-  readonly size_slug: string;
   readonly vpc_uuid: string;
   readonly tags: readonly string[];
   readonly volume_ids: readonly string[];
@@ -21,11 +20,8 @@ interface Address {
 
 /** How many times in a row a new droplet may be missing before the provider gives it up. */
 const NOT_FOUND_CHECKS = 120;
-/**
- * In seconds: the provider's own limit for a whole deletion, its longest wait after the request, and its wait before
- * the request.
- */
-const DELETION = { whole: 60, afterwards: 60, before: 10 };
+/** How long the provider waits for a deleted droplet to be gone, in ms. */
+const DELETION_MS = 60_000;
 
 /** Handles `digitalocean:index/droplet:Droplet`. */
 export function droplet(api: ApiClient): Handler {
@@ -46,7 +42,6 @@ export function droplet(api: ApiClient): Handler {
         monitoring: inputs.monitoring ?? false,
         backups: inputs.backups ?? false,
         ipv6: inputs.ipv6 ?? false,
-        volumes: texts(inputs.volumeIds),
         with_droplet_agent: inputs.dropletAgent,
       });
       const id = String(made.droplet.id);
@@ -67,10 +62,9 @@ export function droplet(api: ApiClient): Handler {
       );
     },
     async update({ id, inputs: old, outputs }, inputs) {
+      if (old.size !== inputs.size || Boolean(old.backups) !== Boolean(inputs.backups))
+        throw new Error("the rehearsal changes only the name and the tags of a droplet");
       if (old.name !== inputs.name) await api.act(`droplets/${id}`, { type: "rename", name: inputs.name });
-      if (old.size !== inputs.size) await resize(api, id, inputs);
-      if ((old.backups ?? false) !== (inputs.backups ?? false))
-        await api.act(`droplets/${id}`, { type: inputs.backups ? "enable_backups" : "disable_backups" });
       const resources = [{ resource_id: id, resource_type: "droplet" }];
       for (const tag of missing(old.tags, inputs.tags))
         await api.call("DELETE", `tags/${tag}/resources`, { resources });
@@ -81,19 +75,16 @@ export function droplet(api: ApiClient): Handler {
       const now = await find(id);
       return now ? outputsOf(now) : outputs;
     },
-    async delete({ id, inputs, deleteSeconds = DELETION.whole }) {
-      if (inputs.gracefulShutdown && (await find(id))?.status === "active")
-        await api.act(`droplets/${id}`, { type: "shutdown" });
+    async delete({ id }) {
       let refusal = "";
       await api.call("DELETE", `droplets/${id}`).catch((error: unknown) => {
         // The provider fails if the droplet is gone. After any other refusal it waits, as if the deletion had begun.
         if (error instanceof RequestFailed && error.status === 404) throw error;
         refusal = messageOf(error);
       });
-      const longest = Math.min(DELETION.afterwards, deleteSeconds - DELETION.before);
       const wait = {
         what: `droplet ${id} to be gone`,
-        timeoutMs: longest * 1000,
+        timeoutMs: DELETION_MS,
         intervalMs: POLL_MS,
         advice: () => refusal,
       };
@@ -102,10 +93,7 @@ export function droplet(api: ApiClient): Handler {
     async read({ id, inputs }) {
       const now = await find(id);
       if (!now) return undefined;
-      const tags = isDeepStrictEqual([...now.tags].sort(), texts(inputs.tags).sort())
-        ? {}
-        : { tags: now.tags };
-      return { ...tags, ...(now.size_slug === inputs.size ? {} : { size: now.size_slug }) };
+      return isDeepStrictEqual([...now.tags].sort(), texts(inputs.tags).sort()) ? {} : { tags: now.tags };
     },
   };
 }
@@ -113,13 +101,6 @@ export function droplet(api: ApiClient): Handler {
 /** Converts an id to a number, as the API wants it. Other keys, such as slugs, stay as they are. */
 function number(key: string): string | number {
   return /^\d+$/.test(key) ? Number(key) : key;
-}
-
-/** Turns a droplet off, changes its size and turns it on again. The node reboots. */
-async function resize(api: ApiClient, id: string, inputs: Props): Promise<void> {
-  await api.act(`droplets/${id}`, { type: "power_off" });
-  await api.act(`droplets/${id}`, { type: "resize", size: inputs.size, disk: inputs.resizeDisk ?? true });
-  await api.act(`droplets/${id}`, { type: "power_on" });
 }
 
 function outputsOf(droplet: Droplet): Props {

@@ -25,8 +25,6 @@ export interface Entry {
   readonly replacedBy?: readonly string[];
   /** If this value changes, the resource is replaced. */
   readonly replacementTrigger?: string;
-  /** How long its deletion may take, in seconds (`customTimeouts.delete`). @default the provider's own limit */
-  readonly deleteSeconds?: number;
   /** Whether another resource has taken its place. It is then deleted when the program is done. */
   readonly replaced?: boolean;
 }
@@ -54,14 +52,6 @@ export interface Handler {
   readonly delete?: (old: Entry) => Promise<unknown>;
   /** Reads a resource. @returns The inputs that differ in reality (`{}` if none does), or `undefined` if the resource is gone. */
   readonly read?: (old: Entry) => Promise<Props | undefined>;
-}
-
-/** Returns the seconds of a duration such as `1h30m` or `90s`, as in `customTimeouts`, or `undefined` if there is none. */
-export function seconds(duration: string | undefined): number | undefined {
-  const units: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1 };
-  const parts = [...(duration ?? "").matchAll(/([\d.]+)([hms])/g)];
-  if (parts.length === 0) return undefined;
-  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (units[unit] ?? 0), 0);
 }
 
 /** Returns a value if it is a string, or else `undefined`. */

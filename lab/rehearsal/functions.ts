@@ -11,12 +11,6 @@ interface Vpc {
   readonly ip_range: string;
   readonly default: boolean;
 }
-interface Key {
-  readonly id: number;
-  readonly name: string;
-  readonly fingerprint: string;
-  readonly public_key: string;
-}
 interface Droplet {
   readonly tags: readonly string[];
   readonly vpc_uuid: string;
@@ -48,15 +42,6 @@ export function functions(api: ApiClient): Record<string, Function> {
         droplets: droplets
           .filter(droplet => texts(tags.values).some(tag => droplet.tags.includes(tag)))
           .map(({ vpc_uuid: vpcUuid, ...droplet }) => ({ ...droplet, vpcUuid })),
-      };
-    },
-    "digitalocean:index/getSshKeys:getSshKeys": async ({ filters }) => {
-      const wanted = (filters ?? []) as { key: "id" | "fingerprint"; values: unknown }[];
-      const keys = await api.list<Key>("account/keys", "ssh_keys");
-      return {
-        sshKeys: keys
-          .filter(key => wanted.every(({ key: field, values }) => texts(values).includes(String(key[field]))))
-          .map(({ public_key: publicKey, ...key }) => ({ ...key, publicKey })),
       };
     },
   };

@@ -9,7 +9,7 @@ import {
 } from "@pulumi/pulumi/proto/resource_pb";
 
 import { messageOf } from "../engine/errors";
-import { type Props, seconds } from "./entry";
+import type { Props } from "./entry";
 import type { StackOutputs } from "./journal";
 import type { Registration } from "./registration";
 import type { Stack } from "./stack";
@@ -97,7 +97,6 @@ function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Regis
       dependencies,
       secrets: request.getAdditionalsecretoutputsList(),
       deletedWith: request.getDeletedwith() || undefined,
-      deleteSeconds: seconds(request.getCustomtimeouts()?.getDelete()),
       ignoreChanges: request.getIgnorechangesList(),
       deleteBeforeReplace: request.getDeletebeforereplace(),
       // The provider's SDK adds paths such as `triggers[*]` for its own resources. They are left out.

@@ -19,8 +19,6 @@ export interface Registration {
   readonly replacementTrigger?: string;
   /** URNs of the resources that each input comes from. */
   readonly origins: Readonly<Record<string, readonly string[]>>;
-  /** How long its deletion may take, in seconds. */
-  readonly deleteSeconds?: number;
 }
 
 /** The answer that the program gets. In a preview, `id` is missing as long as it is unknown. */

@@ -132,7 +132,6 @@ export class Stack {
       autoNamed,
       dependencies: [...wanted.dependencies].sort(),
       ...(wanted.deletedWith ? { deletedWith: wanted.deletedWith } : {}),
-      ...(wanted.deleteSeconds ? { deleteSeconds: wanted.deleteSeconds } : {}),
       replacedBy: [...new Set(handler.replaceOn.flatMap(key => origins[key] ?? []))].sort(),
       ...(trigger === undefined ? {} : { replacementTrigger: trigger }),
     };

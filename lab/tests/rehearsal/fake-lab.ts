@@ -107,7 +107,6 @@ export class FakeLab {
     if (!thing) return undefined;
     if (kind === "reserved_ips" && method === "POST")
       thing.droplet = body.type === "assign" ? { id: body.droplet_id } : null;
-    if (body.type === "resize") thing.size_slug = body.size;
     return { actions: [], action: { id: 1, status: "completed" } };
   }
 
@@ -122,7 +121,6 @@ export class FakeLab {
       droplets: { status: "active", size_slug: body.size, networks: { v4 }, tags: body.tags },
       reserved_ips: { ip: id, droplet: null },
       keys: { fingerprint: "aa:bb" },
-      vpcs: { urn: `do:vpc:${number}` },
     };
     const thing: Json = { id, ...body, ...made[kind] };
     this.things.set(`${kind}/${String(id)}`, thing);

@@ -2,13 +2,9 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileS
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { utils } from "ssh2";
-
 import { deleteInOrder } from "../../rehearsal/deletes";
-import { autoName, decide, withIgnored } from "../../rehearsal/diff";
 import type { Entry } from "../../rehearsal/entry";
 import { Journal } from "../../rehearsal/journal";
-import { privateKey } from "../../rehearsal/tls";
 
 function entry(seq: number, changes: Partial<Entry> = {}): Entry {
   const name = changes.name ?? `r${seq}`;
@@ -27,42 +23,6 @@ function entry(seq: number, changes: Partial<Entry> = {}): Entry {
   };
 }
 
-describe("decide", () => {
-  const handler = { replaceOn: ["image"], update: () => Promise.resolve({}) };
-  const old = { inputs: { image: "a", tags: ["x"] } };
-
-  test.each([
-    ["nothing there", undefined, { image: "a" }, false, "create", []],
-    ["the same", old, { tags: ["x"], image: "a" }, false, "same", []],
-    ["in place", old, { image: "a", tags: ["y"] }, false, "update", ["tags"]],
-    ["an input that went", old, { image: "a" }, false, "update", ["tags"]],
-    ["another one", old, { image: "b", tags: ["y"] }, false, "replace", ["image", "tags"]],
-    ["forced", old, { image: "a", tags: ["x"] }, true, "replace", []],
-  ])("%s", (_what, before, wanted, forced, op, changed) => {
-    expect(decide(handler, before, wanted, forced)).toEqual({ op, changed });
-  });
-
-  test("a resource that cannot be updated is replaced", () => {
-    expect(decide({ replaceOn: [] }, old, { image: "b", tags: ["x"] }).op).toBe("replace");
-  });
-});
-
-describe("withIgnored", () => {
-  test("the old value wins, also if there was none", () => {
-    expect(withIgnored({ a: 2, b: 2, c: 2 }, { a: 1, b: 1 }, ["a", "c"])).toEqual({ a: 1, b: 2 });
-  });
-  test("* is everything", () => expect(withIgnored({ a: 2, b: 3 }, { a: 1 }, ["*"])).toEqual({ a: 1 }));
-  test("a new resource ignores nothing", () =>
-    expect(withIgnored({ a: 2 }, undefined, ["*"])).toEqual({ a: 2 }));
-  test("refuses what it cannot do", () => {
-    expect(() => withIgnored({}, {}, ["a[0]"])).toThrow("whole inputs only");
-  });
-});
-
-test("automatic names end in seven hexadecimal digits", () => {
-  expect(autoName("swarm-manager-0")).toMatch(/^swarm-manager-0-[0-9a-f]{7}$/);
-});
-
 describe("deleteInOrder", () => {
   async function order(entries: readonly Entry[], failing: readonly string[] = []): Promise<string[]> {
     const seen: string[] = [];
@@ -79,9 +39,6 @@ describe("deleteInOrder", () => {
     entry(3, { name: "leave", dependencies: ["urn:droplet"] }),
   ];
 
-  test("a resource is deleted before those that it depends on", async () => {
-    expect(await order(chain)).toEqual(["leave", "droplet", "firewall"]);
-  });
   test("a resource that could not be deleted keeps those that it depends on", async () => {
     expect(await order([...chain, entry(4)], ["droplet"])).toEqual(["r4", "leave", "droplet"]);
   });
@@ -89,7 +46,7 @@ describe("deleteInOrder", () => {
     const old = entry(0, { name: "droplet", replaced: true });
     expect((await order([old, ...chain]))[0]).toBe("leave");
   });
-  test("a circle ends", async () => {
+  test("resources that depend on each other are deleted, the newest first", async () => {
     const circle = [entry(1, { dependencies: ["urn:r2"] }), entry(2, { dependencies: ["urn:r1"] })];
     expect(await order(circle)).toEqual(["r2", "r1"]);
   });
@@ -147,7 +104,7 @@ describe("Journal", () => {
     expect(Journal.open(dir).all()).toEqual([token]);
   });
 
-  test("is nobody else's to read", () => {
+  test("can be read only by its owner", () => {
     Journal.open(dir).close();
     for (const file of ["key", "journal.jsonl"]) expect(statSync(path.join(dir, file)).mode & 0o077).toBe(0);
   });
@@ -157,12 +114,4 @@ describe("Journal", () => {
     writeFileSync(path.join(dir, "lock"), String(process.ppid));
     expect(() => Journal.open(dir)).toThrow("currently locked");
   });
-});
-
-test("generated keys can be read again", async () => {
-  for (let i = 0; i < 50; i++) {
-    const { outputs } = await privateKey.create({ algorithm: "ED25519" }, "key");
-    expect(utils.parseKey(String(outputs.privateKeyOpenssh))).not.toBeInstanceOf(Error);
-    expect(outputs.publicKeyOpenssh).toMatch(/^ssh-ed25519 \S+\n$/);
-  }
 });

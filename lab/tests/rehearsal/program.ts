@@ -9,7 +9,6 @@ const count = config.requireNumber("count");
 
 const key = new tls.PrivateKey("key", { algorithm: "ED25519" });
 const tag = new digitalocean.Tag("cluster");
-const vpc = new digitalocean.Vpc("cluster", { region: "fra1", ipRange: "10.0.0.0/16" });
 const login = new digitalocean.SshKey("login", { publicKey: key.publicKeyOpenssh });
 const firewall = new digitalocean.Firewall("wall", {
   tags: [tag.name],
@@ -17,12 +16,12 @@ const firewall = new digitalocean.Firewall("wall", {
 });
 const address = new digitalocean.ReservedIp("address", { region: "fra1" });
 
-const connection = (dialErrorLimit = 3) => ({
+const connection = () => ({
   host: "127.0.0.1",
   port: config.requireNumber("sshPort"),
   hostKey: config.require("hostKey"),
-  privateKey: config.get("privateKey") ?? key.privateKeyOpenssh,
-  dialErrorLimit,
+  privateKey: key.privateKeyOpenssh,
+  dialErrorLimit: 3,
 });
 const common = { logging: remote.Logging.Stderr, addPreviousOutputInEnv: false };
 
@@ -35,12 +34,11 @@ for (let i = 0; i < count; i++) {
       region: "fra1",
       size: config.require("size"),
       image: "debian-13-x64",
-      vpcUuid: vpc.id,
       tags: [tag.name],
       sshKeys: [login.fingerprint],
       userData: pulumi.secret(`${config.require("userData")} ${i}`),
     },
-    { dependsOn: [firewall], ignoreChanges: ["size"], customTimeouts: { delete: "5m" } },
+    { dependsOn: [firewall], ignoreChanges: ["size"] },
   );
   ids.push(droplet.id);
   if (i === 0) {

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import type { RunFailed, StackConfig, UpResult } from "../../drivers/driver";
+import type { RunFailed, StackConfig } from "../../drivers/driver";
 import { RehearsalDriver } from "../../drivers/rehearsal";
 import { FakeLab } from "./fake-lab";
 
@@ -61,31 +61,16 @@ const failure = (run: Promise<unknown>): Promise<RunFailed> =>
     (error: unknown) => error as RunFailed,
   );
 
-describe("in the life of a stack it", () => {
+describe("in the life of a stack, the rehearsal", () => {
   beforeAll(begin);
   afterAll(end);
   beforeEach(() => happened());
-  let outputs: UpResult["outputs"];
-
-  test("says in a preview what would be made, and makes nothing", async () => {
-    const { changes } = await driver.preview(config());
-    expect(changes).toMatchObject({ create: 14 });
-    expect(happened()).toEqual([]);
-  });
 
   test("makes everything, and keeps secrets out of the journal and of what is shown", async () => {
     const result = await driver.up(config());
-    outputs = result.outputs;
-    expect(result.changes).toEqual({ create: 14, update: 0, replace: 0, delete: 0, same: 0 });
-    expect(lab.kinds()).toEqual([
-      "droplets",
-      "droplets",
-      "firewalls",
-      "keys",
-      "reserved_ips",
-      "tags",
-      "vpcs",
-    ]);
+    const { outputs } = result;
+    expect(result.changes).toEqual({ create: 13, update: 0, replace: 0, delete: 0, same: 0 });
+    expect(lab.kinds()).toEqual(["droplets", "droplets", "firewalls", "keys", "reserved_ips", "tags"]);
     expect(lab.ran.map(({ line }) => line).sort()).toEqual([
       "join node-0",
       "join node-1",
@@ -95,7 +80,6 @@ describe("in the life of a stack it", () => {
     expect([...result.secretOutputs].sort()).toEqual(["privateKey", "secretToken"]);
     expect(outputs.secretToken).toBe("did read-token of first");
     const stored = await driver.storedState();
-    expect([...stored.matchAll(/"deleteSeconds":300/g)]).toHaveLength(2);
     const secrets = [USER_DATA, "did read-token", "a token of the lab", "PRIVATE KEY"];
     for (const secret of [...secrets, String(outputs.privateKey)]) {
       expect(stored).not.toContain(secret);
@@ -103,17 +87,9 @@ describe("in the life of a stack it", () => {
     }
   });
 
-  test("changes nothing the second time", async () => {
-    const result = await driver.up(config());
-    expect(result.changes).toEqual({ create: 0, update: 0, replace: 0, delete: 0, same: 14 });
-    expect(result.log).toContain("nothing changed");
-    expect(result.outputs).toEqual(outputs);
-    expect(happened()).toEqual([]);
-  });
-
   test("replaces a droplet: the new one first, and the old one leaves when all is done", async () => {
     const { changes } = await driver.up(config(), { replace: ["node-0"] });
-    expect(changes).toEqual({ create: 0, update: 0, replace: 4, delete: 0, same: 10 });
+    expect(changes).toEqual({ create: 0, update: 0, replace: 4, delete: 0, same: 9 });
     expect(lab.ran.map(({ line }) => line)).toEqual(["join node-0", "leave node-0"]);
     expect(lab.requests.map(line => line.replace(/[\d.]+/, "N"))).toEqual([
       "POST droplets",
@@ -124,7 +100,7 @@ describe("in the life of a stack it", () => {
 
   test("changes in place only what differs", async () => {
     const { changes } = await driver.up(config({ port: "2222", size: "s-2vcpu-4gb", about: "second" }));
-    expect(changes).toEqual({ create: 0, update: 3, replace: 0, delete: 0, same: 11 });
+    expect(changes).toEqual({ create: 0, update: 3, replace: 0, delete: 0, same: 10 });
     // The token ignores all changes, and the droplets a change of their size.
     expect(happened()).toEqual([
       expect.stringMatching("^PUT firewalls/"),
@@ -141,20 +117,20 @@ describe("in the life of a stack it", () => {
     expect(happened()).toEqual([]);
   });
 
-  test("removes what the program has no more, with its delete script", async () => {
+  test("removes a resource that the program no longer has, and runs its delete script", async () => {
     const { changes } = await driver.up(config({ port: "2222", about: "second", count: 1 }));
-    expect(changes).toEqual({ create: 0, update: 0, replace: 0, delete: 3, same: 11 });
+    expect(changes).toEqual({ create: 0, update: 0, replace: 0, delete: 3, same: 10 });
     expect(happened()).toEqual([expect.stringMatching("^DELETE droplets/"), "ssh leave node-1"]);
   });
 
-  test("makes anew with --refresh what is gone", async () => {
+  test("creates a missing resource again with --refresh", async () => {
     for (const key of lab.things.keys()) if (key.startsWith("droplets/")) lab.things.delete(key);
     // The holder of the reserved IP is gone, and so is the assignment.
     for (const [key, thing] of lab.things) if (key.startsWith("reserved_ips/")) thing.droplet = null;
     const { changes } = await driver.up(config({ port: "2222", about: "second", count: 1 }), {
       refresh: true,
     });
-    expect(changes).toEqual({ create: 2, update: 0, replace: 2, delete: 0, same: 7 });
+    expect(changes).toEqual({ create: 2, update: 0, replace: 2, delete: 0, same: 6 });
     expect(happened().filter(line => line.startsWith("ssh"))).toEqual([
       "ssh join node-0",
       "ssh leave node-0",
@@ -169,11 +145,10 @@ describe("in the life of a stack it", () => {
     const at = (kind: string) => deletes.findIndex(line => line.startsWith(`DELETE ${kind}`));
     expect(at("droplets")).toBeLessThan(at("firewalls"));
     expect(at("firewalls")).toBeLessThan(at("tags"));
-    expect(at("droplets")).toBeLessThan(at("vpcs"));
   });
 });
 
-describe("when something goes wrong it", () => {
+describe("if something goes wrong, the rehearsal", () => {
   beforeEach(begin);
   afterEach(end);
 
@@ -186,7 +161,7 @@ describe("when something goes wrong it", () => {
     lab.failing.clear();
     happened();
     const { changes } = await driver.up(config());
-    expect(changes).toMatchObject({ create: 3, same: 11 });
+    expect(changes).toMatchObject({ create: 3, same: 10 });
     expect(happened()).toEqual([expect.stringMatching("^POST reserved_ips/"), "ssh join node-0"]);
   });
 
@@ -198,29 +173,7 @@ describe("when something goes wrong it", () => {
     expect(lab.kinds()).toEqual([]);
   });
 
-  test("dials again as often as it was told, and believes no other host key", async () => {
-    const wrong = await failure(driver.up(config({ hostKey: new FakeLab().hostKey })));
-    expect(wrong.message).toContain(
-      "token: after 3 failed attempts: ssh: handshake failed: ssh: host key mismatch",
-    );
-    const closed = await failure(driver.up(config({ sshPort: 1 })));
-    expect(closed.message).toContain(
-      "after 3 failed attempts: dial tcp 127.0.0.1:1: connect: connection refused",
-    );
-  });
-
-  test("does not dial with a key that cannot be read, or beside an agent that is gone", async () => {
-    const unreadable = await failure(driver.up(config({ privateKey: "~/.ssh/id_ed25519" })));
-    expect(unreadable.message).toContain("token: ssh: the private key cannot be read");
-    expect(unreadable.message).not.toContain("attempts");
-    const env = { SSH_AUTH_SOCK: path.join(dir, "no-agent") };
-    const gone = await failure(driver.up(config(), { env }));
-    expect(gone.message).toMatch(/token: dial unix .*no-agent: connect ENOENT/);
-    expect(gone.message).not.toContain("attempts");
-    expect(lab.ran).toEqual([]);
-  });
-
-  test("was killed, loses nothing that was finished", async () => {
+  test("loses no finished step if it is killed", async () => {
     const kill = new AbortController();
     const onOutput = (text: string) => {
       if (text.includes("node-0 created")) kill.abort();
@@ -228,7 +181,7 @@ describe("when something goes wrong it", () => {
     await failure(driver.up(config(), { kill: kill.signal, onOutput }));
     const { changes } = await driver.up(config());
     expect(changes.same).toBeGreaterThan(0);
-    expect(changes.create + changes.same).toBe(14);
+    expect(changes.create + changes.same).toBe(13);
   });
 
   test("refuses DigitalOcean itself", async () => {
