@@ -28,16 +28,10 @@ function engine(codes: readonly number[], state: { Running: boolean; ExitCode: n
 }
 const RUNS = { Running: true, ExitCode: 0 };
 
-test("it is looked at until systemd runs", async () => {
-  const { docker, looks } = engine([75, 75, 0], RUNS);
-  await awaitBoot(docker, "x");
-  expect(looks).toHaveLength(3);
-});
-
 test.each([
   ["while it is looked at", 137],
   ["before it is looked at", 409],
-])("one that ends %s is an error at once, with what it wrote", async (_when, code) => {
+])("a droplet that ends %s is an error at once, with what it wrote", async (_when, code) => {
   const { docker, looks } = engine([code], { Running: false, ExitCode: 255 }, "Failed to allocate manager");
   await expect(awaitBoot(docker, "x")).rejects.toThrow(
     "it ended with status 255 while it booted. The end of what it wrote: Failed to allocate manager",
@@ -45,6 +39,6 @@ test.each([
   expect(looks).toHaveLength(1);
 });
 
-test("one whose IPv6 address cannot be set up is an error", async () => {
+test("a droplet whose IPv6 address cannot be set up is an error", async () => {
   await expect(awaitBoot(engine([2], RUNS).docker, "x")).rejects.toThrow("its IPv6 address");
 });

@@ -96,7 +96,7 @@ real(`without a firewall everything passes${needs}`, async () => {
   await sees(others, { "tcp 10.114.0.2 22": "answered", "icmp 198.18.0.2": "answered" });
 });
 
-real(`what no outbound rule allows stays inside, in the VPC too${needs}`, async () => {
+real(`a packet that no outbound rule allows is dropped, in the VPC too${needs}`, async () => {
   await apply([], [rule("tcp", "80", `${OUTSIDE}/32`), rule("udp", "all", "10.114.0.0/24")]);
   await sees(droplet, {
     [`tcp ${OUTSIDE} 80`]: "answered",
@@ -112,7 +112,7 @@ real(`what no outbound rule allows stays inside, in the VPC too${needs}`, async 
   await sees(droplet, { "tcp 127.0.0.1 81": "answered" });
 });
 
-real(`no outbound rule lets nothing out but answers${needs}`, async () => {
+real(`a firewall without outbound rules lets only answers out${needs}`, async () => {
   await apply([rule("tcp", "22", "0.0.0.0/0", "::/0")], []);
   await sees(droplet, { [`tcp ${OUTSIDE} 80`]: "silent", [`udp ${INSIDE} 53`]: "silent" });
   await sees(others, {
@@ -124,7 +124,7 @@ real(`no outbound rule lets nothing out but answers${needs}`, async () => {
   });
 });
 
-real(`ICMP, each way and of both families, by address${needs}`, async () => {
+real(`ICMP passes by address, in both directions, over IPv4 and IPv6${needs}`, async () => {
   await apply([rule("icmp", "all", `${OUTSIDE}/32`)], [rule("icmp", "all", "::/0")]);
   await sees(others, {
     "icmp 198.18.0.2": "answered",

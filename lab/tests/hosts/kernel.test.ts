@@ -24,7 +24,7 @@ afterAll(() => {
   else process.env.SWARM_LAB_HOME = before;
 });
 
-test("one that is too low is raised, once, and taken back with the last lab", async () => {
+test("a setting that is too low is raised, once, and taken back with the last lab", async () => {
   const said: string[] = [];
   const report = (line: string) => void said.push(line);
   await raise(INOTIFY, report, root);
@@ -36,7 +36,7 @@ test("one that is too low is raised, once, and taken back with the last lab", as
   expect(said).toHaveLength(2);
 });
 
-test("one that is high enough, or that somebody changed since, is left alone", async () => {
+test("a setting that is high enough, or that somebody changed since, is left alone", async () => {
   writeFileSync(file(), "4096\n");
   await raise(INOTIFY, () => undefined, root);
   expect(read()).toBe("4096\n");
@@ -47,14 +47,14 @@ test("one that is high enough, or that somebody changed since, is left alone", a
   expect(read()).toBe("8192\n");
 });
 
-test("routing is one of them", async () => {
+test("forwarding is turned on, and taken back", async () => {
   await raise(FORWARDING, () => undefined, root);
   expect(readFileSync(path.join(root, "net/ipv4/ip_forward"), "utf8")).toBe("1");
   await restoreKernel(() => undefined, root);
   expect(readFileSync(path.join(root, "net/ipv4/ip_forward"), "utf8")).toBe("0");
 });
 
-test("if this user may not, the error says what to set", async () => {
+test("if this user may not change a setting, the error says what to set", async () => {
   // A file that not even root may write.
   const wanted = { name: "version", least: 1, why: "tests need it" };
   await expect(raise(wanted, () => undefined, "/proc")).rejects.toThrow(

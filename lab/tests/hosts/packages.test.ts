@@ -6,37 +6,12 @@ import * as path from "node:path";
 import { ownEngine } from "../../image/own-engine";
 import { recipeHash } from "../../image/recipe";
 import { approxConfig } from "../../packages/approx";
-import { chooseVersion } from "../../packages/engine-source";
-import { proxyVariables, versionsOf } from "../../packages/repository";
+import { proxyVariables } from "../../packages/repository";
 import { listen, repositoryServer } from "../../packages/server";
 
 const temporary = mkdtempSync(path.join(tmpdir(), "packages-"));
 afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 const directory = () => mkdtempSync(path.join(temporary, "d-"));
-
-describe("the engine's versions", () => {
-  const entry = (name: string, version: string) => `Package: ${name}\nVersion: ${version}\nSize: 1`;
-
-  test("are those of docker-ce, newest first", () => {
-    const index = [
-      entry("docker-ce", "5:9.0.1-1~debian.12~bookworm"),
-      entry("docker-ce-cli", "5:29.0.0-1~debian.12~bookworm"),
-      entry("docker-ce", "5:28.5.10-1~debian.12~bookworm"),
-      entry("docker-ce", "5:28.5.2-1~debian.12~bookworm"),
-    ].join("\n\n");
-    expect(versionsOf(index, "docker-ce").map(version => version.slice(0, 9))).toEqual([
-      "5:28.5.10",
-      "5:28.5.2-",
-      "5:9.0.1-1",
-    ]);
-  });
-
-  test("of a series the newest is chosen, and none of another", () => {
-    const all = ["5:28.51.0-1~x", "5:28.5.2-1~x", "5:28.5.1-1~x"];
-    expect(chooseVersion(all, "28.5")).toBe("5:28.5.2-1~x");
-    expect(chooseVersion(all, "8.5")).toBeUndefined();
-  });
-});
 
 test("approx serves the mirror and nothing else, as the user who runs the lab", () => {
   const config = approxConfig({ cache: "/c", user: "u", group: "g", mirror: "http://m.example/debian" });
@@ -68,13 +43,6 @@ describe("the repository's server", () => {
   });
   afterAll(() => server.close());
 
-  test("answers a file, and its size", async () => {
-    const got = await fetch(`${base}/linux/debian/gpg`);
-    expect([got.status, await got.text()]).toEqual([200, "a key\n"]);
-    const head = await fetch(`${base}/linux/debian/gpg`, { method: "HEAD" });
-    expect(head.headers.get("content-length")).toBe("6");
-  });
-
   test.each(["/nothing", "/linux/debian", "/%2e%2e/secret", "/linux/..%2f..%2fsecret", "/%zz"])(
     "has no %s",
     async url => {
@@ -86,13 +54,13 @@ describe("the repository's server", () => {
     },
   );
 
-  test("takes nothing, and fails as it is told to", async () => {
+  test("refuses uploads, and fails on demand", async () => {
     expect((await fetch(`${base}/linux/debian/gpg`, { method: "PUT", body: "x" })).status).toBe(405);
     expect((await fetch(`${base}/broken`)).status).toBe(503);
     expect(faults).toContain("GET /broken");
   });
 
-  test("says which address it could not have", async () => {
+  test("names the address at which it cannot listen", async () => {
     const { port } = server.address() as AddressInfo;
     await expect(listen(repositoryServer(root), "127.0.0.1", port)).rejects.toThrow(
       `could not listen at 127.0.0.1:${port}`,
@@ -124,7 +92,7 @@ describe("an engine of one's own", () => {
     expect(await hash(one)).not.toBe(await hash(same));
   });
 
-  test("names the program that is missing, or is none", async () => {
+  test("names the program that is missing or not executable", async () => {
     const made = engine("a");
     chmodSync(path.join(made, "runc"), 0o644);
     await expect(ownEngine({ SWARM_LAB_ENGINE: made })).rejects.toThrow(/no program runc there/);

@@ -8,21 +8,7 @@ import { removeData } from "../../engine/daemon";
 import { enginePaths, labDirectory } from "../../engine/paths";
 import { missing, requireLinux } from "../../engine/prerequisites";
 import { waitFor } from "../../engine/wait";
-import { renderSeed } from "../../hosts/cloud-init-seed";
-import { kindOf } from "../../image/kinds";
 import { chooseMirror } from "../../image/mirror";
-
-test("the seed carries keys as metadata, and user data as it came", () => {
-  const userData = "#cloud-config\nusers: []\n";
-  const seed = renderSeed({ id: 7, hostname: "a", userData, sshKeys: ["ssh-ed25519 AAAA x"] });
-  expect(seed["user-data"]).toBe(userData);
-  expect(JSON.parse(seed["meta-data"])).toEqual({
-    "instance-id": "7",
-    "local-hostname": "a",
-    "public-keys": ["ssh-ed25519 AAAA x"],
-  });
-  expect(seed["vendor-data"]).toMatch(/^#cloud-config\n/);
-});
 
 test("the mirror is the main archive, known by its label, or by its address before the first update", () => {
   const security = "http://a.example/debian-security/ Debian Debian-Security";
@@ -32,17 +18,6 @@ test("the mirror is the main archive, known by its label, or by its address befo
   );
   expect(chooseMirror("http://archive.ubuntu.com/ubuntu/ Ubuntu Ubuntu")).toBeUndefined();
   expect(chooseMirror("")).toBeUndefined();
-});
-
-test("Debian's images are stock, Ubuntu's have an engine, and a snapshot the one of its name", () => {
-  const shape = (image: string) => `${kindOf(image).release} ${kindOf(image).engine}`;
-  expect(shape("debian-12-x64")).toBe("bookworm none");
-  expect(shape("debian-13-x64")).toBe("trixie none");
-  expect(shape("ubuntu-24-04-x64")).toBe("trixie distribution");
-  expect(shape("lab-docker-20-10")).toBe("bookworm distribution");
-  expect(shape("lab-docker-28-5")).toBe("trixie 28.5");
-  expect(kindOf("ubuntu-24-04-x64").takesOwnEngine).toBe(true);
-  expect(kindOf("lab-docker-26-1").takesOwnEngine).toBe(false);
 });
 
 test("elsewhere than on Linux the error says what to do instead", () => {

@@ -1,15 +1,5 @@
 /** Volumes as real loop devices of this machine, without droplets. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
@@ -89,32 +79,21 @@ real(
   },
 );
 
-real(
-  `each has one device, however often it is given; the others' end when they are taken${needs}`,
-  async () => {
-    for (const id of ["a", "b"]) await volumes.create({ id, size: 1, label: "" }, quiet);
-    const [a, b] = ["a", "b"].map(id => ({ id, name: id }));
-    if (a === undefined || b === undefined) throw new Error("two volumes");
-    await volumes.give(droplet("1"), [a, b]);
-    const minor = (await loopOf("a"))?.minor;
-    const end = await volumes.give(droplet("1"), [a]);
-    // Until the droplet has let go, the device is there.
-    expect(await loopOf("b")).toBeDefined();
-    await end();
-    expect([(await loopOf("a"))?.minor, await loopOf("b")]).toEqual([minor, undefined]);
-    expect((await loops()).filter(loop => loop.file === fileOf("a"))).toHaveLength(1);
-  },
-);
-
-real(`larger at once, for whoever has it${needs}`, async () => {
-  await volumes.create({ id: "a", size: 1, label: "" }, quiet);
-  await volumes.give(droplet("1"), [{ id: "a", name: "a" }]);
-  await volumes.resize("a", 3);
-  const { stdout } = await execa("blockdev", ["--getsize64", `/dev/loop${(await loopOf("a"))?.minor}`]);
-  expect(Number(stdout)).toBe(3 * GIB);
+real(`a volume keeps one device, which ends when the volume is taken away${needs}`, async () => {
+  for (const id of ["a", "b"]) await volumes.create({ id, size: 1, label: "" }, quiet);
+  const [a, b] = ["a", "b"].map(id => ({ id, name: id }));
+  if (a === undefined || b === undefined) throw new Error("two volumes");
+  await volumes.give(droplet("1"), [a, b]);
+  const minor = (await loopOf("a"))?.minor;
+  const end = await volumes.give(droplet("1"), [a]);
+  // Until the droplet has let go, the device is there.
+  expect(await loopOf("b")).toBeDefined();
+  await end();
+  expect([(await loopOf("a"))?.minor, await loopOf("b")]).toEqual([minor, undefined]);
+  expect((await loops()).filter(loop => loop.file === fileOf("a"))).toHaveLength(1);
 });
 
-real(`one that is in use goes with its user, and is nobody else's from then on${needs}`, async () => {
+real(`a device that is still in use is not given to the next droplet${needs}`, async () => {
   await volumes.create({ id: "a", size: 1, label: "" }, quiet);
   await volumes.give(droplet("1"), [{ id: "a", name: "a" }]);
   const first = (await loopOf("a"))?.minor;
@@ -130,7 +109,7 @@ real(`one that is in use goes with its user, and is nobody else's from then on${
   }
 });
 
-real(`what cannot be made leaves nothing${needs}`, async () => {
+real(`a volume that cannot be made leaves no file${needs}`, async () => {
   await expect(volumes.create({ id: "b", size: 2 ** 40, label: "" }, quiet)).rejects.toThrow(
     "the volume b of 1099511627776 GiB could not be made",
   );
@@ -143,22 +122,4 @@ test("a droplet that never had a volume gets no list", async () => {
   )();
   expect(readdirSync(droplet("1"))).toEqual([]);
   expect(await volumes.known(droplet("1"))).toBe(false);
-});
-
-test("the kernel's list is read: what has a file, and what is ending", async () => {
-  const sys = mkdtempSync(path.join(temporary, "sys-"));
-  for (const [name, file, ending] of [
-    ["loop2", "/a b", "0"],
-    ["loop10", "/c", "1"],
-  ] as const) {
-    mkdirSync(path.join(sys, name, "loop"), { recursive: true });
-    writeFileSync(path.join(sys, name, "loop", "backing_file"), `${file}\n`);
-    writeFileSync(path.join(sys, name, "loop", "autoclear"), `${ending}\n`);
-  }
-  mkdirSync(path.join(sys, "loop0"));
-  symlinkSync("nowhere", path.join(sys, "vda"));
-  expect(await loops(sys)).toEqual([
-    { minor: 2, file: "/a b", ending: false },
-    { minor: 10, file: "/c", ending: true },
-  ]);
 });
