@@ -12,8 +12,6 @@ import type { Store } from "./store";
 
 /** The name of the pool of public addresses. The pool of a VPC is named by the VPC's id. */
 export const PUBLIC_POOL = "public";
-/** The name of the pool of reserved IPs, if they have a range of their own. */
-export const RESERVED_POOL = "reserved";
 
 /** Returns all addresses in use, public and private. */
 export function takenAddresses({ droplets, loadBalancers, reservedIps }: Store): Set<string> {
@@ -24,16 +22,21 @@ export function takenAddresses({ droplets, loadBalancers, reservedIps }: Store):
   ]);
 }
 
-/** Returns a free public address and a free private address of a VPC. @throws 422 if there is none. */
+/**
+ * Returns a free public address and a free private address of a VPC.
+ * @param taken - Addresses in use. The two new ones are added to it.
+ * @throws 422 if there is none.
+ */
 export function newAddresses(
   { store, addresses, settings }: Context,
   vpc: VpcRecord,
+  taken = takenAddresses(store),
 ): { publicAddress: string; privateAddress: string } {
-  const taken = takenAddresses(store);
   const publicAddress = addresses.next({ pool: PUBLIC_POOL, range: settings.publicRange }, taken);
   const privateAddress = addresses.next({ pool: vpc.id, range: vpc.range }, taken);
   if (publicAddress === undefined) throw unprocessable("There is no free public address.");
   if (privateAddress === undefined) throw unprocessable("There is no free address in the VPC.");
+  taken.add(publicAddress).add(privateAddress);
   return { publicAddress, privateAddress };
 }
 

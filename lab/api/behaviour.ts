@@ -25,8 +25,6 @@ export interface BehaviourSettings {
   readonly membersMs: number;
   /** The number of droplets that the account can have. DigitalOcean's support can raise it. @default 25 */
   readonly dropletLimit: number;
-  /** The number of requests for a new droplet or reserved IP that do not find it (404). @default 0 */
-  readonly unseen: number;
   /**
    * Whether a new droplet gets the addresses that were freed last. If not, a freed address is given again only when no other is
    * left, which is nearly always so at DigitalOcean.
@@ -42,7 +40,6 @@ const USUAL: BehaviourSettings = {
   removalMs: 0,
   membersMs: 3000,
   dropletLimit: 25,
-  unseen: 0,
   reuseAddresses: false,
 };
 

@@ -122,7 +122,7 @@ export const SIZES: readonly Size[] = SIZE_TABLE.map(
 );
 
 /** All regions. */
-export const REGIONS: readonly Region[] = Object.entries(REGION_NAMES).map(([slug, name]) => ({
+const REGIONS: readonly Region[] = Object.entries(REGION_NAMES).map(([slug, name]) => ({
   name,
   slug,
   features: ["backups", "ipv6", "metadata", "install_agent", "storage", "image_transfer"],
@@ -177,19 +177,6 @@ export function findSize(slug: string): Size | undefined {
 /** @throws 422, in DigitalOcean's words, if a region does not have a size. */
 export function checkSizeInRegion(size: Size, region: string): void {
   if (!size.regions.includes(region)) throw unprocessable("Size is not available in this region.");
-}
-
-/**
- * Chooses the region for a droplet of this size. `wanted` is a slug, or a prefix such as `nyc` for any data centre there, or
- * empty for any region. The lab prefers nyc3, because at DigitalOcean that was always the one that had room.
- * @returns `undefined` if no region matches. If none that matches has the size, the first that matches.
- */
-export function chooseRegion(wanted: string, size: Size): Region | undefined {
-  const exact = findRegion(wanted);
-  if (exact !== undefined) return exact;
-  const candidates = REGIONS.filter(({ slug }) => slug.replace(/\d+$/, "") === wanted || wanted === "");
-  const roomy = candidates.filter(({ slug }) => size.regions.includes(slug));
-  return roomy.find(({ slug }) => slug === "nyc3") ?? roomy[0] ?? candidates[0];
 }
 
 /** Returns the region with this slug. */

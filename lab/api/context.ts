@@ -15,7 +15,6 @@ import type { Lanes } from "./lanes";
 import type { Machines } from "./machines";
 import type { RequestLog } from "./request-log";
 import type { Store } from "./store";
-import type { Unseen } from "./unseen";
 
 /** The Fastify server. The TypeBox schema of a route gives its requests their types. */
 export type App = FastifyInstance<
@@ -30,8 +29,6 @@ export type App = FastifyInstance<
 export interface Settings {
   /** CIDR range of the droplets' public addresses. */
   readonly publicRange: string;
-  /** CIDR range of the reserved IPs; by default they come from the upper end of `publicRange`. */
-  readonly reservedRange?: string;
   readonly reservedIpLimit: number;
   readonly volumeLimit: number;
 }
@@ -48,7 +45,6 @@ export interface Context {
   readonly balancers: Balancers;
   readonly addresses: AddressPools;
   readonly behaviour: Behaviour;
-  readonly unseen: Unseen;
   readonly faults: Faults;
   readonly requests: RequestLog;
 }

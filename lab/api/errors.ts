@@ -41,3 +41,9 @@ export function notFound(): ApiError {
 export function unprocessable(message: string): ApiError {
   return new ApiError(422, message);
 }
+
+/** Returns the resource that a request names. @throws 404 if there is none. */
+export function existing<Resource>(resource: Resource | undefined): Resource {
+  if (resource === undefined) throw notFound();
+  return resource;
+}

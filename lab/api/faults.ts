@@ -17,18 +17,12 @@ export interface FaultSpec {
   readonly message?: string;
   /** The number of matching requests that pass before it hits one; 0 by default. */
   readonly after?: number;
-  /**
-   * `before`, the default: the request has no effect, and the answer is the error. `after`: the request takes effect, but the
-   * answer is the error, as if a gateway had lost the real one. A client that tries again then repeats the effect.
-   */
-  readonly effect?: "before" | "after";
 }
 
-/** A fault that hits a request. */
+/** A fault that hits a request. The request has no effect. */
 export interface Fault {
   readonly status: number;
   readonly message: string;
-  readonly effect: "before" | "after";
 }
 
 interface Armed extends Fault {
@@ -55,7 +49,6 @@ export class Faults {
       pattern,
       status: spec.status,
       message: spec.message ?? "A fault that the lab was asked for.",
-      effect: spec.effect ?? "before",
       skip: spec.after ?? 0,
       left: spec.times ?? 1,
     });
@@ -82,6 +75,6 @@ export class Faults {
     }
     fault.left--;
     if (fault.left <= 0) this.armed = this.armed.filter(armed => armed !== fault);
-    return { status: fault.status, message: fault.message, effect: fault.effect };
+    return { status: fault.status, message: fault.message };
   }
 }

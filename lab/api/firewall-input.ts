@@ -8,7 +8,7 @@ import type { Store } from "./store";
 import { requireTags } from "./tagging";
 
 /** DigitalOcean's published limits for one firewall. `entries` are the sources or destinations of one rule. */
-export const FIREWALL_LIMITS = { droplets: 10, tags: 5, rules: 50, entries: 1000 } as const;
+const FIREWALL_LIMITS = { droplets: 10, tags: 5, rules: 50, entries: 1000 } as const;
 
 /** Returns the schema of a list that the provider may also send as `null`. */
 function listOf<Item extends Parameters<typeof Type.Array>[0]>(item: Item) {

@@ -18,11 +18,6 @@ export class Lanes {
     return result;
   }
 
-  /** The number of lanes that have a job running or waiting. */
-  public get busy(): number {
-    return this.tails.size;
-  }
-
   /** Resolves when no job runs or waits, including jobs that other jobs started. */
   public async settled(): Promise<void> {
     while (this.tails.size > 0) await Promise.all(this.tails.values());

@@ -1,5 +1,8 @@
 /** DigitalOcean's paging: `?page=` from 1, and `?per_page=`, 20 by default and 200 at most. Answers have links and a total. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
+
+import { baseOf } from "./context";
 
 /** The schema of every list's query parameters. A list with more parameters spreads its properties into its own schema. */
 export const PageQuery = Type.Object({
@@ -8,37 +11,31 @@ export const PageQuery = Type.Object({
 });
 
 /** The URLs of other pages. */
-export interface PageLinks {
+interface PageLinks {
   first?: string;
   prev?: string;
   next?: string;
   last?: string;
 }
 
-/** A page of a list: its items, and the links and the total for the answer. */
-export interface Page<Item> {
-  readonly items: Item[];
-  readonly links: { readonly pages?: PageLinks };
-  readonly meta: { readonly total: number };
-}
-
 /**
  * Returns one page of a list. The provider follows `links.pages.next` until it is absent, and finds out the current page from
  * `prev`, so both must be right.
- * @param url - The request's URL with its query. The links repeat it with another page.
- * @param base - The scheme and authority, e.g. `http://127.0.0.1:8080`.
+ * @param key - The field of the answer that has the items.
+ * @param shape - Turns an item into its form in the answer.
  */
 export function paginate<Item>(
+  request: Pick<FastifyRequest, "protocol" | "host" | "url"> & { readonly query: Static<typeof PageQuery> },
+  key: string,
   all: readonly Item[],
-  query: Static<typeof PageQuery>,
-  url: string,
-  base: string,
-): Page<Item> {
+  shape: (item: Item) => unknown = item => item,
+): object {
+  const { query, url } = request;
   const page = query.page ?? 1;
   const size = query.per_page ?? 20;
   const pages = Math.max(1, Math.ceil(all.length / size));
   const link = (number: number): string => {
-    const target = new URL(url, base);
+    const target = new URL(url, baseOf(request));
     target.searchParams.set("page", String(number));
     target.searchParams.set("per_page", String(size));
     return target.href;
@@ -53,7 +50,7 @@ export function paginate<Item>(
     links.last = link(pages);
   }
   return {
-    items: all.slice((page - 1) * size, page * size),
+    [key]: all.slice((page - 1) * size, page * size).map(item => shape(item)),
     links: pages > 1 ? { pages: links } : {},
     meta: { total: all.length },
   };

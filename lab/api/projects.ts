@@ -7,26 +7,12 @@
 import { timestamp } from "./actions";
 import type { LoadBalancerRecord } from "./balancers/record";
 import type { DomainRecord } from "./domains/record";
-import { ApiError, unprocessable } from "./errors";
+import { unprocessable } from "./errors";
 import type { Assignment, DropletRecord, ProjectRecord, ReservedIpRecord, VolumeRecord } from "./records";
 import type { Store } from "./store";
 
 /** The id of the project that every account has from the beginning. */
 const FIRST_ID = "00000000-0000-4000-8000-000000000001";
-
-/** The purposes of a project that DigitalOcean knows. It stores any other purpose with "Other: " before it. */
-const PURPOSES = [
-  "Just trying out DigitalOcean",
-  "Class project / Educational purposes",
-  "Website or blog",
-  "Web Application",
-  "Service or API",
-  "Mobile Application",
-  "Machine learning / AI / Data processing",
-  "IoT",
-  "Operational / Developer tooling",
-];
-const ENVIRONMENTS = ["Development", "Staging", "Production"];
 
 /** Creates the project that every account has from the beginning, if there is no project. */
 export function ensureFirstProject(store: Store): void {
@@ -34,12 +20,9 @@ export function ensureFirstProject(store: Store): void {
   store.projects.put({
     id: FIRST_ID,
     name: "lab",
-    description: "All that is in the lab",
     purpose: "Just trying out DigitalOcean",
-    environment: "Development",
     isDefault: true,
     createdAt: "2025-01-01T00:00:00Z",
-    updatedAt: "2025-01-01T00:00:00Z",
   });
   store.changed();
 }
@@ -100,34 +83,4 @@ export function belongings(store: Store): Belonging[] {
       move: (to: Assignment) => (reserved.project = to),
     })),
   ];
-}
-
-/** The settings of a project that a request can give. */
-export type ProjectContent = Pick<ProjectRecord, "name" | "description" | "purpose" | "environment">;
-
-/**
- * Checks the settings of a project, and returns them as DigitalOcean stores them.
- * @param self - The project that is being changed, if any.
- * @throws 409 if another project has the name; 422 if a text is empty or too long, or the environment does not exist.
- */
-export function readProject(store: Store, wanted: ProjectContent, self?: ProjectRecord): ProjectContent {
-  const { name, description, purpose } = wanted;
-  if (name.trim() === "" || name.length > 175) throw unprocessable("name must have 1 to 175 characters");
-  if (description.length > 255) throw unprocessable("description may have 255 characters");
-  if (purpose.trim() === "" || purpose.length > 255)
-    throw unprocessable("purpose must have 1 to 255 characters");
-  if (store.projects.all().some(other => other.name === name && other !== self)) {
-    throw new ApiError(409, "name is already in use");
-  }
-  const environment = ENVIRONMENTS.find(known => known.toLowerCase() === wanted.environment.toLowerCase());
-  if (environment === undefined && wanted.environment !== "") {
-    throw unprocessable(`environment must be one of ${ENVIRONMENTS.join(", ")}`);
-  }
-  const known = PURPOSES.includes(purpose) || purpose.startsWith("Other: ");
-  return {
-    name,
-    description,
-    purpose: known ? purpose : `Other: ${purpose}`,
-    environment: environment ?? "",
-  };
 }

@@ -7,7 +7,6 @@ import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
 import { messageOf } from "../engine/errors";
 import type { App, Context } from "./context";
 import { ApiError, errorId } from "./errors";
-import type { Fault } from "./faults";
 import type { RateLimit } from "./rate-limit";
 import type { Shape } from "./shapes";
 
@@ -29,7 +28,6 @@ function errorBody(status: number, message: string, requestId: string): Shape {
 /** Installs the hooks and handlers. Call it before you add any route. */
 export function installProtocol(app: App, context: Context, options: ProtocolOptions): void {
   const { rate, log } = options;
-  const lateFaults = new WeakMap<FastifyRequest, Fault>();
 
   acceptEmptyJson(app);
 
@@ -50,18 +48,14 @@ export function installProtocol(app: App, context: Context, options: ProtocolOpt
       throw new ApiError(429, "API rate limit exceeded.");
     }
     const fault = context.faults.hit(request.method, request.url);
-    if (fault?.effect === "before") throw new ApiError(fault.status, fault.message);
-    if (fault !== undefined) lateFaults.set(request, fault);
+    if (fault !== undefined) throw new ApiError(fault.status, fault.message);
     await context.behaviour.pause(context.behaviour.now.responseMs);
   });
 
-  app.addHook("onSend", async (request, reply, payload) => {
+  app.addHook("onSend", async (_request, _reply, payload) => {
     // A client may rely on an answer once it has it, so the state is saved first.
     await context.store.flush();
-    const fault = lateFaults.get(request);
-    if (fault === undefined) return payload;
-    void reply.code(fault.status).type("application/json; charset=utf-8");
-    return JSON.stringify(errorBody(fault.status, fault.message, request.id));
+    return payload;
   });
 
   app.addHook("onResponse", (request, reply, done) => {

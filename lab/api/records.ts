@@ -3,8 +3,6 @@
  * own; `shapes.ts` turns them into DigitalOcean's answers.
  */
 import type { HostFilesystem } from "../hosts/hosts";
-import type { CertificateRecord, LoadBalancerRecord } from "./balancers/record";
-import type { DomainRecord } from "./domains/record";
 
 /** The project that a resource belongs to, and since when. */
 export interface Assignment {
@@ -15,16 +13,12 @@ export interface Assignment {
 /** A project. */
 export interface ProjectRecord {
   readonly id: string;
-  name: string;
-  description: string;
-  purpose: string;
-  /** May be empty. */
-  environment: string;
-  isDefault: boolean;
+  readonly name: string;
+  readonly purpose: string;
+  readonly isDefault: boolean;
   /** The time at which a resource was last moved away from it, in milliseconds since the epoch. */
   resourceLeftAt?: number;
   readonly createdAt: string;
-  updatedAt: string;
 }
 
 /** An SSH key of the account. */
@@ -64,23 +58,14 @@ export interface VpcRecord {
  */
 export type DropletStatus = "new" | "active" | "off" | "errored";
 
-/** The schedule of a droplet's backups. */
-export interface BackupPolicyRecord {
-  readonly plan: "daily" | "weekly";
-  /** `SUN` to `SAT`; only in the weekly plan. */
-  readonly weekday?: "SUN" | "MON" | "TUE" | "WED" | "THU" | "FRI" | "SAT";
-  /** The hour at which the window of four hours begins, UTC. */
-  readonly hour: number;
-}
-
 /** A droplet. */
 export interface DropletRecord {
   readonly id: number;
   name: string;
   readonly region: string;
-  size: string;
-  /** Disk size in GiB. A resize without `disk` does not change it. */
-  disk: number;
+  readonly size: string;
+  /** Disk size in GiB. */
+  readonly disk: number;
   /** The image's slug, or a snapshot's id. */
   readonly image: string;
   /** May hold secrets. It is kept to boot the host, and never logged. Only the droplet itself can read it, in its metadata. */
@@ -89,8 +74,6 @@ export interface DropletRecord {
   readonly sshKeys: readonly string[];
   /** `backups`, `ipv6`, `monitoring`, `private_networking`, `droplet_agent`. */
   features: string[];
-  /** Set only if backups are enabled. */
-  backupPolicy?: BackupPolicyRecord;
   tags: string[];
   readonly vpcId: string;
   readonly publicAddress: string;
@@ -231,29 +214,4 @@ export interface SeededRecord {
   readonly key: string | number;
   /** Its properties when it was seeded. */
   readonly before: Readonly<Record<string, unknown>> & { readonly name: string };
-}
-
-/** The whole state of a lab, as it is saved. */
-export interface State {
-  /** The version of the file's format. The lab refuses any other. */
-  readonly version: 1;
-  /** The next number that is free as an id. */
-  nextId: number;
-  keys: KeyRecord[];
-  tags: TagRecord[];
-  vpcs: VpcRecord[];
-  droplets: DropletRecord[];
-  firewalls: FirewallRecord[];
-  reservedIps: ReservedIpRecord[];
-  volumes: VolumeRecord[];
-  volumeSnapshots: VolumeSnapshotRecord[];
-  natGateways: NatGatewayRecord[];
-  projects: ProjectRecord[];
-  loadBalancers: LoadBalancerRecord[];
-  certificates: CertificateRecord[];
-  domains: DomainRecord[];
-  snapshots: SnapshotRecord[];
-  actions: ActionRecord[];
-  pools: PoolRecord[];
-  seeded: SeededRecord[];
 }

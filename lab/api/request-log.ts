@@ -28,8 +28,4 @@ export class RequestLog {
   public last(count: number): RequestEntry[] {
     return this.entries.slice(-Math.min(count, this.capacity));
   }
-
-  public clear(): void {
-    this.entries = [];
-  }
 }

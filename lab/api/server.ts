@@ -20,7 +20,7 @@ import { Faults } from "./faults";
 import { FirewallSync } from "./firewall-sync";
 import { Lanes } from "./lanes";
 import { Machines } from "./machines";
-import { metadataRoutes } from "./metadata/service";
+import { metadataRoutes } from "./metadata";
 import { ensureFirstProject } from "./projects";
 import { installProtocol } from "./protocol";
 import { RateLimit } from "./rate-limit";
@@ -47,9 +47,7 @@ import { volumeActionRoutes } from "./routes/volume-actions";
 import { volumeSnapshotRoutes } from "./routes/volume-snapshots";
 import { volumeRoutes } from "./routes/volumes";
 import { vpcRoutes } from "./routes/vpcs";
-import { seed } from "./seed";
 import { Store } from "./store";
-import { Unseen } from "./unseen";
 
 /** The options of a lab's API. */
 export interface ApiOptions {
@@ -61,11 +59,6 @@ export interface ApiOptions {
   readonly stateFile?: string;
   /** CIDR range of the droplets' public addresses, e.g. `198.18.0.0/24`. Its first address is the gateway. */
   readonly publicRange: string;
-  /**
-   * CIDR range of the reserved IPs. By default they come from the upper end of `publicRange`, where the hosts'
-   * network carries them without any route.
-   */
-  readonly reservedRange?: string;
   /** Gets a line for each event that a person may want to know about, without secrets. By default nothing is logged. */
   readonly log?: (line: string) => void;
   readonly limits?: {
@@ -75,11 +68,7 @@ export interface ApiOptions {
     readonly volumeLimit?: number;
     /** Requests per minute; 250 by default. */
     readonly requestsPerMinute?: number;
-    /** Requests per hour; 5000 by default. */
-    readonly requestsPerHour?: number;
   };
-  /** Whether the account is seeded from the start with things that stand for somebody else's; see `seed.ts`. @default false */
-  readonly seed?: boolean;
   /** The behaviour of the lab, until a test changes it. */
   readonly behaviour?: Partial<BehaviourSettings>;
 }
@@ -107,13 +96,11 @@ export interface Api {
  * @throws If a range or the state file is invalid, or the hosts cannot be prepared.
  */
 export async function createApi(options: ApiOptions): Promise<Api> {
-  const { hosts, publicRange, reservedRange } = options;
+  const { hosts, publicRange } = options;
   parseRange(publicRange);
-  if (reservedRange !== undefined) parseRange(reservedRange);
   const log = options.log ?? (() => undefined);
   const settings: Settings = {
     publicRange,
-    reservedRange,
     reservedIpLimit: options.limits?.reservedIpLimit ?? 3,
     volumeLimit: options.limits?.volumeLimit ?? 100,
   };
@@ -121,7 +108,6 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   await hosts.prepare({ id: "public", range: publicRange }, log);
   ensureFirstProject(context.store);
   await reconcile(context, log);
-  if (options.seed === true && context.store.seeded.size === 0) await seed(context);
 
   const app: App = fastify({
     genReqId: () => randomUUID(),
@@ -130,7 +116,7 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   }).withTypeProvider<TypeBoxTypeProvider>();
   app.setValidatorCompiler(TypeBoxValidatorCompiler);
   installProtocol(app, context, {
-    rate: new RateLimit(options.limits?.requestsPerMinute ?? 250, options.limits?.requestsPerHour ?? 5000),
+    rate: new RateLimit(options.limits?.requestsPerMinute ?? 250, 5000),
     log,
   });
   for (const addRoutes of [
@@ -208,7 +194,6 @@ function assemble(settings: Settings, options: ApiOptions, log: (line: string) =
     balancers,
     addresses,
     behaviour,
-    unseen: new Unseen(behaviour),
     faults: options.faults ?? new Faults(),
     requests: new RequestLog(),
   };

@@ -2,9 +2,7 @@
  * Turns records into the objects of DigitalOcean's answers, as in its public OpenAPI description. If some of these fields are
  * missing, the provider crashes or sees drift.
  */
-import { timestamp } from "./actions";
 import { gatewayOf, netmask, parseRange } from "./addresses";
-import { nextWindow } from "./backup-policy";
 import { findRegion, findSize } from "./catalog";
 import type { Context } from "./context";
 import { findImage } from "./images";
@@ -31,28 +29,17 @@ export function keyShape(key: KeyRecord): Shape {
   return { id: key.id, fingerprint: key.fingerprint, public_key: key.publicKey, name: key.name };
 }
 
-/**
- * Returns the API's answer for a tag, with the number of resources that have it. `base` is the scheme and authority for links.
- */
-export function tagShape(context: Context, tag: TagRecord, base: string): Shape {
-  const { store } = context;
-  const countOf = (kind: string, all: readonly { id: number | string; tags: readonly string[] }[]) => {
-    const tagged = all.filter(({ tags }) => tags.includes(tag.name));
-    const last = tagged.at(-1);
-    const uri = last === undefined ? {} : { last_tagged_uri: `${base}/v2/${kind}/${last.id}` };
-    return { count: tagged.length, ...uri };
-  };
-  const droplets = countOf("droplets", store.droplets.all());
-  const volumes = countOf("volumes", store.volumes.all());
+/** Returns the API's answer for a tag, with the number of resources that have it. The provider reads all of these counts. */
+export function tagShape({ store }: Context, { name }: TagRecord): Shape {
+  const droplets = store.droplets.all().filter(({ tags }) => tags.includes(name)).length;
+  const volumes = store.volumes.all().filter(({ tags }) => tags.includes(name)).length;
   return {
-    name: tag.name,
+    name,
     resources: {
-      ...volumes,
-      ...droplets,
-      count: droplets.count + volumes.count,
-      droplets,
+      count: droplets + volumes,
+      droplets: { count: droplets },
       images: { count: 0 },
-      volumes,
+      volumes: { count: volumes },
       volume_snapshots: { count: 0 },
       databases: { count: 0 },
     },
@@ -88,7 +75,6 @@ export function dropletShape(context: Context, droplet: DropletRecord): Shape {
     created_at: droplet.createdAt,
     features: droplet.features,
     backup_ids: [],
-    next_backup_window: backupWindowShape(droplet),
     snapshot_ids: context.store.snapshots
       .all()
       .filter(({ dropletId }) => dropletId === droplet.id)
@@ -105,13 +91,6 @@ export function dropletShape(context: Context, droplet: DropletRecord): Shape {
     tags: droplet.tags,
     vpc_uuid: droplet.vpcId,
   };
-}
-
-/** Returns the window in which a droplet's next backup would be made; `null` if backups are not enabled. */
-function backupWindowShape({ backupPolicy }: DropletRecord): Shape | null {
-  if (backupPolicy === undefined) return null;
-  const { start, end } = nextWindow(backupPolicy, new Date());
-  return { start: timestamp(start), end: timestamp(end) };
 }
 
 function networksShape(context: Context, droplet: DropletRecord): Shape {
@@ -186,12 +165,9 @@ export function projectShape(project: ProjectRecord): Shape {
     owner_uuid: OWNER.uuid,
     owner_id: OWNER.id,
     name: project.name,
-    description: project.description,
     purpose: project.purpose,
-    environment: project.environment,
     is_default: project.isDefault,
     created_at: project.createdAt,
-    updated_at: project.updatedAt,
   };
 }
 

@@ -19,7 +19,6 @@ import type {
   ReservedIpRecord,
   SeededRecord,
   SnapshotRecord,
-  State,
   TagRecord,
   VolumeRecord,
   VolumeSnapshotRecord,
@@ -33,12 +32,7 @@ const ACTIONS_KEPT = 2000;
 export class Collection<Id extends string | number, Item> {
   private readonly items = new Map<Id, Item>();
 
-  public constructor(
-    private readonly idOf: (item: Item) => Id,
-    items: readonly Item[],
-  ) {
-    for (const item of items) this.put(item);
-  }
+  public constructor(private readonly idOf: (item: Item) => Id) {}
 
   public get size(): number {
     return this.items.size;
@@ -70,38 +64,25 @@ export class Collection<Id extends string | number, Item> {
   }
 }
 
-function emptyState(): State {
-  return {
-    version: 1,
-    // DigitalOcean's ids are large, too. Small ids would hide bugs that confuse an id with an index.
-    nextId: 400_000_001,
-    keys: [],
-    tags: [],
-    vpcs: [],
-    droplets: [],
-    firewalls: [],
-    reservedIps: [],
-    volumes: [],
-    volumeSnapshots: [],
-    natGateways: [],
-    projects: [],
-    loadBalancers: [],
-    certificates: [],
-    domains: [],
-    snapshots: [],
-    actions: [],
-    pools: [],
-    seeded: [],
-  };
+/** A lab's state as it is saved. Beside these fields it has the records of each collection, by the collection's name. */
+interface State {
+  /** The version of the file's format. The lab refuses any other. */
+  readonly version: 1;
+  /** The next number that is free as an id. */
+  readonly nextId: number;
+  readonly [collection: string]: unknown;
 }
 
+// DigitalOcean's ids are large, too. Small ids would hide bugs that confuse an id with an index.
+const EMPTY: State = { version: 1, nextId: 400_000_001 };
+
 function load(file: string | undefined): State {
-  if (file === undefined) return emptyState();
+  if (file === undefined) return EMPTY;
   let text: string;
   try {
     text = readFileSync(file, "utf8");
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return emptyState();
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return EMPTY;
     throw error;
   }
   let state: State;
@@ -115,28 +96,28 @@ function load(file: string | undefined): State {
   if ((state as { version: unknown } | null)?.version !== 1) {
     throw new Error(`${file} is not a state of this version of the lab`);
   }
-  return { ...emptyState(), ...state };
+  return state;
 }
 
 /** All records of one lab. Change a record in place or with `put`, then call {@link Store.changed}. */
 export class Store {
-  public readonly keys: Collection<number, KeyRecord>;
-  public readonly tags: Collection<string, TagRecord>;
-  public readonly vpcs: Collection<string, VpcRecord>;
-  public readonly droplets: Collection<number, DropletRecord>;
-  public readonly firewalls: Collection<string, FirewallRecord>;
-  public readonly reservedIps: Collection<string, ReservedIpRecord>;
-  public readonly volumes: Collection<string, VolumeRecord>;
-  public readonly volumeSnapshots: Collection<string, VolumeSnapshotRecord>;
-  public readonly natGateways: Collection<string, NatGatewayRecord>;
-  public readonly projects: Collection<string, ProjectRecord>;
-  public readonly loadBalancers: Collection<string, LoadBalancerRecord>;
-  public readonly certificates: Collection<string, CertificateRecord>;
-  public readonly domains: Collection<string, DomainRecord>;
-  public readonly snapshots: Collection<number, SnapshotRecord>;
-  public readonly actions: Collection<number, ActionRecord>;
-  public readonly pools: Collection<string, PoolRecord>;
-  public readonly seeded: Collection<string, SeededRecord>;
+  public readonly keys = new Collection<number, KeyRecord>(key => key.id);
+  public readonly tags = new Collection<string, TagRecord>(tag => tag.name);
+  public readonly vpcs = new Collection<string, VpcRecord>(vpc => vpc.id);
+  public readonly droplets = new Collection<number, DropletRecord>(droplet => droplet.id);
+  public readonly firewalls = new Collection<string, FirewallRecord>(firewall => firewall.id);
+  public readonly reservedIps = new Collection<string, ReservedIpRecord>(reserved => reserved.ip);
+  public readonly volumes = new Collection<string, VolumeRecord>(volume => volume.id);
+  public readonly volumeSnapshots = new Collection<string, VolumeSnapshotRecord>(snapshot => snapshot.id);
+  public readonly natGateways = new Collection<string, NatGatewayRecord>(gateway => gateway.id);
+  public readonly projects = new Collection<string, ProjectRecord>(project => project.id);
+  public readonly loadBalancers = new Collection<string, LoadBalancerRecord>(balancer => balancer.id);
+  public readonly certificates = new Collection<string, CertificateRecord>(certificate => certificate.id);
+  public readonly domains = new Collection<string, DomainRecord>(domain => domain.id);
+  public readonly snapshots = new Collection<number, SnapshotRecord>(snapshot => snapshot.id);
+  public readonly actions = new Collection<number, ActionRecord>(action => action.id);
+  public readonly pools = new Collection<string, PoolRecord>(pool => pool.id);
+  public readonly seeded = new Collection<string, SeededRecord>(({ kind, key }) => `${kind}/${key}`);
   private nextId: number;
   private dirty = false;
   private writing: Promise<void> | undefined;
@@ -148,23 +129,8 @@ export class Store {
   public constructor(private readonly file?: string) {
     const state = load(file);
     this.nextId = state.nextId;
-    this.keys = new Collection(key => key.id, state.keys);
-    this.tags = new Collection(tag => tag.name, state.tags);
-    this.vpcs = new Collection(vpc => vpc.id, state.vpcs);
-    this.droplets = new Collection(droplet => droplet.id, state.droplets);
-    this.firewalls = new Collection(firewall => firewall.id, state.firewalls);
-    this.reservedIps = new Collection(reserved => reserved.ip, state.reservedIps);
-    this.volumes = new Collection(volume => volume.id, state.volumes);
-    this.volumeSnapshots = new Collection(snapshot => snapshot.id, state.volumeSnapshots);
-    this.natGateways = new Collection(gateway => gateway.id, state.natGateways);
-    this.projects = new Collection(project => project.id, state.projects);
-    this.loadBalancers = new Collection(balancer => balancer.id, state.loadBalancers);
-    this.certificates = new Collection(certificate => certificate.id, state.certificates);
-    this.domains = new Collection(domain => domain.id, state.domains);
-    this.snapshots = new Collection(snapshot => snapshot.id, state.snapshots);
-    this.actions = new Collection(action => action.id, state.actions);
-    this.pools = new Collection(pool => pool.id, state.pools);
-    this.seeded = new Collection(({ kind, key }) => `${kind}/${key}`, state.seeded);
+    for (const [name, collection] of this.collections())
+      for (const item of (state[name] ?? []) as unknown[]) collection.put(item);
   }
 
   /** Returns a number that no resource or action of this lab has had as its id. */
@@ -207,27 +173,15 @@ export class Store {
   }
 
   private state(): State {
-    return {
-      version: 1,
-      nextId: this.nextId,
-      keys: this.keys.all(),
-      tags: this.tags.all(),
-      vpcs: this.vpcs.all(),
-      droplets: this.droplets.all(),
-      firewalls: this.firewalls.all(),
-      reservedIps: this.reservedIps.all(),
-      volumes: this.volumes.all(),
-      volumeSnapshots: this.volumeSnapshots.all(),
-      natGateways: this.natGateways.all(),
-      projects: this.projects.all(),
-      loadBalancers: this.loadBalancers.all(),
-      certificates: this.certificates.all(),
-      domains: this.domains.all(),
-      snapshots: this.snapshots.all(),
-      actions: this.actions.all(),
-      pools: this.pools.all(),
-      seeded: this.seeded.all(),
-    };
+    const records = this.collections().map(([name, collection]) => [name, collection.all()] as const);
+    return { version: 1, nextId: this.nextId, ...Object.fromEntries(records) };
+  }
+
+  /** Returns all collections, each with the name of its field. */
+  private collections(): [string, Collection<string | number, unknown>][] {
+    return Object.entries(this).filter(
+      (entry): entry is [string, Collection<string | number, unknown>] => entry[1] instanceof Collection,
+    );
   }
 
   private forgetOldActions(): void {

@@ -4,21 +4,19 @@
  */
 import type { HostVolume } from "../hosts/hosts";
 import type { Context } from "./context";
-import { ApiError, notFound, unprocessable } from "./errors";
+import { ApiError, existing, unprocessable } from "./errors";
 import type { DropletRecord, VolumeRecord } from "./records";
 import type { Store } from "./store";
 
 /** DigitalOcean's published limits. `size` is for one volume and `capacity` for all volumes of a region, both in GiB. */
-export const VOLUME_LIMITS = { size: 16_384, capacity: 16_384, perDroplet: 15 } as const;
+const VOLUME_LIMITS = { size: 16_384, capacity: 16_384, perDroplet: 15 } as const;
 
 const NAME = /^[a-z][a-z0-9-]{0,63}$/;
 const LABEL_LENGTHS = { ext4: 16, xfs: 12 } as const;
 
 /** Returns the volume with this id. @throws 404 if there is none. */
 export function requireVolume(store: Store, id: string): VolumeRecord {
-  const volume = store.volumes.get(id);
-  if (volume === undefined) throw notFound();
-  return volume;
+  return existing(store.volumes.get(id));
 }
 
 /** Returns the volume with this name in a region; `undefined` if there is none. */

@@ -40,7 +40,7 @@ const GENERATED_WITHIN = "10.96.0.0/11";
  * Checks the range of a new VPC.
  * @throws 422 if it is not private, is too large or too small, or overlaps another VPC or a range that DigitalOcean reserves.
  */
-export function checkVpcRange(store: Store, cidr: string): void {
+function checkVpcRange(store: Store, cidr: string): void {
   let range: Range;
   try {
     range = parseRange(cidr);
@@ -125,6 +125,6 @@ export async function defaultVpc(context: Context, region: string): Promise<VpcR
 }
 
 /** Returns a region's default VPC, if it has one. */
-export function findDefault(store: Store, region: string): VpcRecord | undefined {
+function findDefault(store: Store, region: string): VpcRecord | undefined {
   return store.vpcs.all().find(vpc => vpc.region === region && vpc.isDefault);
 }

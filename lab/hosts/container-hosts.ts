@@ -15,7 +15,6 @@ import { runInside } from "./exec";
 import type {
   HostBalancer,
   HostFirewall,
-  HostMacs,
   HostNetwork,
   Hosts,
   HostSpec,
@@ -123,13 +122,6 @@ export class ContainerHosts implements Hosts {
       const container = await this.find(id);
       if (container === undefined) return "missing";
       return container.State === "running" ? "running" : "off";
-    });
-  }
-
-  public macs(id: number): Promise<HostMacs | undefined> {
-    return this.do("look at", id, async () => {
-      const container = await this.find(id);
-      return container?.State === "running" ? this.networks.macsOf(container) : undefined;
     });
   }
 

@@ -31,12 +31,6 @@ export interface MetadataEndpoint {
   readonly port: number;
 }
 
-/** The hardware addresses of a host's interfaces, `02:42:...`. */
-export interface HostMacs {
-  readonly public: string;
-  readonly private: string;
-}
-
 /** A file system that a volume can be created with. */
 export type HostFilesystem = "ext4" | "xfs";
 
@@ -167,8 +161,6 @@ export interface Hosts {
   /** Starts a host that is off, with these volumes. `firewall` is in force from the first packet on. */
   powerOn(id: number, firewall: HostFirewall, volumes: readonly HostVolume[]): Promise<void>;
   state(id: number): Promise<HostState>;
-  /** Returns the hardware addresses of the interfaces, if the host runs. */
-  macs(id: number): Promise<HostMacs | undefined>;
   /** Replaces the firewall of a running host. A host that is off gets it at its next `powerOn`. */
   applyFirewall(id: number, firewall: HostFirewall): Promise<void>;
   /** Tells a load balancer's host, which has the image `load-balancer`, its settings from now on. */

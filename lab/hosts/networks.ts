@@ -4,7 +4,7 @@ import type Docker from "dockerode";
 import { statusOf } from "../engine/errors";
 import { LAB_LABEL } from "../engine/paths";
 import { waitFor } from "../engine/wait";
-import type { HostMacs, HostNetwork } from "./hosts";
+import type { HostNetwork } from "./hosts";
 
 const NETWORK_LABEL = "digitalocean-swarm.network";
 const REMOVAL_MS = 15_000;
@@ -26,12 +26,6 @@ export class Networks {
   /** Returns the name that the container engine has for a VPC's network. */
   public vpcName(id: string): string {
     return `${this.lab}-vpc-${id}`;
-  }
-
-  /** Returns the hardware addresses of a running droplet. */
-  public macsOf({ NetworkSettings }: Docker.ContainerInfo): HostMacs {
-    const { [this.publicName]: outside, ...others } = NetworkSettings.Networks;
-    return { public: outside?.MacAddress ?? "", private: Object.values(others)[0]?.MacAddress ?? "" };
   }
 
   /** Creates the public network. This machine is its gateway, and reaches the droplets by their public addresses. */

@@ -1,13 +1,11 @@
 /**
- * Hosts that boot nothing: for contract tests of the API, and for simulated clusters that are larger than this machine.
- * Every call is recorded.
+ * Hosts that boot nothing, for tests of the API. Every call is recorded.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type {
   HostBalancer,
   HostFirewall,
-  HostMacs,
   HostNetwork,
   Hosts,
   HostSpec,
@@ -18,7 +16,7 @@ import type {
 
 /** A call of a method of {@link Hosts}, with the id of the host, network or volume, or the snapshot's name. */
 export interface HostCall {
-  readonly method: Exclude<keyof Hosts, "state" | "macs">;
+  readonly method: Exclude<keyof Hosts, "state">;
   readonly id: number | string;
 }
 
@@ -92,13 +90,6 @@ export class NoHosts implements Hosts {
 
   public state(id: number): Promise<HostState> {
     return Promise.resolve(this.hosts.get(id)?.state ?? "missing");
-  }
-
-  public macs(id: number): Promise<HostMacs | undefined> {
-    const running = this.hosts.get(id)?.state === "running";
-    return Promise.resolve(
-      running ? { public: "02:42:c6:12:00:02", private: "02:42:0a:00:00:02" } : undefined,
-    );
   }
 
   public async applyFirewall(id: number, firewall: HostFirewall): Promise<void> {

@@ -39,6 +39,6 @@ export async function withEngineOf(
 }
 
 /** Returns the newest version of a series such as `28.5`. `versions` must have the newest one first. */
-export function chooseVersion(versions: readonly string[], series: string): string | undefined {
+function chooseVersion(versions: readonly string[], series: string): string | undefined {
   return versions.find(version => version.replace(/^\d+:/, "").startsWith(`${series}.`));
 }

@@ -52,7 +52,7 @@ export async function packageVersions(
 }
 
 /** Returns the versions of a package that a `Packages` file lists, newest first. */
-export function versionsOf(packages: string, name: string): string[] {
+function versionsOf(packages: string, name: string): string[] {
   return packages
     .split("\n\n")
     .filter(entry => entry.split("\n").includes(`Package: ${name}`))

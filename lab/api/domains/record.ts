@@ -1,16 +1,13 @@
 /** The lab's record of a domain. */
 import type { Assignment } from "../records";
 
-/** The types of records that the lab's name server answers. */
-export type RecordType = "A" | "AAAA" | "CNAME" | "TXT";
-
 /** One record of a domain. */
 export interface NameRecord {
   readonly id: number;
-  readonly type: RecordType;
-  /** The name within the domain: `@` is the domain itself, and `*` stands for all names that have no record. */
+  readonly type: "A";
+  /** The name within the domain: `@` is the domain itself. */
   name: string;
-  /** An address, a text, or a name without a dot at its end. */
+  /** An IPv4 address. */
   data: string;
   /** Time to live, in seconds. */
   ttl: number;

@@ -2,14 +2,13 @@
 import { Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
-import { notFound } from "../errors";
+import { existing } from "../errors";
 import { actionShape } from "../shapes";
 
 /** Actions: get. */
 export function actionRoutes(app: App, { store }: Context): void {
   app.get("/v2/actions/:id", { schema: { params: Type.Object({ id: Type.Integer() }) } }, request => {
-    const action = store.actions.get(request.params.id);
-    if (action === undefined) throw notFound();
+    const action = existing(store.actions.get(request.params.id));
     return { action: actionShape(action) };
   });
 }

@@ -5,8 +5,8 @@ import { Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
 import type { CertificateRecord } from "../balancers/record";
-import { type App, baseOf, type Context } from "../context";
-import { ApiError, notFound, unprocessable } from "../errors";
+import type { App, Context } from "../context";
+import { ApiError, existing, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { Shape } from "../shapes";
 
@@ -15,11 +15,7 @@ const DAYS = 90;
 /** Certificates: create, list, get, delete. */
 export function certificateRoutes(app: App, { store }: Context): void {
   const params = Type.Object({ id: Type.String() });
-  const find = (id: string): CertificateRecord => {
-    const certificate = store.certificates.get(id);
-    if (certificate === undefined) throw notFound();
-    return certificate;
-  };
+  const find = (id: string): CertificateRecord => existing(store.certificates.get(id));
 
   const CreateBody = Type.Object({
     name: Type.String({ minLength: 1 }),
@@ -43,8 +39,7 @@ export function certificateRoutes(app: App, { store }: Context): void {
   app.get("/v2/certificates", { schema: { querystring: ListQuery } }, request => {
     const { name } = request.query;
     const found = store.certificates.all().filter(one => name === undefined || one.name === name);
-    const { items, links, meta } = paginate(found, request.query, request.url, baseOf(request));
-    return { certificates: items.map(certificateShape), links, meta };
+    return paginate(request, "certificates", found, certificateShape);
   });
 
   app.get("/v2/certificates/:id", { schema: { params } }, request => ({

@@ -1,9 +1,7 @@
-/** `/v2/droplets/:id/actions`: power, size, name, snapshots and features. */
+/** `/v2/droplets/:id/actions`: power, name, snapshots and backups. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
-import { BackupPolicy, readBackupPolicy } from "../backup-policy";
-import { checkSizeInRegion, findSize } from "../catalog";
-import { type App, baseOf, type Context } from "../context";
+import type { App, Context } from "../context";
 import { notFound, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { DropletRecord } from "../records";
@@ -13,10 +11,7 @@ import { DropletParams, requireDroplet } from "./droplets";
 
 const ActionBody = Type.Object({
   type: Type.String(),
-  size: Type.Optional(Type.String()),
-  disk: Type.Optional(Type.Boolean()),
   name: Type.Optional(Type.String()),
-  backup_policy: Type.Optional(BackupPolicy),
 });
 type ActionRequest = Static<typeof ActionBody>;
 
@@ -54,8 +49,7 @@ export function dropletActionRoutes(app: App, context: Context): void {
     { schema: { params: DropletParams, querystring: PageQuery } },
     request => {
       const all = actions.of(target(requireDroplet(store, request.params.id).id));
-      const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-      return { actions: items.map(actionShape), links, meta };
+      return paginate(request, "actions", all, actionShape);
     },
   );
 
@@ -93,22 +87,6 @@ const restart: Operation =
     await machines.powerOn(droplet);
   };
 
-const resize: Operation = (_context, droplet, body) => {
-  const size = findSize(body.size ?? "");
-  if (size === undefined) throw unprocessable("You specified an invalid size for Droplet resize.");
-  checkSizeInRegion(size, droplet.region);
-  if (droplet.status !== "off") throw unprocessable("Droplet must be powered off before it is resized.");
-  if (size.slug === droplet.size) throw unprocessable("Droplet is already this size.");
-  if (size.disk < droplet.disk) {
-    throw unprocessable("This size is not available because it has a smaller disk.");
-  }
-  return change(() => {
-    droplet.size = size.slug;
-    // A disk can only grow. Without `disk` it keeps its size, so the droplet can go back to its old size later.
-    if (body.disk === true) droplet.disk = size.disk;
-  });
-};
-
 const rename: Operation = (_context, droplet, body) => {
   const { name } = body;
   if (name === undefined) throw unprocessable("Name can't be blank");
@@ -117,34 +95,11 @@ const rename: Operation = (_context, droplet, body) => {
   return change(() => (droplet.name = name));
 };
 
-const enableBackups: Operation = (_context, droplet, body) => {
-  const policy = readBackupPolicy(body.backup_policy);
-  return change(() => {
-    droplet.features = [...new Set([...droplet.features, "backups"])];
-    droplet.backupPolicy = policy;
-  });
-};
+const enableBackups: Operation = (_context, droplet) =>
+  change(() => (droplet.features = [...new Set([...droplet.features, "backups"])]));
 
 const disableBackups: Operation = (_context, droplet) =>
-  change(() => {
-    droplet.features = droplet.features.filter(feature => feature !== "backups");
-    droplet.backupPolicy = undefined;
-  });
-
-const changeBackupPolicy: Operation = (context, droplet, body) => {
-  if (body.backup_policy === undefined) throw unprocessable("backup_policy is required");
-  if (!droplet.features.includes("backups")) throw unprocessable("Backups are not enabled on this Droplet.");
-  return enableBackups(context, droplet, body);
-};
-
-/** Gives the droplet an IPv6 address. As on DigitalOcean, its owner has to set the address up in the machine. */
-const enableIpv6: Operation = ({ firewalls }, droplet) => {
-  if (droplet.features.includes("ipv6")) throw unprocessable("IPv6 is already enabled on this Droplet.");
-  return change(() => {
-    droplet.features = [...droplet.features, "ipv6"];
-    firewalls.changed();
-  });
-};
+  change(() => (droplet.features = droplet.features.filter(feature => feature !== "backups")));
 
 /** Does nothing, because every droplet is in a VPC. */
 const enablePrivateNetworking: Operation = () => change(() => undefined);
@@ -169,12 +124,9 @@ const OPERATIONS: Readonly<Record<string, Operation | undefined>> = {
   power_on: powerOn,
   reboot: restart,
   power_cycle: restart,
-  resize,
   rename,
   snapshot,
   enable_backups: enableBackups,
-  change_backup_policy: changeBackupPolicy,
   disable_backups: disableBackups,
-  enable_ipv6: enableIpv6,
   enable_private_networking: enablePrivateNetworking,
 };

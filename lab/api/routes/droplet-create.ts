@@ -2,14 +2,13 @@
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
-import { PUBLIC_POOL, takenAddresses } from "../address-pools";
-import { BackupPolicy, readBackupPolicy } from "../backup-policy";
-import { checkSizeInRegion, chooseRegion, findSize } from "../catalog";
+import { newAddresses, takenAddresses } from "../address-pools";
+import { checkSizeInRegion, findRegion, findSize } from "../catalog";
 import { type App, baseOf, type Context } from "../context";
 import { unprocessable } from "../errors";
 import { checkImageFits, findImage, imageKey } from "../images";
 import { assignment } from "../projects";
-import type { ActionRecord, BackupPolicyRecord, DropletRecord, VpcRecord } from "../records";
+import type { ActionRecord, DropletRecord, VpcRecord } from "../records";
 import { dropletShape, type Shape } from "../shapes";
 import { checkTagName, ensureTag } from "../tagging";
 import { volumesForNew } from "../volumes";
@@ -32,7 +31,6 @@ const CreateBody = Type.Object({
   image: Slug,
   ssh_keys: Type.Optional(Type.Union([Type.Array(Slug), Type.Null()])),
   backups: Type.Optional(Type.Boolean()),
-  backup_policy: Type.Optional(BackupPolicy),
   ipv6: Type.Optional(Type.Boolean()),
   private_networking: Type.Optional(Type.Boolean()),
   public_networking: Type.Optional(Type.Boolean()),
@@ -90,7 +88,6 @@ interface Plan {
   readonly sshKeys: string[];
   readonly features: string[];
   readonly isPrivate: boolean;
-  readonly backupPolicy?: BackupPolicyRecord;
   readonly tags: string[];
   readonly volumeIds: string[];
 }
@@ -99,9 +96,7 @@ function check({ store }: Context, body: CreateRequest): Plan {
   const size = findSize(body.size);
   const image = findImage(store, body.image);
   if (size === undefined) throw unprocessable("You specified an invalid size for Droplet creation.");
-  const vpc = store.vpcs.get(body.vpc_uuid ?? "");
-  // The provider sends an empty text if no region is set. Then a droplet with a VPC gets the VPC's region.
-  const region = chooseRegion((body.region ?? "") || (vpc?.region ?? ""), size);
+  const region = findRegion(body.region ?? "");
   if (region === undefined) throw unprocessable("You specified an invalid region for Droplet creation.");
   checkSizeInRegion(size, region.slug);
   if (image === undefined) throw unprocessable("You specified an invalid image for Droplet creation.");
@@ -109,9 +104,6 @@ function check({ store }: Context, body: CreateRequest): Plan {
   const userData = body.user_data ?? "";
   if (Buffer.byteLength(userData) > USER_DATA_BYTES) {
     throw unprocessable("User data is too long (maximum is 64 KiB)");
-  }
-  if (body.backup_policy !== undefined && body.backups !== true) {
-    throw unprocessable("backup_policy is only allowed when backups are enabled.");
   }
   if (body.public_networking === false && body.ipv6) throw unprocessable("IPv6 needs a public network.");
   const tags = body.tags ?? [];
@@ -130,7 +122,6 @@ function check({ store }: Context, body: CreateRequest): Plan {
     sshKeys: keys.flatMap(({ record }) => record?.publicKey.trim() ?? []),
     features: featuresOf(body),
     isPrivate: body.public_networking === false,
-    backupPolicy: body.backups === true ? readBackupPolicy(body.backup_policy) : undefined,
     tags,
     volumeIds: (body.volumes ?? []).map(volume => (typeof volume === "string" ? volume : volume.id)),
   };
@@ -169,25 +160,24 @@ function createAll(
   names: readonly string[],
   plan: Plan & { vpc: VpcRecord },
 ): { droplet: DropletRecord; action: ActionRecord }[] {
-  const { store, actions, machines, behaviour, unseen } = context;
+  const { store, actions, machines, behaviour } = context;
   if (store.droplets.size + names.length > behaviour.now.dropletLimit) {
     throw unprocessable("creating this/these droplet(s) will exceed your droplet limit");
   }
   const { vpc, volumeIds, ...rest } = plan;
   if (store.vpcs.get(vpc.id) === undefined) throw unprocessable("The VPC was deleted.");
   const volumes = volumesForNew(store, volumeIds, rest.region, names.length);
-  const addresses = allocateAll(context, names.length, vpc);
+  const taken = takenAddresses(store);
+  const wanted = names.map(name => ({ name, ...newAddresses(context, vpc, taken) }));
   const tags = [...new Set(rest.tags.map(name => ensureTag(store, name).name))];
-  const created = names.map((name, index) => {
+  const created = wanted.map(own => {
     const droplet: DropletRecord = {
       id: store.newId(),
-      name,
+      ...own,
       ...rest,
       features: [...rest.features],
       tags: [...tags],
       vpcId: vpc.id,
-      publicAddress: addresses[index]?.publicAddress ?? "",
-      privateAddress: addresses[index]?.privateAddress ?? "",
       status: "new",
       deleting: false,
       project: assignment(store),
@@ -195,7 +185,6 @@ function createAll(
     };
     store.droplets.put(droplet);
     for (const volume of volumes) volume.dropletId = droplet.id;
-    unseen.add(`droplets/${droplet.id}`);
     const action = actions.start("create", {
       resourceType: "droplet",
       resourceId: droplet.id,
@@ -206,20 +195,4 @@ function createAll(
   // The droplets boot when all are recorded, so that the firewall of each one knows the others from the start.
   for (const { droplet, action } of created) machines.boot(droplet, action);
   return created;
-}
-
-function allocateAll(
-  { store, settings, addresses }: Context,
-  count: number,
-  vpc: VpcRecord,
-): { publicAddress: string; privateAddress: string }[] {
-  const taken = takenAddresses(store);
-  return Array.from({ length: count }, () => {
-    const publicAddress = addresses.next({ pool: PUBLIC_POOL, range: settings.publicRange }, taken);
-    const privateAddress = addresses.next({ pool: vpc.id, range: vpc.range }, taken);
-    if (publicAddress === undefined) throw unprocessable("There is no free public address.");
-    if (privateAddress === undefined) throw unprocessable("There is no free address in the VPC.");
-    taken.add(publicAddress).add(privateAddress);
-    return { publicAddress, privateAddress };
-  });
 }

@@ -1,8 +1,8 @@
 /** `/v2/droplets`: reading and deleting. Creating is in `droplet-create.ts`. */
 import { Type } from "@fastify/type-provider-typebox";
 
-import { type App, baseOf, type Context } from "../context";
-import { notFound } from "../errors";
+import type { App, Context } from "../context";
+import { existing } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { DropletRecord } from "../records";
 import { dropletShape } from "../shapes";
@@ -13,18 +13,15 @@ export const DropletParams = Type.Object({ id: Type.Integer() });
 
 /** Returns the droplet with this id. @throws 404 if there is none. */
 export function requireDroplet(store: Store, id: number): DropletRecord {
-  const droplet = store.droplets.get(id);
-  if (droplet === undefined) throw notFound();
-  return droplet;
+  return existing(store.droplets.get(id));
 }
 
 /** Droplets: list, get, delete. */
 export function dropletRoutes(app: App, context: Context): void {
-  const { store, machines, unseen } = context;
+  const { store, machines } = context;
   const ListQuery = Type.Object({
     ...PageQuery.properties,
     tag_name: Type.Optional(Type.String()),
-    name: Type.Optional(Type.String()),
   });
   const withTag = (tag: string): DropletRecord[] =>
     store.droplets.all().filter(droplet => droplet.tags.includes(tag));
@@ -34,16 +31,12 @@ export function dropletRoutes(app: App, context: Context): void {
   };
 
   app.get("/v2/droplets", { schema: { querystring: ListQuery } }, request => {
-    const { tag_name, name } = request.query;
-    const all = (tag_name === undefined ? store.droplets.all() : withTag(tag_name)).filter(
-      droplet => name === undefined || droplet.name.toLowerCase() === name.toLowerCase(),
-    );
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { droplets: items.map(droplet => dropletShape(context, droplet)), links, meta };
+    const { tag_name } = request.query;
+    const all = tag_name === undefined ? store.droplets.all() : withTag(tag_name);
+    return paginate(request, "droplets", all, droplet => dropletShape(context, droplet));
   });
 
   app.get("/v2/droplets/:id", { schema: { params: DropletParams } }, request => {
-    unseen.check(`droplets/${request.params.id}`);
     return { droplet: dropletShape(context, requireDroplet(store, request.params.id)) };
   });
 

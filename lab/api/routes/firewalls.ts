@@ -4,8 +4,8 @@ import { randomUUID } from "node:crypto";
 import { Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
-import { type App, baseOf, type Context } from "../context";
-import { notFound } from "../errors";
+import type { App, Context } from "../context";
+import { existing } from "../errors";
 import { FirewallBody, readFirewall } from "../firewall-input";
 import { PageQuery, paginate } from "../paging";
 import type { FirewallRecord } from "../records";
@@ -13,13 +13,11 @@ import { firewallShape } from "../shapes";
 import type { Store } from "../store";
 
 /** The parameters of a path with a firewall's id. */
-export const FirewallParams = Type.Object({ id: Type.String() });
+const FirewallParams = Type.Object({ id: Type.String() });
 
 /** Returns the firewall with this id. @throws 404 if there is none. */
-export function requireFirewall(store: Store, id: string): FirewallRecord {
-  const firewall = store.firewalls.get(id);
-  if (firewall === undefined) throw notFound();
-  return firewall;
+function requireFirewall(store: Store, id: string): FirewallRecord {
+  return existing(store.firewalls.get(id));
 }
 
 /** Firewalls: create, list, get, replace, delete. */
@@ -42,15 +40,9 @@ export function firewallRoutes(app: App, context: Context): void {
     return reply.code(202).send({ firewall: firewallShape(context, firewall) });
   });
 
-  app.get("/v2/firewalls", { schema: { querystring: PageQuery } }, request => {
-    const { items, links, meta } = paginate(
-      store.firewalls.all(),
-      request.query,
-      request.url,
-      baseOf(request),
-    );
-    return { firewalls: items.map(firewall => firewallShape(context, firewall)), links, meta };
-  });
+  app.get("/v2/firewalls", { schema: { querystring: PageQuery } }, request =>
+    paginate(request, "firewalls", store.firewalls.all(), firewall => firewallShape(context, firewall)),
+  );
 
   app.get("/v2/firewalls/:id", { schema: { params } }, request => ({
     firewall: firewallShape(context, requireFirewall(store, request.params.id)),

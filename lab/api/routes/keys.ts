@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";
 
-import { type App, baseOf, type Context } from "../context";
-import { notFound, unprocessable } from "../errors";
+import type { App, Context } from "../context";
+import { existing, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { KeyRecord } from "../records";
 import { keyShape } from "../shapes";
@@ -38,11 +38,7 @@ export function findKey(store: Store, key: string | number): KeyRecord | undefin
 export function keyRoutes(app: App, { store }: Context): void {
   const params = Type.Object({ key: Type.String() });
   const Name = Type.String({ minLength: 1, maxLength: 255 });
-  const find = (key: string): KeyRecord => {
-    const record = findKey(store, key);
-    if (record === undefined) throw notFound();
-    return record;
-  };
+  const find = (key: string): KeyRecord => existing(findKey(store, key));
 
   app.post(
     "/v2/account/keys",
@@ -60,10 +56,9 @@ export function keyRoutes(app: App, { store }: Context): void {
     },
   );
 
-  app.get("/v2/account/keys", { schema: { querystring: PageQuery } }, request => {
-    const { items, links, meta } = paginate(store.keys.all(), request.query, request.url, baseOf(request));
-    return { ssh_keys: items.map(keyShape), links, meta };
-  });
+  app.get("/v2/account/keys", { schema: { querystring: PageQuery } }, request =>
+    paginate(request, "ssh_keys", store.keys.all(), keyShape),
+  );
 
   app.get("/v2/account/keys/:key", { schema: { params } }, request => ({
     ssh_key: keyShape(find(request.params.key)),

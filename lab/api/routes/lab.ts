@@ -1,12 +1,12 @@
 /**
- * `/lab`: routes that DigitalOcean does not have, for faults, the log of requests, a summary for people and more. They need no
+ * `/lab`: routes that DigitalOcean does not have, for faults, the log of requests, a list of resources and more. They need no
  * token, answer nothing secret, and do not count for the rate limits.
  *
- * - `POST /lab/faults` arms a fault: `{method, path, status, times?, message?, after?, effect?}`, see `faults.ts`.
+ * - `POST /lab/faults` arms a fault: `{method, path, status, times?, message?, after?}`, see `faults.ts`.
  * - `DELETE /lab/faults` disarms all faults.
  * - `POST /lab/behaviour` makes the lab slower or less reliable, see `behaviour.ts`; `DELETE` makes it behave as usual again.
- * - `GET /lab/requests?count=` answers the last requests, oldest first; `DELETE` forgets them.
- * - `GET /lab/status` sums up the lab. `GET /lab/addresses?count=` answers the addresses that come next.
+ * - `GET /lab/requests?count=` answers the last requests, oldest first.
+ * - `GET /lab/status` lists what the account has. `GET /lab/addresses?count=` answers the addresses that come next.
  * - `POST /lab/seed` puts things into the account that stand for somebody else's, see `seed.ts`, or restores them. `GET` tells
  *   which of them are gone or changed. `DELETE` makes the account like a new one.
  */
@@ -14,8 +14,7 @@ import { Type } from "@fastify/type-provider-typebox";
 
 import { PUBLIC_POOL, type Source, takenAddresses } from "../address-pools";
 import type { App, Context } from "../context";
-import { applies } from "../firewall-rules";
-import type { DropletRecord } from "../records";
+import type { SeededKind } from "../records";
 import { seed } from "../seed";
 import { emptyAccount, isSeeded, touched } from "../seeded";
 import type { Shape } from "../shapes";
@@ -28,7 +27,6 @@ const FaultBody = Type.Object({
   times: Type.Optional(Type.Integer({ minimum: 1 })),
   message: Type.Optional(Type.String()),
   after: Type.Optional(Type.Integer({ minimum: 0 })),
-  effect: Type.Optional(Type.Union([Type.Literal("before"), Type.Literal("after")])),
 });
 
 const Milliseconds = Type.Integer({ minimum: 0, maximum: 3_600_000 });
@@ -40,7 +38,6 @@ const BehaviourBody = Type.Partial(
     removalMs: Milliseconds,
     membersMs: Milliseconds,
     dropletLimit: Type.Integer({ minimum: 0 }),
-    unseen: Type.Integer({ minimum: 0 }),
     reuseAddresses: Type.Boolean(),
   }),
   { additionalProperties: false },
@@ -94,11 +91,6 @@ export function labRoutes(app: App, context: Context): void {
     requests: requests.last(request.query.count ?? 1000),
   }));
 
-  app.delete("/lab/requests", (_request, reply) => {
-    requests.clear();
-    return reply.code(204).send();
-  });
-
   app.get("/lab/status", () => status(context));
 }
 
@@ -124,87 +116,38 @@ function addressesToCome({ store, settings, addresses }: Context, count: number)
   };
 }
 
-function status(context: Context): Shape {
-  const { store, settings, lanes, faults, firewalls } = context;
+/** Lists what the account has. The public range tells this lab from another one at the same port. */
+function status({ store, settings }: Context): Shape {
+  const named = ({ id, name }: { id: string | number; name: string }) => ({ id, name });
+  const listed = (kind: SeededKind) => (thing: { id: string | number; name: string }) => ({
+    ...named(thing),
+    seeded: isSeeded(store, kind, thing.id),
+  });
   return {
     public_range: settings.publicRange,
-    droplets: store.droplets.all().map(droplet => dropletSummary(context, droplet)),
-    vpcs: store.vpcs.all().map(vpc => ({
-      id: vpc.id,
-      name: vpc.name,
-      region: vpc.region,
-      ip_range: vpc.range,
-      default: vpc.isDefault,
-      seeded: isSeeded(store, "vpcs", vpc.id),
-      members: store.droplets.all().filter(droplet => droplet.vpcId === vpc.id).length,
+    droplets: store.droplets.all().map(droplet => ({
+      ...listed("droplets")(droplet),
+      status: droplet.status,
+      deleting: droplet.deleting,
+      vpc_uuid: droplet.vpcId,
+      size: droplet.size,
+      image: droplet.image,
+      tags: droplet.tags,
+      public_address: droplet.publicAddress,
+      private_address: droplet.privateAddress,
     })),
-    firewalls: store.firewalls.all().map(firewall => ({
-      id: firewall.id,
-      name: firewall.name,
-      status: firewalls.progress(firewall).status,
-      inbound_rules: firewall.inbound.length,
-      outbound_rules: firewall.outbound.length,
-      tags: firewall.tags,
-      droplet_ids: firewall.dropletIds,
-      seeded: isSeeded(store, "firewalls", firewall.id),
-    })),
-    reserved_ips: store.reservedIps.all().map(({ ip, region, dropletId }) => ({
-      ip,
-      region,
-      droplet_id: dropletId,
-    })),
-    volumes: store.volumes.all().map(({ id, name, region, size, dropletId }) => ({
-      id,
-      name,
-      region,
-      size_gigabytes: size,
-      droplet_id: dropletId,
-    })),
-    load_balancers: store.loadBalancers.all().map(({ id, name, status, publicAddress }) => ({
-      id,
-      name,
-      status,
-      public_address: publicAddress,
-      seeded: isSeeded(store, "loadBalancers", id),
-    })),
-    volume_snapshots: store.volumeSnapshots.all().map(({ id, name }) => ({ id, name })),
-    nat_gateways: store.natGateways.all().map(({ id, name }) => ({ id, name })),
-    certificates: store.certificates.all().map(({ id, name }) => ({ id, name })),
+    vpcs: store.vpcs.all().map(vpc => ({ ...listed("vpcs")(vpc), default: vpc.isDefault })),
+    firewalls: store.firewalls.all().map(listed("firewalls")),
+    reserved_ips: store.reservedIps.all().map(({ ip }) => ({ ip })),
+    volumes: store.volumes.all().map(named),
+    load_balancers: store.loadBalancers.all().map(listed("loadBalancers")),
+    volume_snapshots: store.volumeSnapshots.all().map(named),
+    nat_gateways: store.natGateways.all().map(named),
+    certificates: store.certificates.all().map(named),
     domains: store.domains.all().map(({ id }) => ({ name: id })),
-    snapshots: store.snapshots.all().map(({ id, name }) => ({ id, name })),
-    projects: store.projects.all().map(({ id, name, isDefault }) => ({ id, name, default: isDefault })),
-    ssh_keys: store.keys.all().map(({ id, name, fingerprint }) => ({
-      id,
-      name,
-      fingerprint,
-      seeded: isSeeded(store, "keys", id),
-    })),
+    snapshots: store.snapshots.all().map(named),
+    projects: store.projects.all().map(project => ({ ...named(project), default: project.isDefault })),
+    ssh_keys: store.keys.all().map(listed("keys")),
     tags: store.tags.all().map(({ name }) => ({ name, seeded: isSeeded(store, "tags", name) })),
-    /** The number of lanes that have an operation running or waiting. */
-    busy: lanes.busy,
-    faults: faults.size,
-  };
-}
-
-function dropletSummary({ store, actions }: Context, droplet: DropletRecord): Shape {
-  return {
-    id: droplet.id,
-    name: droplet.name,
-    status: droplet.status,
-    deleting: droplet.deleting,
-    locked: actions.pending({ resourceType: "droplet", resourceId: droplet.id }),
-    region: droplet.region,
-    size: droplet.size,
-    image: droplet.image,
-    tags: droplet.tags,
-    public_address: droplet.publicAddress,
-    private_address: droplet.privateAddress,
-    reserved_ip: store.reservedIps.all().find(reserved => reserved.dropletId === droplet.id)?.ip ?? null,
-    vpc_uuid: droplet.vpcId,
-    seeded: isSeeded(store, "droplets", droplet.id),
-    firewalls: store.firewalls
-      .all()
-      .filter(firewall => applies(firewall, droplet))
-      .map(firewall => firewall.name),
   };
 }

@@ -8,8 +8,8 @@ import { newAddresses } from "../address-pools";
 import { BalancerBody, readBalancer, said } from "../balancers/input";
 import type { LoadBalancerRecord } from "../balancers/record";
 import { findRegion, requireRegion } from "../catalog";
-import { type App, baseOf, type Context } from "../context";
-import { notFound, unprocessable } from "../errors";
+import type { App, Context } from "../context";
+import { existing, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import { assignment } from "../projects";
 import type { VpcRecord } from "../records";
@@ -20,11 +20,7 @@ import { defaultVpc } from "../vpcs";
 export function loadBalancerRoutes(app: App, context: Context): void {
   const { store, balancers, firewalls } = context;
   const params = Type.Object({ id: Type.String() });
-  const find = (id: string): LoadBalancerRecord => {
-    const balancer = store.loadBalancers.get(id);
-    if (balancer === undefined) throw notFound();
-    return balancer;
-  };
+  const find = (id: string): LoadBalancerRecord => existing(store.loadBalancers.get(id));
   const checkName = (name: string, self?: LoadBalancerRecord): void => {
     if (store.loadBalancers.all().some(other => other.name === name && other !== self))
       throw unprocessable("Load Balancer name must be unique per account");
@@ -55,8 +51,7 @@ export function loadBalancerRoutes(app: App, context: Context): void {
 
   app.get("/v2/load_balancers", { schema: { querystring: PageQuery } }, request => {
     const all = store.loadBalancers.all();
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { load_balancers: items.map(loadBalancerShape), links, meta };
+    return paginate(request, "load_balancers", all, loadBalancerShape);
   });
 
   app.get("/v2/load_balancers/:id", { schema: { params } }, request => ({

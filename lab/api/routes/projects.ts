@@ -1,35 +1,19 @@
 /** `/v2/projects`, and the resources in projects. In a path, the id `default` stands for the default project. */
 import { randomUUID } from "node:crypto";
 
-import { type Static, Type } from "@fastify/type-provider-typebox";
+import { Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
 import { type App, baseOf, type Context } from "../context";
-import { ApiError, notFound } from "../errors";
+import { ApiError, existing } from "../errors";
 import { PageQuery, paginate } from "../paging";
-import { type Belonging, belongings, findProject, readProject } from "../projects";
+import { type Belonging, belongings, findProject } from "../projects";
 import type { ProjectRecord } from "../records";
 import { projectShape, type Shape } from "../shapes";
 
-const Text = Type.Union([Type.String(), Type.Null()]);
-const Content = {
-  description: Type.Optional(Text),
-  environment: Type.Optional(Text),
-};
-const CreateBody = Type.Object({ name: Type.String(), purpose: Type.String(), ...Content });
-const UpdateBody = Type.Object({
-  name: Type.String(),
-  description: Type.String(),
-  purpose: Type.String(),
-  environment: Type.String(),
-  is_default: Type.Boolean(),
-});
-/** The provider sends `null` for settings that it does not change. */
-const PatchBody = Type.Object({
-  name: Type.Optional(Text),
-  purpose: Type.Optional(Text),
-  is_default: Type.Optional(Type.Union([Type.Boolean(), Type.Null()])),
-  ...Content,
+const CreateBody = Type.Object({
+  name: Type.String({ minLength: 1 }),
+  purpose: Type.String({ minLength: 1 }),
 });
 
 /**
@@ -41,30 +25,23 @@ const KINDS =
   "MarketplaceApp Saas Volume";
 const TAKEN = new Set(["reservedip", "space", "dbaas", ...KINDS.toLowerCase().split(" ")]);
 
-/** Projects: create, list, get, change, delete. Their resources: list, and move into a project. */
+/** Projects: create, list, get, delete. Their resources: list, and move into a project. */
 export function projectRoutes(app: App, context: Context): void {
   const { store, behaviour } = context;
   const params = Type.Object({ id: Type.String() });
-  const find = (id: string): ProjectRecord => {
-    const project = findProject(store, id);
-    if (project === undefined) throw notFound();
-    return project;
-  };
+  const find = (id: string): ProjectRecord => existing(findProject(store, id));
   const resourcesOf = ({ id }: ProjectRecord) => belongings(store).filter(({ project }) => project.id === id);
 
   app.post("/v2/projects", { schema: { body: CreateBody } }, (request, reply) => {
-    const { name, purpose, description, environment } = request.body;
+    const { name, purpose } = request.body;
+    if (store.projects.all().some(other => other.name === name))
+      throw new ApiError(409, "name is already in use");
     const project: ProjectRecord = {
       id: randomUUID(),
-      ...readProject(store, {
-        name,
-        purpose,
-        description: description ?? "",
-        environment: environment ?? "",
-      }),
+      name,
+      purpose,
       isDefault: false,
       createdAt: timestamp(),
-      updatedAt: timestamp(),
     };
     store.projects.put(project);
     store.changed();
@@ -73,39 +50,12 @@ export function projectRoutes(app: App, context: Context): void {
 
   app.get("/v2/projects", { schema: { querystring: PageQuery } }, request => {
     const all = store.projects.all();
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { projects: items.map(projectShape), links, meta };
+    return paginate(request, "projects", all, projectShape);
   });
 
   app.get("/v2/projects/:id", { schema: { params } }, request => ({
     project: projectShape(find(request.params.id)),
   }));
-
-  const update = (project: ProjectRecord, body: Static<typeof PatchBody>): Shape => {
-    const changed = readProject(
-      store,
-      {
-        name: body.name ?? project.name,
-        description: body.description ?? project.description,
-        purpose: body.purpose ?? project.purpose,
-        environment: body.environment ?? project.environment,
-      },
-      project,
-    );
-    Object.assign(project, changed, { updatedAt: timestamp() });
-    // A request can make a project the default. It stays the default until another project becomes it.
-    if (body.is_default === true) {
-      for (const other of store.projects.all()) other.isDefault = other === project;
-    }
-    store.changed();
-    return { project: projectShape(project) };
-  };
-  app.put("/v2/projects/:id", { schema: { params, body: UpdateBody } }, request =>
-    update(find(request.params.id), request.body),
-  );
-  app.patch("/v2/projects/:id", { schema: { params, body: PatchBody } }, request =>
-    update(find(request.params.id), request.body),
-  );
 
   app.delete("/v2/projects/:id", { schema: { params } }, (request, reply) => {
     const project = find(request.params.id);
@@ -123,8 +73,7 @@ export function projectRoutes(app: App, context: Context): void {
   app.get("/v2/projects/:id/resources", { schema: { params, querystring: PageQuery } }, request => {
     const all = resourcesOf(find(request.params.id));
     const base = baseOf(request);
-    const { items, links, meta } = paginate(all, request.query, request.url, base);
-    return { resources: items.map(resource => resourceShape(resource, base, "ok")), links, meta };
+    return paginate(request, "resources", all, resource => resourceShape(resource, base, "ok"));
   });
 
   const AssignBody = Type.Object({ resources: Type.Array(Type.String(), { minItems: 1 }) });

@@ -1,32 +1,25 @@
 /** `/v2/reserved_ips`: addresses that move between droplets. */
 import { Type } from "@fastify/type-provider-typebox";
 
-import { PUBLIC_POOL, RESERVED_POOL, type Source, takenAddresses } from "../address-pools";
+import { PUBLIC_POOL, type Source, takenAddresses } from "../address-pools";
 import { toNumber } from "../addresses";
 import { requireRegion } from "../catalog";
-import { type App, baseOf, type Context, type Settings } from "../context";
-import { ApiError, notFound, unprocessable } from "../errors";
+import type { App, Context, Settings } from "../context";
+import { ApiError, existing, notFound, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import { assignment } from "../projects";
 import type { ActionRecord, DropletRecord, ReservedIpRecord } from "../records";
 import { actionShape, reservedIpShape } from "../shapes";
 
-const CreateBody = Type.Object({
-  region: Type.Optional(Type.String()),
-  droplet_id: Type.Optional(Type.Integer()),
-  project_id: Type.Optional(Type.String()),
-});
+const CreateBody = Type.Object({ region: Type.String() });
+
 const ActionBody = Type.Object({ type: Type.String(), droplet_id: Type.Optional(Type.Integer()) });
 
 /** Serves reserved IPs and their actions. */
 export function reservedIpRoutes(app: App, context: Context): void {
-  const { store, actions, machines, settings, addresses, unseen } = context;
+  const { store, actions, machines, settings, addresses } = context;
   const params = Type.Object({ ip: Type.String() });
-  const find = (ip: string): ReservedIpRecord => {
-    const reserved = store.reservedIps.get(ip);
-    if (reserved === undefined) throw notFound();
-    return reserved;
-  };
+  const find = (ip: string): ReservedIpRecord => existing(store.reservedIps.get(ip));
   const target = (reserved: ReservedIpRecord) => ({
     resourceType: "reserved_ip" as const,
     resourceId: toNumber(reserved.ip),
@@ -39,12 +32,7 @@ export function reservedIpRoutes(app: App, context: Context): void {
   };
 
   app.post("/v2/reserved_ips", { schema: { body: CreateBody } }, (request, reply) => {
-    const { region, droplet_id, project_id } = request.body;
-    const project = assignment(store, project_id);
-    const droplet = droplet_id === undefined ? null : assignable(context, droplet_id);
-    const slug = droplet?.region ?? region;
-    if (slug === undefined) throw unprocessable("region or droplet_id is required");
-    requireRegion(slug);
+    const { slug } = requireRegion(request.body.region);
     if (store.reservedIps.size >= settings.reservedIpLimit) {
       throw unprocessable("You have reached the limit of reserved IPs of your account.");
     }
@@ -55,31 +43,19 @@ export function reservedIpRoutes(app: App, context: Context): void {
       dropletId: null,
       nextDropletId: null,
       locked: false,
-      project,
+      project: assignment(store),
     };
     store.reservedIps.put(reserved);
-    unseen.add(`reserved_ips/${ip}`);
     store.changed();
-    const action = droplet === null ? undefined : start(reserved, droplet);
-    const base = baseOf(request);
-    const links =
-      droplet === null || action === undefined
-        ? {}
-        : {
-            droplets: [{ id: droplet.id, rel: "droplet", href: `${base}/v2/droplets/${droplet.id}` }],
-            actions: [{ id: action.id, rel: "assign_ip", href: `${base}/v2/actions/${action.id}` }],
-          };
-    return reply.code(202).send({ reserved_ip: reservedIpShape(context, reserved), links });
+    return reply.code(202).send({ reserved_ip: reservedIpShape(context, reserved), links: {} });
   });
 
   app.get("/v2/reserved_ips", { schema: { querystring: PageQuery } }, request => {
     const all = store.reservedIps.all();
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { reserved_ips: items.map(reserved => reservedIpShape(context, reserved)), links, meta };
+    return paginate(request, "reserved_ips", all, reserved => reservedIpShape(context, reserved));
   });
 
   app.get("/v2/reserved_ips/:ip", { schema: { params } }, request => {
-    unseen.check(`reserved_ips/${request.params.ip}`);
     return { reserved_ip: reservedIpShape(context, find(request.params.ip)) };
   });
 
@@ -133,13 +109,13 @@ function checkUnlocked(reserved: ReservedIpRecord): void {
  * Returns the droplet with this id, if it can get the reserved IP.
  * @throws 422 if the droplet does not exist, is busy, is in another region, or has another reserved IP.
  */
-function assignable({ store, actions }: Context, id: number, reserved?: ReservedIpRecord): DropletRecord {
+function assignable({ store, actions }: Context, id: number, reserved: ReservedIpRecord): DropletRecord {
   const droplet = store.droplets.get(id);
   if (droplet === undefined || droplet.deleting) throw unprocessable("The Droplet does not exist.");
   if (actions.pending({ resourceType: "droplet", resourceId: id })) {
     throw unprocessable("Droplet already has a pending event.");
   }
-  if (reserved !== undefined && reserved.region !== droplet.region) {
+  if (reserved.region !== droplet.region) {
     throw unprocessable("The Droplet and the reserved IP must be in the same region.");
   }
   if (droplet.isPrivate) throw unprocessable("The Droplet has no public network.");
@@ -150,11 +126,9 @@ function assignable({ store, actions }: Context, id: number, reserved?: Reserved
   return droplet;
 }
 
-/** Returns the pool of reserved IPs: the upper end of the public range, unless they have a range of their own. */
-export function reservedSource({ publicRange, reservedRange }: Settings): Source {
-  return reservedRange === undefined
-    ? { pool: PUBLIC_POOL, range: publicRange, from: "high" }
-    : { pool: RESERVED_POOL, range: reservedRange };
+/** Returns the pool of reserved IPs: the upper end of the public range, which the hosts' network carries without a route. */
+export function reservedSource({ publicRange }: Settings): Source {
+  return { pool: PUBLIC_POOL, range: publicRange, from: "high" };
 }
 
 function freeAddress({ store, settings, addresses }: Context): string {

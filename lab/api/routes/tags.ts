@@ -1,8 +1,8 @@
 /** `/v2/tags`, and the tags of droplets and volumes. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
-import { type App, baseOf, type Context } from "../context";
-import { notFound, unprocessable } from "../errors";
+import type { App, Context } from "../context";
+import { existing, notFound, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { DropletRecord, TagRecord, VolumeRecord } from "../records";
 import { tagShape } from "../shapes";
@@ -22,11 +22,7 @@ const Resources = Type.Object({
 export function tagRoutes(app: App, context: Context): void {
   const { store, firewalls } = context;
   const params = Type.Object({ name: Type.String() });
-  const find = (name: string): TagRecord => {
-    const tag = store.tags.get(name);
-    if (tag === undefined) throw notFound();
-    return tag;
-  };
+  const find = (name: string): TagRecord => existing(store.tags.get(name));
   const resources = (body: Static<typeof Resources>): (DropletRecord | VolumeRecord)[] =>
     body.resources.map(({ resource_id, resource_type }) => {
       if (resource_type !== "droplet" && resource_type !== "volume") {
@@ -47,17 +43,15 @@ export function tagRoutes(app: App, context: Context): void {
   app.post("/v2/tags", { schema: { body: Type.Object({ name: Type.String() }) } }, (request, reply) => {
     // The provider creates a tag each time that it tags a droplet, so it is no error if the tag exists.
     const tag = ensureTag(store, request.body.name);
-    return reply.code(201).send({ tag: tagShape(context, tag, baseOf(request)) });
+    return reply.code(201).send({ tag: tagShape(context, tag) });
   });
 
-  app.get("/v2/tags", { schema: { querystring: PageQuery } }, request => {
-    const base = baseOf(request);
-    const { items, links, meta } = paginate(store.tags.all(), request.query, request.url, base);
-    return { tags: items.map(tag => tagShape(context, tag, base)), links, meta };
-  });
+  app.get("/v2/tags", { schema: { querystring: PageQuery } }, request =>
+    paginate(request, "tags", store.tags.all(), tag => tagShape(context, tag)),
+  );
 
   app.get("/v2/tags/:name", { schema: { params } }, request => ({
-    tag: tagShape(context, find(request.params.name), baseOf(request)),
+    tag: tagShape(context, find(request.params.name)),
   }));
 
   app.delete("/v2/tags/:name", { schema: { params } }, (request, reply) => {

@@ -4,8 +4,8 @@ import { randomUUID } from "node:crypto";
 import { Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
-import { type App, baseOf, type Context } from "../context";
-import { ApiError, notFound } from "../errors";
+import type { App, Context } from "../context";
+import { ApiError, existing } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { VolumeSnapshotRecord } from "../records";
 import type { Shape } from "../shapes";
@@ -18,11 +18,7 @@ const MOST_PER_VOLUME = 25;
 export function volumeSnapshotRoutes(app: App, { store, hosts }: Context): void {
   const of = (id: string): VolumeSnapshotRecord[] =>
     store.volumeSnapshots.all().filter(({ volumeId }) => volumeId === id);
-  const find = (id: string): VolumeSnapshotRecord => {
-    const snapshot = store.volumeSnapshots.get(id);
-    if (!snapshot) throw notFound();
-    return snapshot;
-  };
+  const find = (id: string): VolumeSnapshotRecord => existing(store.volumeSnapshots.get(id));
 
   const body = Type.Object({ name: Type.String() });
   app.post("/v2/volumes/:id/snapshots", { schema: { params, body } }, async (request, reply) => {
@@ -49,8 +45,7 @@ export function volumeSnapshotRoutes(app: App, { store, hosts }: Context): void 
 
   app.get("/v2/volumes/:id/snapshots", { schema: { params, querystring: PageQuery } }, request => {
     const all = of(requireVolume(store, request.params.id).id);
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { snapshots: items.map(shape), links, meta };
+    return paginate(request, "snapshots", all, shape);
   });
 
   app.get("/v2/snapshots/:id", { schema: { params } }, request => ({

@@ -5,7 +5,7 @@ import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
 import { requireRegion } from "../catalog";
-import { type App, baseOf, type Context } from "../context";
+import type { App, Context } from "../context";
 import { ApiError, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import { assignment } from "../projects";
@@ -39,20 +39,9 @@ export function volumeRoutes(app: App, context: Context): void {
     return reply.code(201).send({ volume: volumeShape(volume) });
   });
 
-  const ListQuery = Type.Object({
-    ...PageQuery.properties,
-    name: Type.Optional(Type.String()),
-    region: Type.Optional(Type.String()),
-  });
-  app.get("/v2/volumes", { schema: { querystring: ListQuery } }, request => {
-    const { name, region } = request.query;
-    const all = store.volumes
-      .all()
-      .filter(volume => name === undefined || volume.name === name)
-      .filter(volume => region === undefined || volume.region === region);
-    const { items, links, meta } = paginate(all, request.query, request.url, baseOf(request));
-    return { volumes: items.map(volumeShape), links, meta };
-  });
+  app.get("/v2/volumes", { schema: { querystring: PageQuery } }, request =>
+    paginate(request, "volumes", store.volumes.all(), volumeShape),
+  );
 
   app.get("/v2/volumes/:id", { schema: { params: VolumeParams } }, request => ({
     volume: volumeShape(requireVolume(store, request.params.id)),

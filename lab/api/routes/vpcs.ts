@@ -2,8 +2,8 @@
 import { Type } from "@fastify/type-provider-typebox";
 
 import { requireRegion } from "../catalog";
-import { type App, baseOf, type Context } from "../context";
-import { ApiError, notFound } from "../errors";
+import type { App, Context } from "../context";
+import { ApiError, existing } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { DropletRecord, VpcRecord } from "../records";
 import { vpcShape } from "../shapes";
@@ -27,11 +27,7 @@ const UpdateBody = Type.Object({
 export function vpcRoutes(app: App, context: Context): void {
   const { store, hosts, lanes, behaviour, addresses } = context;
   const params = Type.Object({ id: Type.String() });
-  const find = (id: string): VpcRecord => {
-    const vpc = store.vpcs.get(id);
-    if (vpc === undefined) throw notFound();
-    return vpc;
-  };
+  const find = (id: string): VpcRecord => existing(store.vpcs.get(id));
   const members = (vpc: VpcRecord): DropletRecord[] =>
     store.droplets.all().filter(droplet => droplet.vpcId === vpc.id);
 
@@ -42,10 +38,9 @@ export function vpcRoutes(app: App, context: Context): void {
     return reply.code(201).send({ vpc: vpcShape(vpc) });
   });
 
-  app.get("/v2/vpcs", { schema: { querystring: PageQuery } }, request => {
-    const { items, links, meta } = paginate(store.vpcs.all(), request.query, request.url, baseOf(request));
-    return { vpcs: items.map(vpcShape), links, meta };
-  });
+  app.get("/v2/vpcs", { schema: { querystring: PageQuery } }, request =>
+    paginate(request, "vpcs", store.vpcs.all(), vpcShape),
+  );
 
   app.get("/v2/vpcs/:id", { schema: { params } }, request => ({ vpc: vpcShape(find(request.params.id)) }));
 

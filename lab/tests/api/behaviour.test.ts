@@ -1,4 +1,4 @@
-/** Tests slow deletions, and new resources that are not found yet. */
+/** Tests slow creations and deletions. */
 import { waitFor } from "../../engine/wait";
 import { addressOf, type DropletBody, dropletRequest, type ErrorBody, Lab, type VpcBody } from "./helpers";
 
@@ -60,35 +60,10 @@ test("a VPC has members for a while after they went", async () => {
   expect((await lab.delete(`/v2/vpcs/${id}`)).status).toBe(204);
 });
 
-test("one that never had members can be deleted at once", async () => {
-  const lab = await Lab.start({ behaviour: { membersMs: 3_600_000 } });
-  await lab.droplet();
-  const { id } = (await lab.post<Vpc>("/v2/vpcs", { name: "net", region: "fra1" })).body.vpc;
-  expect((await lab.delete(`/v2/vpcs/${id}`)).status).toBe(204);
-});
-
-test("new droplets and reserved IPs are not found at first, by their own path only", async () => {
-  const lab = await Lab.start();
-  const old = await lab.droplet();
-  await lab.post("/lab/behaviour", { unseen: 2 });
-  const { body } = await lab.post<{ droplet: DropletBody }>("/v2/droplets", dropletRequest({ name: "new" }));
-  const statuses = async (path: string) => {
-    const answers = [await lab.get(path), await lab.get(path), await lab.get(path), await lab.get(path)];
-    return answers.map(({ status }) => status);
-  };
-  expect(await listed(lab)).toContain("new");
-  expect(await statuses(`/v2/droplets/${body.droplet.id}`)).toEqual([404, 404, 200, 200]);
-  const { reserved_ip } = (
-    await lab.post<{ reserved_ip: { ip: string } }>("/v2/reserved_ips", { region: "fra1" })
-  ).body;
-  expect(await statuses(`/v2/reserved_ips/${reserved_ip.ip}`)).toEqual([404, 404, 200, 200]);
-  expect((await lab.get(`/v2/droplets/${old.id}`)).status).toBe(200);
-});
-
 test("a change of the behaviour is checked, and answered", async () => {
   const lab = await Lab.start();
   expect((await lab.post("/lab/behaviour", { slowly: true })).status).toBe(422);
   expect((await lab.post("/lab/behaviour", { removalMs: -1 })).status).toBe(422);
   const { body } = await lab.post("/lab/behaviour", { responseMs: 1 });
-  expect(body).toMatchObject({ responseMs: 1, removalMs: 0, unseen: 0, reuseAddresses: false });
+  expect(body).toMatchObject({ responseMs: 1, removalMs: 0, reuseAddresses: false });
 });

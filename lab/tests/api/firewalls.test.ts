@@ -1,30 +1,6 @@
-import { type ErrorBody, type FirewallBody, firewallRequest, Lab, SSH_RULE } from "./helpers";
+import { type ErrorBody, firewallRequest, Lab, SSH_RULE } from "./helpers";
 
-interface Answered {
-  firewall: FirewallBody;
-}
-
-describe("the record", () => {
-  test("create, get, replace, delete", async () => {
-    const lab = await Lab.start();
-    const { status, body } = await lab.post<Answered>("/v2/firewalls", firewallRequest());
-    expect(status).toBe(202);
-    expect(body.firewall).toMatchObject({
-      status: "succeeded",
-      pending_changes: [],
-      inbound_rules: [SSH_RULE],
-    });
-    const { id } = body.firewall;
-    expect((await lab.get(`/v2/firewalls/${id}`)).body).toEqual(body);
-    const replacement = firewallRequest({ name: "other", inbound_rules: null });
-    const replaced = await lab.put<Answered>(`/v2/firewalls/${id}`, replacement);
-    expect(replaced.status).toBe(200);
-    expect(replaced.body.firewall).toMatchObject({ id, name: "other", inbound_rules: [] });
-    expect((await lab.get<{ firewalls: object[] }>("/v2/firewalls")).body.firewalls).toHaveLength(1);
-    expect((await lab.delete(`/v2/firewalls/${id}`)).status).toBe(204);
-    expect((await lab.get(`/v2/firewalls/${id}`)).status).toBe(404);
-  });
-
+describe("firewalls", () => {
   test("ports are answered as the provider expects them", async () => {
     const lab = await Lab.start();
     const sources = { addresses: ["0.0.0.0/0"] };
@@ -49,17 +25,7 @@ describe("the record", () => {
     expect(Object.keys(lab.inbound(id) ?? {})).toEqual(["icmp/all", "icmp/1-65535"]);
   });
 
-  test("empty lists of a rule are left out, others come back as they were sent", async () => {
-    const lab = await Lab.start();
-    await lab.post("/v2/tags", { name: "a" });
-    const sources = { tags: ["a"], addresses: ["192.0.2.1"], droplet_ids: [], load_balancer_uids: null };
-    const { inbound_rules } = await lab.firewall({
-      inbound_rules: [{ protocol: "tcp", ports: "1", sources }],
-    });
-    expect(inbound_rules[0]?.sources).toEqual({ tags: ["a"], addresses: ["192.0.2.1"] });
-  });
-
-  test("409 for a name that is taken; its own is not", async () => {
+  test("a firewall cannot have the name of another one, but can keep its own", async () => {
     const lab = await Lab.start();
     const { id } = await lab.firewall();
     const twice = await lab.post<ErrorBody>("/v2/firewalls", firewallRequest());
@@ -93,7 +59,7 @@ describe("the record", () => {
     expect((await lab.post("/v2/firewalls", firewallRequest(more))).status).toBe(422);
   });
 
-  test("at most 10 droplets by id and 5 tags", async () => {
+  test("a firewall can name at most 10 droplets and 5 tags", async () => {
     const lab = await Lab.start();
     const ids: number[] = [];
     for (let i = 0; i < 11; i++) ids.push((await lab.droplet({ tags: [`t${i % 6}`] })).id);

@@ -30,9 +30,6 @@ export interface ActionBody {
   readonly id: number;
   readonly status: string;
   readonly type: string;
-  readonly completed_at: string | null;
-  readonly resource_id: number | null;
-  readonly resource_type: string;
 }
 
 /** The part of a droplet that tests look at. */
@@ -41,18 +38,13 @@ export interface DropletBody {
   readonly name: string;
   readonly status: string;
   readonly locked: boolean;
-  readonly features: string[];
   readonly tags: string[];
-  readonly size_slug: string;
   readonly disk: number;
   readonly vpc_uuid: string;
   readonly volume_ids: string[];
   readonly region: { readonly slug: string };
-  readonly size: { readonly slug: string; readonly price_hourly: number };
-  readonly image: { readonly slug: string };
   readonly networks: {
     readonly v4: { ip_address: string; type: string; gateway: string | null; netmask: string }[];
-    readonly v6: unknown[];
   };
 }
 
@@ -62,10 +54,8 @@ export interface FirewallBody {
   readonly name: string;
   readonly status: string;
   readonly inbound_rules: { protocol: string; ports: string; sources: Record<string, unknown> }[];
-  readonly outbound_rules: { protocol: string; ports: string; destinations: Record<string, unknown> }[];
   readonly droplet_ids: number[];
   readonly tags: string[];
-  readonly pending_changes: unknown[];
 }
 
 /** The part of a volume that tests look at. */
@@ -81,9 +71,7 @@ export interface VolumeBody {
 /** The part of a VPC that tests look at. */
 export interface VpcBody {
   readonly id: string;
-  readonly urn: string;
   readonly name: string;
-  readonly description: string;
   readonly ip_range: string;
   readonly default: boolean;
 }
@@ -154,6 +142,14 @@ export class Lab {
 
   public async find(id: number): Promise<DropletBody> {
     return (await this.get<{ droplet: DropletBody }>(`/v2/droplets/${id}`)).body.droplet;
+  }
+
+  /** Reserves an IP in fra1, assigns it to a droplet, and waits until that has ended. Returns the address. */
+  public async reservedIp(droplet_id: number): Promise<string> {
+    const { body } = await this.post<{ reserved_ip: { ip: string } }>("/v2/reserved_ips", { region: "fra1" });
+    await this.post(`/v2/reserved_ips/${body.reserved_ip.ip}/actions`, { type: "assign", droplet_id });
+    await this.settled();
+    return body.reserved_ip.ip;
   }
 
   /** Creates a firewall and waits until it is in force. */

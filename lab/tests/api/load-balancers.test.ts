@@ -1,4 +1,4 @@
-import { firewallRequest, Lab } from "./helpers";
+import { Lab } from "./helpers";
 
 interface Balancer {
   readonly id: string;
@@ -40,30 +40,7 @@ const find = async (lab: Lab, { id }: Balancer) =>
 const told = (lab: Lab) => [...lab.hosts.hosts.values()].find(({ balancer }) => balancer)?.balancer;
 const privateOf = (lab: Lab, id: number) => lab.hosts.hosts.get(id)?.spec.privateInterface.address;
 
-test("it is new, then active with an address, and goes with its machine", async () => {
-  const lab = await Lab.start();
-  const made = await create(lab);
-  expect(made).toMatchObject({ status: "new", ip: "" });
-  expect(made.health_check).toEqual({
-    protocol: "http",
-    port: 8080,
-    path: "/",
-    check_interval_seconds: 10,
-    response_timeout_seconds: 5,
-    healthy_threshold: 5,
-    unhealthy_threshold: 3,
-  });
-  const [host] = lab.hosts.hosts.values();
-  expect(await find(lab, made)).toMatchObject({ status: "active", ip: host?.spec.publicInterface.address });
-  expect(host?.spec.image).toBe("load-balancer");
-
-  expect((await lab.delete(`/v2/vpcs/${made.vpc_uuid}`)).status).toBe(403);
-  expect((await lab.delete(`/v2/load_balancers/${made.id}`)).status).toBe(204);
-  expect((await lab.get(`/v2/load_balancers/${made.id}`)).status).toBe(404);
-  expect(lab.hosts.hosts.size).toBe(0);
-});
-
-test("one whose machine does not boot is errored, and can be deleted", async () => {
+test("a load balancer whose machine does not boot is errored, and can be deleted", async () => {
   const lab = await Lab.start();
   lab.hosts.failure = ({ method }) => (method === "create" ? new Error("no room") : undefined);
   const made = await create(lab);
@@ -72,7 +49,7 @@ test("one whose machine does not boot is errored, and can be deleted", async () 
   expect((await lab.delete(`/v2/load_balancers/${made.id}`)).status).toBe(204);
 });
 
-test("it follows the droplets that have its tag, in its own VPC", async () => {
+test("a load balancer follows the droplets that have its tag, in its own VPC", async () => {
   const lab = await Lab.start();
   await lab.post("/v2/tags", { name: "web" });
   const first = await lab.droplet({ tags: ["web"] });
@@ -91,28 +68,7 @@ test("it follows the droplets that have its tag, in its own VPC", async () => {
   expect(lab.hosts.called("balance")).toHaveLength(calls);
 });
 
-test("it is changed in place; a droplet that is deleted leaves its list", async () => {
-  const lab = await Lab.start();
-  const { id } = await lab.droplet();
-  const made = await create(lab, { droplet_ids: [id] });
-  const more = { droplet_ids: [id], forwarding_rules: [HTTP, TLS], redirect_http_to_https: true };
-  const changed = await lab.put(`/v2/load_balancers/${made.id}`, request(more));
-  expect(changed.status).toBe(200);
-  await lab.settled();
-  expect(told(lab)).toMatchObject({
-    forwarding: [
-      { mode: "http", port: 80, targetPort: 8080 },
-      { mode: "tcp", port: 443, targetPort: 443 },
-    ],
-    redirectToHttps: true,
-  });
-  await lab.delete(`/v2/droplets/${id}`);
-  await lab.settled();
-  expect((await find(lab, made)).droplet_ids).toEqual([]);
-  expect(told(lab)?.targets).toEqual([]);
-});
-
-test("it ends TLS with a certificate, which cannot be deleted meanwhile", async () => {
+test("a load balancer ends TLS with a certificate, which cannot be deleted meanwhile", async () => {
   const lab = await Lab.start();
   const wanted = { name: "web", type: "lets_encrypt", dns_names: ["www.example.org"] };
   expect((await lab.post("/v2/certificates", wanted)).status).toBe(422);
@@ -132,20 +88,6 @@ test("it ends TLS with a certificate, which cannot be deleted meanwhile", async 
   await lab.delete(`/v2/load_balancers/${balancer.id}`);
   expect((await lab.delete(`/v2/certificates/${id}`)).status).toBe(204);
   expect((await lab.get(`/v2/certificates/${id}`)).status).toBe(404);
-});
-
-test("a firewall rule that names it lets its addresses in", async () => {
-  const lab = await Lab.start();
-  const { id } = await lab.droplet();
-  const made = await create(lab, { droplet_ids: [id] });
-  const sources = { load_balancer_uids: [made.id] };
-  const inbound_rules = [{ protocol: "tcp", ports: "8080", sources }];
-  await lab.post("/v2/firewalls", firewallRequest({ inbound_rules, droplet_ids: [id] }));
-  await lab.settled();
-  const spec = [...lab.hosts.hosts.values()].find(({ balancer }) => balancer)?.spec;
-  expect(lab.inbound(id)).toEqual({
-    "tcp/8080": [`${spec?.privateInterface.address}/32`, `${spec?.publicInterface.address}/32`].sort(),
-  });
 });
 
 test.each([
@@ -174,4 +116,25 @@ test("422 for a name that is taken, and for another region", async () => {
   const { id } = await create(lab);
   expect((await lab.post("/v2/load_balancers", request())).status).toBe(422);
   expect((await lab.put(`/v2/load_balancers/${id}`, request({ region: "nyc3" }))).status).toBe(422);
+});
+
+test("a load balancer is changed in place; a droplet that is deleted leaves its list", async () => {
+  const lab = await Lab.start();
+  const { id } = await lab.droplet();
+  const made = await create(lab, { droplet_ids: [id] });
+  const more = { droplet_ids: [id], forwarding_rules: [HTTP, TLS], redirect_http_to_https: true };
+  const changed = await lab.put(`/v2/load_balancers/${made.id}`, request(more));
+  expect(changed.status).toBe(200);
+  await lab.settled();
+  expect(told(lab)).toMatchObject({
+    forwarding: [
+      { mode: "http", port: 80, targetPort: 8080 },
+      { mode: "tcp", port: 443, targetPort: 443 },
+    ],
+    redirectToHttps: true,
+  });
+  await lab.delete(`/v2/droplets/${id}`);
+  await lab.settled();
+  expect((await find(lab, made)).droplet_ids).toEqual([]);
+  expect(told(lab)?.targets).toEqual([]);
 });

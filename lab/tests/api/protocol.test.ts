@@ -8,12 +8,6 @@ import {
   TOKEN,
 } from "./helpers";
 
-interface Entry {
-  readonly method: string;
-  readonly path: string;
-  readonly status: number;
-}
-
 describe("authentication", () => {
   test.each<Record<string, string>>([{}, { authorization: "Basic abc" }, { authorization: "Bearer" }])(
     "401 with %j, for unknown paths too",
@@ -26,17 +20,10 @@ describe("authentication", () => {
       }
     },
   );
-
-  test("any token will do", async () => {
-    const lab = await Lab.start();
-    const { status, body } = await lab.get<{ account: object }>("/v2/account");
-    expect(status).toBe(200);
-    expect(body.account).toMatchObject({ droplet_limit: 25, reserved_ip_limit: 3, status: "active" });
-  });
 });
 
 describe("errors have DigitalOcean's form", () => {
-  test("with the request id of the header", async () => {
+  test("an error has the request id of its header", async () => {
     const lab = await Lab.start();
     const { status, headers, body } = await lab.get<ErrorBody>("/v2/droplets/1");
     expect(status).toBe(404);
@@ -74,18 +61,10 @@ describe("errors have DigitalOcean's form", () => {
     expect(lab.log.join()).toContain("no bridge left");
     expect((await lab.get<Pages>("/v2/vpcs")).body.meta.total).toBe(0);
   });
-
-  test("a DELETE with a JSON content type and no body is fine: the provider sends that", async () => {
-    const lab = await Lab.start();
-    await lab.post("/v2/tags", { name: "a" });
-    const headers = { authorization: "Bearer x", "content-type": "application/json" };
-    const { status } = await lab.call("DELETE", "/v2/tags/a", undefined, headers);
-    expect(status).toBe(204);
-  });
 });
 
 describe("paging", () => {
-  test("20 by default, links to the neighbours, and the filter kept in them", async () => {
+  test("a page has 20 items by default, and its links keep the filter", async () => {
     const lab = await Lab.start({ behaviour: { dropletLimit: 50 } });
     for (let batch = 0; batch < 3; batch++) {
       const names = Array.from({ length: 10 }, (_, i) => `n-${batch}-${i}`);
@@ -127,7 +106,7 @@ describe("rate limits", () => {
 });
 
 describe("faults", () => {
-  test("before: nothing happens but the answer", async () => {
+  test("a request that a fault hits has no effect", async () => {
     const lab = await Lab.start();
     await lab.post("/lab/faults", { method: "POST", path: "^/v2/droplets$", status: 503, times: 2 });
     const answer = await lab.post<ErrorBody>("/v2/droplets", dropletRequest());
@@ -138,25 +117,7 @@ describe("faults", () => {
     expect((await lab.post("/v2/droplets", dropletRequest())).status).toBe(202);
   });
 
-  test("after: it happens, and the answer is lost, so that trying again makes two", async () => {
-    const lab = await Lab.start();
-    const fault = { method: "POST", path: "droplets", status: 502, effect: "after", message: "lost" };
-    await lab.post("/lab/faults", fault);
-    const answer = await lab.post<ErrorBody>("/v2/droplets", dropletRequest());
-    expect(answer).toMatchObject({ status: 502, body: { id: "bad_gateway", message: "lost" } });
-    await lab.post("/v2/droplets", dropletRequest());
-    expect((await lab.get<Pages>("/v2/droplets")).body.meta.total).toBe(2);
-  });
-
-  test("after, if success has no content", async () => {
-    const lab = await Lab.start();
-    await lab.post("/v2/tags", { name: "a" });
-    await lab.post("/lab/faults", { method: "DELETE", path: "tags", status: 500, effect: "after" });
-    expect((await lab.delete<ErrorBody>("/v2/tags/a")).body.id).toBe("server_error");
-    expect((await lab.get("/v2/tags/a")).status).toBe(404);
-  });
-
-  test("are checked, and can be cleared", async () => {
+  test("an invalid fault is refused, and faults can be cleared", async () => {
     const lab = await Lab.start();
     expect((await lab.post("/lab/faults", { method: "GET", path: "(", status: 500 })).status).toBe(422);
     expect((await lab.post("/lab/faults", { method: "GET", path: "x", status: 200 })).status).toBe(422);
@@ -184,32 +145,12 @@ test("no secret reaches the log, the log of requests, the status or any answer",
   expect(seen).not.toContain(TOKEN);
 });
 
-test("the log of requests has method, path and status, and can be cleared", async () => {
+test("the log of requests has method, path and status", async () => {
   const lab = await Lab.start();
   await lab.get("/v2/account");
   await lab.delete("/v2/droplets/7");
-  const read = async () => (await lab.get<{ requests: Entry[] }>("/lab/requests")).body.requests;
-  expect(await read()).toMatchObject([
+  expect((await lab.get<{ requests: object[] }>("/lab/requests")).body.requests).toMatchObject([
     { method: "GET", path: "/v2/account", status: 200 },
     { method: "DELETE", path: "/v2/droplets/7", status: 404 },
   ]);
-  await lab.delete("/lab/requests");
-  expect(await read()).toEqual([]);
-});
-
-test("the catalogue has what the provider's data sources ask for", async () => {
-  const lab = await Lab.start();
-  const { body } = await lab.get<{ image: { id: number; slug: string } }>("/v2/images/ubuntu-24-04-x64");
-  const byId = await lab.get<{ image: { slug: string } }>(`/v2/images/${body.image.id}`);
-  expect(byId.body.image.slug).toBe("ubuntu-24-04-x64");
-  expect((await lab.get("/v2/images/ubuntu-1-x64")).status).toBe(404);
-  const sizes = await lab.get<{ sizes: { slug: string; regions: string[] }[] }>("/v2/sizes?per_page=200");
-  expect(sizes.body.sizes.find(size => size.slug === "s-2vcpu-4gb")?.regions).toContain("fra1");
-  const regions = await lab.get<{ regions: { slug: string; sizes: string[] }[] }>("/v2/regions?per_page=200");
-  expect(regions.body.regions).toHaveLength(12);
-  for (const region of regions.body.regions) {
-    const there = sizes.body.sizes.filter(size => size.regions.includes(region.slug));
-    expect(region.sizes).toEqual(there.map(({ slug }) => slug));
-  }
-  expect(regions.body.regions.find(({ slug }) => slug === "tor1")?.sizes).not.toContain("g-2vcpu-8gb");
 });

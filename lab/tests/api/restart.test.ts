@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import type { State } from "../../api/records";
 import { Store } from "../../api/store";
 import { NoHosts } from "../../hosts/none";
 import { type ActionBody, type DropletBody, dropletRequest, Lab, publicKey } from "./helpers";
@@ -23,8 +22,7 @@ async function furnish(lab: Lab): Promise<DropletBody> {
   await lab.post("/v2/firewalls", { name: "fw", inbound_rules: [ssh], tags: ["swarm"] });
   await lab.post("/v2/volumes", { name: "data", region: "fra1", size_gigabytes: 1 });
   await lab.post("/v2/projects", { name: "prod", purpose: "IoT" });
-  await lab.post("/v2/reserved_ips", { droplet_id: droplet.id });
-  await lab.settled();
+  await lab.reservedIp(droplet.id);
   return droplet;
 }
 
@@ -65,7 +63,7 @@ test("an answered change is on disk, only its owner can read it, and no temporar
   const lab = await Lab.start({ stateFile });
   for (const name of ["a", "b", "c"]) {
     await lab.post("/v2/tags", { name });
-    const saved = JSON.parse(readFileSync(stateFile, "utf8")) as State;
+    const saved = JSON.parse(readFileSync(stateFile, "utf8")) as { tags: { name: string }[] };
     expect(saved.tags.at(-1)?.name).toBe(name);
   }
   expect(statSync(stateFile).mode & 0o777).toBe(0o600);

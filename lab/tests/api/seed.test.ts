@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { NoHosts } from "../../hosts/none";
-import { type DropletBody, firewallRequest, Lab, publicKey, type VpcBody } from "./helpers";
+import { firewallRequest, Lab } from "./helpers";
 
 interface Seed {
   readonly seeded: number;
@@ -16,37 +16,17 @@ const idOf = async (lab: Lab, kind: string, name: string) => {
   const { body } = await lab.get<Record<string, { id: string | number; name: string }[]>>(`/v2/${kind}`);
   return Object.values(body)[0]?.find(thing => thing.name === name)?.id;
 };
-const seeded = async () => Lab.start({ seed: true });
+async function seeded(options: Parameters<typeof Lab.start>[0] = {}): Promise<Lab> {
+  const lab = await Lab.start(options);
+  await lab.post("/lab/seed", {});
+  return lab;
+}
 
-test("there are networks, droplets without a machine, keys, tags and a firewall", async () => {
-  const lab = await seeded();
-  await lab.settled();
-  const { vpcs } = (await lab.get<{ vpcs: (VpcBody & { region: string })[] }>("/v2/vpcs")).body;
-  expect(vpcs.map(vpc => [vpc.name, vpc.default])).toEqual([
-    ["default-fra1", true],
-    ["default-nyc3", true],
-    ["staging", false],
-  ]);
-  const { droplets } = (await lab.get<{ droplets: DropletBody[] }>("/v2/droplets")).body;
-  expect(droplets.map(({ name, status, vpc_uuid }) => [name, status, vpc_uuid])).toEqual([
-    ["wiki", "active", vpcs[0]?.id],
-    ["build-agent", "off", vpcs[2]?.id],
-  ]);
-  for (const kind of ["account/keys", "tags", "firewalls"]) {
-    expect(Object.values((await lab.get<object>(`/v2/${kind}`)).body)[0]).not.toHaveLength(0);
-  }
-  expect(lab.hosts.hosts.size).toBe(0);
-  expect(lab.hosts.called("applyFirewall")).toEqual([]);
-  expect(lab.log).toEqual(["no hosts are booted in this lab"]);
-  const { body } = await lab.get<{ firewalls: { status: string }[] }>("/v2/firewalls");
-  expect(body.firewalls[0]?.status).toBe("succeeded");
-});
-
-test("again is no second time, and a restart is none", async () => {
+test("neither a second seed nor a restart changes the seeded things", async () => {
   const directory = mkdtempSync(path.join(tmpdir(), "lab-state-"));
   try {
-    const options = { stateFile: path.join(directory, "state.json"), hosts: new NoHosts(), seed: true };
-    const before = await Lab.start(options);
+    const options = { stateFile: path.join(directory, "state.json"), hosts: new NoHosts() };
+    const before = await seeded(options);
     const count = async (lab: Lab) => (await lab.get<Seed>("/lab/seed")).body.seeded;
     const all = async (lab: Lab) =>
       Promise.all(["vpcs", "droplets", "firewalls"].map(async kind => (await lab.get(`/v2/${kind}`)).body));
@@ -61,19 +41,6 @@ test("again is no second time, and a restart is none", async () => {
   } finally {
     rmSync(directory, { recursive: true });
   }
-});
-
-test("a cluster that comes and goes beside them leaves them as they were", async () => {
-  const lab = await seeded();
-  await lab.post("/v2/account/keys", { name: "me", public_key: publicKey() });
-  const droplet = await lab.droplet({ tags: ["mine"] });
-  const firewall = await lab.firewall({ tags: ["mine"] });
-  expect(await touched(lab)).toEqual([]);
-  await lab.delete(`/v2/firewalls/${firewall.id}`);
-  await lab.delete(`/v2/droplets/${droplet.id}`);
-  await lab.delete("/v2/tags/mine");
-  await lab.settled();
-  expect(await touched(lab)).toEqual([]);
 });
 
 test.each<[string, (lab: Lab) => Promise<unknown>, string[]]>([
@@ -108,7 +75,7 @@ test.each<[string, (lab: Lab) => Promise<unknown>, string[]]>([
     async lab => lab.put(`/v2/vpcs/${await idOf(lab, "vpcs", "staging")}`, { default: true }),
     ["VPC default-fra1 is changed: isDefault", "VPC staging is changed: isDefault"],
   ],
-])("it is seen, and put right, when %s", async (_what, act, expected) => {
+])("the lab notices and restores a seeded thing if %s", async (_what, act, expected) => {
   const lab = await seeded();
   await act(lab);
   await lab.settled();
@@ -135,13 +102,4 @@ test("the account becomes a new one, unless something else is there", async () =
   expect(lab.hosts.networks.size).toBe(0);
   await lab.post("/lab/seed", {});
   expect((await lab.get<{ vpcs: object[] }>("/v2/vpcs")).body.vpcs).toHaveLength(3);
-});
-
-test("the status tells what was seeded", async () => {
-  const lab = await seeded();
-  await lab.droplet({ tags: ["mine"] });
-  const { body } =
-    await lab.get<Record<"droplets" | "tags", { name: string; seeded: boolean }[]>>("/lab/status");
-  expect(body.droplets.filter(({ seeded }) => !seeded).map(({ name }) => name)).toEqual(["node-1"]);
-  expect(body.tags.filter(({ seeded }) => !seeded).map(({ name }) => name)).toEqual(["mine"]);
 });

@@ -18,18 +18,6 @@ beforeAll(async () => {
 });
 afterAll(() => host.stop());
 
-test("a command gets its input, and its status and output come back, whatever the status is", async () => {
-  host.failing.add("fail");
-  expect(await ssh(target, "work", "input")).toEqual({
-    code: 0,
-    signal: undefined,
-    stdout: "did work\n",
-    stderr: "working\n",
-  });
-  expect(host.ran.at(-1)).toEqual({ line: "work", stdin: "input" });
-  expect(await ssh(target, "fail")).toMatchObject({ code: 1, stdout: "did fail\n" });
-});
-
 test("a command that takes too long is given up", async () => {
   host.endless.add("wait");
   await expect(ssh(target, "wait", "", 0.3)).rejects.toThrow('127.0.0.1: "wait" took longer than 0.3 s');

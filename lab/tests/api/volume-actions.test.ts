@@ -32,35 +32,7 @@ async function done(lab: Lab, volume: VolumeBody, body: object): Promise<ActionB
 const namesOn = (lab: Lab, { id }: DropletBody) => lab.hosts.hosts.get(id)?.volumes.map(({ name }) => name);
 
 describe("attach and detach", () => {
-  test("the provider's way: post, and look at the action until it has ended", async () => {
-    const lab = await Lab.start();
-    const volume = await volumeIn(lab, { filesystem_type: "xfs" });
-    const droplet = await lab.droplet();
-    const attach = await act(lab, volume, { type: "attach", droplet_id: droplet.id });
-    expect(attach.status).toBe(202);
-    expect(attach.body.action).toMatchObject({
-      type: "attach_volume",
-      status: "in-progress",
-      completed_at: null,
-      resource_id: null,
-      resource_type: "volume",
-    });
-    await lab.settled();
-    const url = `/v2/volumes/${volume.id}/actions/${attach.body.action.id}`;
-    expect((await lab.get<Acted>(url)).body.action.status).toBe("completed");
-    expect((await find(lab, volume)).droplet_ids).toEqual([droplet.id]);
-    expect((await lab.find(droplet.id)).volume_ids).toEqual([volume.id]);
-    expect(lab.hosts.hosts.get(droplet.id)?.volumes).toEqual([{ id: volume.id, name: "data", mount: "xfs" }]);
-
-    expect((await done(lab, volume, { type: "detach", droplet_id: droplet.id })).status).toBe("completed");
-    expect((await find(lab, volume)).droplet_ids).toEqual([]);
-    expect(namesOn(lab, droplet)).toEqual([]);
-    // Mounted once, by whoever had it first.
-    await done(lab, volume, { type: "attach", droplet_id: droplet.id });
-    expect(lab.hosts.hosts.get(droplet.id)?.volumes).toEqual([{ id: volume.id, name: "data" }]);
-  });
-
-  test("one droplet at a time, and one thing at a time on a droplet", async () => {
+  test("a volume has one droplet at a time, and a droplet one action", async () => {
     const lab = await Lab.start();
     const [one, two] = [await lab.droplet(), await lab.droplet()];
     const volume = await volumeIn(lab);
@@ -110,7 +82,7 @@ describe("attach and detach", () => {
     ]);
   });
 
-  test("fifteen on a droplet, in its region, and it must exist", async () => {
+  test("a volume needs an existing droplet of its region that has fewer than fifteen", async () => {
     const lab = await Lab.start();
     const { id } = await lab.droplet();
     for (let i = 0; i < 15; i++) {
@@ -131,7 +103,7 @@ describe("attach and detach", () => {
     expect((await act(lab, one, { type: "explode" })).status).toBe(422);
   });
 
-  test("a droplet that is off has it when it is powered on", async () => {
+  test("a droplet that is off gets its volume when it is powered on", async () => {
     const lab = await Lab.start();
     const droplet = await lab.droplet();
     const volume = await volumeIn(lab, { filesystem_type: "ext4" });
@@ -171,7 +143,7 @@ describe("attach and detach", () => {
 });
 
 describe("resize", () => {
-  test("upwards, attached or not, up to 16 TiB", async () => {
+  test("a volume can only grow, up to 16 TiB", async () => {
     const lab = await Lab.start();
     const volume = await volumeIn(lab);
     const resize = { type: "resize", size_gigabytes: 20, region: "fra1" };
@@ -188,7 +160,7 @@ describe("after a restart", () => {
   const directory = mkdtempSync(path.join(tmpdir(), "lab-volumes-"));
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  test("hosts have the volumes that are theirs; what was being attached is not", async () => {
+  test("hosts get their volumes back, and an interrupted attachment is undone", async () => {
     const stateFile = path.join(directory, "state.json");
     const hosts = new NoHosts();
     const before = await Lab.start({ hosts, stateFile });

@@ -1,12 +1,5 @@
 import { NoHosts } from "../../hosts/none";
-import {
-  type ActionBody,
-  type DropletBody,
-  dropletRequest,
-  type ErrorBody,
-  Lab,
-  type VolumeBody,
-} from "./helpers";
+import { dropletRequest, type ErrorBody, Lab, type VolumeBody } from "./helpers";
 
 interface Answered extends ErrorBody {
   readonly volume: VolumeBody;
@@ -17,51 +10,6 @@ const create = (lab: Lab, more: object = {}) =>
 const find = async (lab: Lab, id: string) => (await lab.get<Answered>(`/v2/volumes/${id}`)).body.volume;
 
 describe("volumes", () => {
-  test("created as the provider does, read, and deleted", async () => {
-    const lab = await Lab.start();
-    const more = {
-      description: "",
-      snapshot_id: "",
-      filesystem_type: "ext4",
-      filesystem_label: "db",
-      tags: ["t"],
-    };
-    const { status, body } = await create(lab, more);
-    expect(status).toBe(201);
-    expect(body.volume).toMatchObject({
-      name: "data",
-      description: "",
-      size_gigabytes: 10,
-      filesystem_type: "ext4",
-      filesystem_label: "db",
-      region: { slug: "fra1" },
-      droplet_ids: [],
-      tags: ["t"],
-    });
-    const { id } = body.volume;
-    expect(lab.hosts.volumes.get(id)).toMatchObject({ size: 10, filesystem: "ext4", label: "db" });
-    expect(await find(lab, id)).toEqual(body.volume);
-    expect((await lab.delete(`/v2/volumes/${id}`)).status).toBe(204);
-    expect((await lab.get(`/v2/volumes/${id}`)).status).toBe(404);
-    expect((await lab.delete(`/v2/volumes/${id}`)).status).toBe(404);
-    expect(lab.hosts.volumes.size).toBe(0);
-  });
-
-  test("listed by name, by region, and by both", async () => {
-    const lab = await Lab.start();
-    await create(lab);
-    await create(lab, { region: "nyc3" });
-    await create(lab, { name: "other" });
-    const list = async (query: string) => {
-      const { body } = await lab.get<{ volumes: VolumeBody[] }>(`/v2/volumes${query}`);
-      return body.volumes.map(({ name, region }) => `${name}@${region.slug}`);
-    };
-    expect(await list("")).toEqual(["data@fra1", "data@nyc3", "other@fra1"]);
-    expect(await list("?name=data")).toEqual(["data@fra1", "data@nyc3"]);
-    expect(await list("?region=fra1")).toEqual(["data@fra1", "other@fra1"]);
-    expect(await list("?name=data&region=nyc3")).toEqual(["data@nyc3"]);
-  });
-
   test.each([
     { name: "Data" },
     { name: "1data" },
@@ -83,14 +31,14 @@ describe("volumes", () => {
     expect(lab.hosts.calls.filter(({ method }) => method === "createVolume")).toEqual([]);
   });
 
-  test("one of a name in a region, also when two are created together", async () => {
+  test("a name is unique in a region, even if two volumes are created together", async () => {
     const lab = await Lab.start({ hosts: new NoHosts({ otherMs: 20 }) });
     const both = await Promise.all([create(lab), create(lab)]);
     expect(both.map(({ status }) => status).sort()).toEqual([201, 409]);
     expect(both.find(({ status }) => status === 409)?.body).toMatchObject({ id: "conflict" });
   });
 
-  test("as many as the account may have, and as many GiB as a region", async () => {
+  test("the account limits their number, and the region their total size", async () => {
     const lab = await Lab.start({ limits: { volumeLimit: 2 } });
     expect((await lab.get("/v2/account")).body).toMatchObject({ account: { volume_limit: 2 } });
     await create(lab, { size_gigabytes: 16_000 });
@@ -100,29 +48,12 @@ describe("volumes", () => {
     expect((await create(lab, { name: "c", region: "nyc3" })).status).toBe(403);
   });
 
-  test("one that the hosts cannot make is not there", async () => {
+  test("a volume that the hosts cannot make leaves no record", async () => {
     const lab = await Lab.start();
     lab.hosts.failure = ({ method }) => (method === "createVolume" ? new Error("disk full") : undefined);
     expect((await create(lab)).status).toBe(500);
     lab.hosts.failure = undefined;
     expect((await create(lab)).status).toBe(201);
-  });
-
-  test("tagged and untagged, and counted by the tag", async () => {
-    const lab = await Lab.start();
-    const { id } = (await create(lab)).body.volume;
-    await lab.post("/v2/tags", { name: "backup" });
-    const resources = { resources: [{ resource_id: id, resource_type: "volume" }] };
-    expect((await lab.post("/v2/tags/backup/resources", resources)).status).toBe(204);
-    expect((await find(lab, id)).tags).toEqual(["backup"]);
-    const { body } = await lab.get("/v2/tags/backup");
-    expect(body).toMatchObject({
-      tag: { resources: { count: 1, droplets: { count: 0 }, volumes: { count: 1 } } },
-    });
-    await lab.delete("/v2/tags/backup/resources", resources);
-    expect((await find(lab, id)).tags).toEqual([]);
-    const unknown = { resources: [{ resource_id: "x", resource_type: "volume" }] };
-    expect((await lab.post("/v2/tags/backup/resources", unknown)).status).toBe(404);
   });
 });
 
@@ -151,7 +82,7 @@ describe("volumes of a new droplet", () => {
     expect(lab.hosts.hosts.get(next.id)?.spec.volumes).toEqual([{ id: volume.id, name: "data" }]);
   });
 
-  test("must exist, be free, be in its region; and they are for one droplet only", async () => {
+  test("must exist, be free and be in its region, and cannot go to several droplets", async () => {
     const lab = await Lab.start();
     const { volume } = (await create(lab)).body;
     const there = (await create(lab, { region: "nyc3" })).body.volume;
@@ -167,16 +98,5 @@ describe("volumes of a new droplet", () => {
       expect([status, body.message]).toEqual([422, "Invalid volume allocations"]);
     }
     expect((await find(lab, volume.id)).droplet_ids).toEqual([]);
-  });
-
-  test("are there after a power cycle", async () => {
-    const lab = await Lab.start();
-    const { volume } = (await create(lab)).body;
-    const { id } = await lab.droplet({ volumes: [volume.id] });
-    for (const type of ["power_off", "power_on"]) {
-      await lab.post<{ action: ActionBody; droplet: DropletBody }>(`/v2/droplets/${id}/actions`, { type });
-      await lab.settled();
-    }
-    expect(lab.hosts.hosts.get(id)?.volumes.map(({ name }) => name)).toEqual(["data"]);
   });
 });

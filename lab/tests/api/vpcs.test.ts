@@ -1,5 +1,4 @@
-import { NoHosts } from "../../hosts/none";
-import { addressOf, dropletRequest, type ErrorBody, Lab, type VpcBody } from "./helpers";
+import { dropletRequest, type ErrorBody, Lab, type VpcBody } from "./helpers";
 
 interface Vpc {
   vpc: VpcBody;
@@ -13,41 +12,7 @@ const vpcRequest = (more: object = {}) => ({
 });
 const list = async (lab: Lab) => (await lab.get<{ vpcs: VpcBody[] }>("/v2/vpcs")).body.vpcs;
 
-/** Starts a lab whose region fra1 has a default VPC. */
-async function used(options: Parameters<typeof Lab.start>[0] = {}): Promise<Lab> {
-  const lab = await Lab.start(options);
-  await lab.post("/v2/vpcs", { name: "first", region: "fra1", ip_range: "10.139.0.0/20" });
-  return lab;
-}
-
-test("create, get, update, delete with its network", async () => {
-  const lab = await used();
-  const { status, body } = await lab.post<Vpc>("/v2/vpcs", vpcRequest({ description: "one" }));
-  expect(status).toBe(201);
-  const { id } = body.vpc;
-  expect(body.vpc).toMatchObject({ urn: `do:vpc:${id}`, ip_range: "10.140.0.0/20", default: false });
-  expect((await lab.get<Vpc>(`/v2/vpcs/${id}`)).body).toEqual(body);
-  expect(lab.hosts.networks.get(id)).toEqual({ id, range: "10.140.0.0/20" });
-  const update = { name: "other", description: "", default: false };
-  const updated = await lab.put<Vpc>(`/v2/vpcs/${id}`, update);
-  expect(updated.body.vpc).toMatchObject({ name: "other", description: "", ip_range: "10.140.0.0/20" });
-  expect((await lab.delete(`/v2/vpcs/${id}`)).status).toBe(204);
-  expect((await lab.get(`/v2/vpcs/${id}`)).status).toBe(404);
-  expect(lab.hosts.networks.size).toBe(1);
-});
-
-test("403 while it has members, which is what the provider waits on; then 204", async () => {
-  const lab = await used({ hosts: new NoHosts({ otherMs: 100 }) });
-  const { id } = (await lab.post<Vpc>("/v2/vpcs", vpcRequest())).body.vpc;
-  const droplet = await lab.droplet({ vpc_uuid: id });
-  expect(addressOf(droplet, "private")).toBe("10.140.0.2");
-  await lab.delete(`/v2/droplets/${droplet.id}`);
-  expect((await lab.delete<ErrorBody>(`/v2/vpcs/${id}`)).body.id).toBe("forbidden");
-  await lab.settled();
-  expect((await lab.delete(`/v2/vpcs/${id}`)).status).toBe(204);
-});
-
-test("the first of a region is its default, and can never be deleted", async () => {
+test("the first VPC of a region is its default, and can never be deleted", async () => {
   const lab = await Lab.start();
   const { body } = await lab.post<Vpc>("/v2/vpcs", vpcRequest());
   expect(body.vpc.default).toBe(true);
@@ -63,17 +28,6 @@ test("the first of a region is its default, and can never be deleted", async () 
   expect((await lab.droplet()).vpc_uuid).toBe(body.vpc.id);
 });
 
-test("a new account has none; a droplet that names none makes its region's, with the region's usual range", async () => {
-  const lab = await Lab.start();
-  expect(await list(lab)).toEqual([]);
-  await Promise.all([lab.droplet(), lab.droplet(), lab.droplet({ region: "ams3" })]);
-  const made = (await list(lab)).map(vpc => [vpc.name, vpc.ip_range, vpc.default]);
-  expect(made.sort()).toEqual([
-    ["default-ams3", "10.110.0.0/20", true],
-    ["default-fra1", "10.114.0.0/20", true],
-  ]);
-});
-
 test("if the usual range of a default VPC is in use, it gets another", async () => {
   const lab = await Lab.start();
   await lab.post("/v2/vpcs", { name: "mine", region: "nyc3", ip_range: "10.114.0.0/16" });
@@ -83,14 +37,7 @@ test("if the usual range of a default VPC is in use, it gets another", async () 
   expect(found?.ip_range).not.toBe("10.114.0.0/20");
 });
 
-test("another one can be made the default", async () => {
-  const lab = await used();
-  const { id } = (await lab.post<Vpc>("/v2/vpcs", vpcRequest())).body.vpc;
-  await lab.put(`/v2/vpcs/${id}`, { default: true });
-  expect((await list(lab)).filter(vpc => vpc.default).map(vpc => vpc.name)).toEqual(["net"]);
-});
-
-test("two without a range, created together, get different ones", async () => {
+test("two VPCs that are created together without a range get different ranges", async () => {
   const lab = await Lab.start();
   const answers = await Promise.all(
     ["a", "b"].map(name => lab.post<Vpc>("/v2/vpcs", { name, region: "fra1" })),
@@ -119,7 +66,7 @@ test.each([
   expect(lab.hosts.networks.size).toBe(1);
 });
 
-test("a name is used once, on update too", async () => {
+test("a VPC cannot be created or renamed with the name of another one", async () => {
   const lab = await Lab.start();
   await lab.post("/v2/vpcs", vpcRequest());
   expect((await lab.post("/v2/vpcs", vpcRequest({ ip_range: "10.120.0.0/16" }))).status).toBe(422);

@@ -1,0 +1,21 @@
+/**
+ * The metadata service, which droplets find at 169.254.169.254. It gives a droplet its own id, host name and user data. It
+ * knows the droplet by the address that the request comes from, and answers 404 to everybody else.
+ */
+import type { App, Context } from "./context";
+
+const ENTRIES = { id: "id", hostname: "name", "user-data": "userData" } as const;
+
+/** Adds the routes of the metadata service to `app`, a server of its own. */
+export function metadataRoutes(app: App, { store }: Context): void {
+  for (const [entry, property] of Object.entries(ENTRIES)) {
+    app.get(`/metadata/v1/${entry}`, (request, reply) => {
+      const holder = store.reservedIps.get(request.ip)?.dropletId;
+      const droplet = store.droplets
+        .all()
+        .find(({ id, publicAddress }) => publicAddress === request.ip || id === holder);
+      if (droplet === undefined || droplet.hostless === true) return reply.code(404).send("not found");
+      return reply.send(String(droplet[property]));
+    });
+  }
+}
