@@ -136,6 +136,16 @@ describe("a program of the user's", () => {
     expect((await extra(host, reboots)).code).toBe(0);
     expect([host.read("ran"), host.read("marker")]).toEqual(["ran\nover\n", "ok\n"]);
   });
+
+  test("that fails is the reason, but its words, which may be secret, stay on the host", async () => {
+    const host = stockHost();
+    const { code } = await extra(host, "echo SECRET; exit 7");
+    expect(code).not.toBe(0);
+    expect(host.read("marker")).toBe(
+      `while running the commands of \`cloudInit\`: they ended with status 7; what they said is in ${host.directory}/log on the host\n`,
+    );
+    expect(calls(host)).toEqual([]);
+  });
 });
 
 describe("a part of cloud-init that failed", () => {
