@@ -133,7 +133,7 @@ export interface SwarmClusterArgs {
    *
    * Your `bootcmd` and `write_files` come after the program's own. Your `runcmd` or script runs as root before the Docker
    * engine is installed. The node joins the swarm after that. If one of the commands fails, `up` fails and says
-   * so. Keys that conflict with the program (SSH, the hostname, a reboot ...) are refused. cloud-init handles all others.
+   * so. Keys that conflict with the program (SSH, the hostname, `power_state` ...) are refused. cloud-init handles all others.
    *
    * The value may be secret: it is encrypted in the state. On the node, processes of the host and containers in its network can
    * read it, but other containers cannot. At most 40 KiB. A change takes effect with the next `revision`. @default none

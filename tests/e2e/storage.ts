@@ -32,7 +32,7 @@ interface AgeKey {
   readonly identity: string;
 }
 
-/** Makes one. */
+/** Makes a new key pair of age. */
 export async function ageKey(): Promise<AgeKey> {
   const { stdout: identity } = await execa("age-keygen", [], { timeout: 10_000 });
   return { identity, recipient: /public key: (\S+)/.exec(identity)?.[1] ?? "" };

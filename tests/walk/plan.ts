@@ -58,7 +58,7 @@ function anyKind(isAfterUp: boolean): fc.Arbitrary<Kind> {
   );
 }
 
-/** A step of a walk, with its number in it: some of the others may be left out. */
+/** A step with its number in the whole walk. It keeps that number if other steps are left out. */
 export interface Numbered {
   readonly number: number;
   readonly text: string;

@@ -28,7 +28,7 @@ export interface Disaster {
   readonly lost?: readonly Kind[];
 }
 
-/** Runs `up` with other settings of the swarm, and gives what it was asked for. */
+/** Runs `up` with other settings of the swarm, and returns the new configuration. */
 export async function upWith(
   world: World,
   config: Config,
