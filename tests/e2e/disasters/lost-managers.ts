@@ -82,6 +82,10 @@ export const LOST_MANAGERS: readonly Disaster[] = [
     },
     async back(world, config) {
       await powerOn(world, managersOf(world).slice(1));
+      // `up` waits one minute for a leader. On a slow machine, the boot and the election take longer.
+      await world.eventually(120, "the managers to have a leader again", async () => {
+        assert.equal((await world.inside(world.node("manager-0"), "timeout 5 docker node ls")).code, 0);
+      });
       return upWith(world, config, { generation: 1 });
     },
   },
