@@ -50,7 +50,7 @@ export function diagnose(cluster: Cluster, look: Look, now = new Date()): Findin
       const findings = "fault" in host ? [] : ofHost(node.name, host.view, now);
       return [...ofNode(node, swarm, host), ...findings];
     }),
-    ...(swarm ? [...foreign(cluster, swarm), ...ofServices(swarm)] : []),
+    ...(swarm ? [...mixedUp(cluster, swarm), ...foreign(cluster, swarm), ...ofServices(swarm)] : []),
   ];
 }
 
@@ -200,6 +200,20 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
 
 function isShort({ total, free }: Share, least: number): boolean {
   return free < least * total;
+}
+
+/** Finds managers that the swarm describes as another node: https://github.com/moby/moby/issues/46167. */
+function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
+  return nodes.flatMap(({ name, role, nodeId, hostname }) => {
+    const shown = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
+    const other = nodes.find(node => node.hostname === shown);
+    if (role !== "manager" || shown === hostname || !other) return [];
+    return {
+      about: name,
+      what: `${name} has the hostname, resources and engine labels of ${other.name} in the swarm: Docker mixed them up when the leader changed`,
+      todo: `Run \`systemctl restart docker\` on ${name} while all other managers are reachable`,
+    };
+  });
 }
 
 /** Finds nodes that are in the swarm, but not in the program. */

@@ -87,6 +87,13 @@ test.each([
     /2377/,
   ],
   [
+    "a manager that Docker has mixed up with a worker",
+    found(withNode("manager-2", { Description: engineNode("web-1").Description })),
+    "manager-2",
+    /^manager-2 has the hostname, resources and engine labels of web-1 in the swarm/,
+    /`systemctl restart docker` on manager-2/,
+  ],
+  [
     "a disk that is nearly full",
     found({}, { "web-0": { ...HOST, disk: { total: 100, free: 4 } } }),
     "web-0",

@@ -1,5 +1,6 @@
 import * as assert from "node:assert/strict";
 
+import { say } from "./make-world";
 import type { OutputNode, World } from "./world";
 
 /** A node as `docker node ls` and `docker node inspect` show it. */
@@ -21,7 +22,19 @@ export async function members(world: World): Promise<SeenNode[]> {
   const format =
     '{"id":"{{.ID}}","hostname":"{{.Description.Hostname}}","role":"{{.Spec.Role}}","state":"{{.Status.State}}","availability":"{{.Spec.Availability}}","reachability":"{{with .ManagerStatus}}{{.Reachability}}{{end}}","version":"{{.Description.Engine.EngineVersion}}","isLeader":{{with .ManagerStatus}}{{.Leader}}{{else}}false{{end}},"labels":{{json .Spec.Labels}}}';
   const text = await world.onControl(`docker node inspect --format '${format}' $(docker node ls --quiet)`);
-  return text.split("\n").map(line => JSON.parse(line) as SeenNode);
+  return text.split("\n").map(line => withOwnHostname(world, JSON.parse(line) as SeenNode));
+}
+
+/**
+ * Corrects a manager that Docker shows with the hostname of another node, and says so. Any change of the leader may cause
+ * this, more often on a busy machine: see docs/troubleshooting.md.
+ */
+function withOwnHostname({ nodes }: World, seen: SeenNode): SeenNode {
+  const own = nodes.find(({ nodeId }) => nodeId === seen.id);
+  const other = nodes.find(({ hostname }) => hostname === seen.hostname);
+  if (seen.role !== "manager" || !own || !other || own === other) return seen;
+  say(`     Docker has mixed up ${own.name} with ${other.name}`);
+  return { ...seen, hostname: own.hostname };
 }
 
 /** Asserts that exactly the nodes of the outputs are members, Ready, in their roles, and each hostname once. */

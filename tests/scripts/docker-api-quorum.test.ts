@@ -57,6 +57,14 @@ test("a node whose promotion has not ended does not count", async () => {
   expect((await serve(host)).code).toBe(0);
 });
 
+test.each([
+  ["ready", /warning: the swarm shows two nodes with the hostname host-of-a\. Docker may have mixed up/],
+  ["down", /^[^\n]* serves the Docker API on \d+\n$/],
+])("after the restart, a manager has the hostname of a node that is %s", async (State, said) => {
+  const host = among(healthy).node("worker", { Hostname: "host-of-a", State });
+  expect(await serve(host)).toMatchObject({ code: 0, stderr: expect.stringMatching(said) as string });
+});
+
 test("a manager that comes back in time is waited for", async () => {
   const host = among(oneDead);
   host.engine.when(/^docker node inspect/, times => {

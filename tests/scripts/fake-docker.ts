@@ -41,6 +41,10 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
         [capital(Status.State), ManagerStatus && role(ManagerStatus.Reachability)].join(" "),
       ),
     );
+  if (line === "node ls --format {{.Status}} {{.Hostname}}")
+    return lines(
+      [...engine.nodes.values()].map(one => `${capital(one.Status.State)} ${one.Description.Hostname}`),
+    );
   if (line.startsWith("node inspect --format {{.ID}} {{with .ManagerStatus}}"))
     return lines(
       args.slice(4).map(id => {

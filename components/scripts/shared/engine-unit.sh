@@ -54,6 +54,7 @@ back_in_swarm() {
     fail "is not back among the managers (state: $SWARM_STATE): $(docker node ls 2>&1 | head -n 1)"
   # Goes on even if a node is down for another reason.
   wait_until "$WAIT_SECONDS" "the managers to reach each other, and the nodes to report" all_well || true
+  warn_of_mixed_up_manager
 }
 all_well() {
   local states
@@ -61,3 +62,12 @@ all_well() {
     [[ $states != *Unknown* && $states != *Unreachable* && $states == *Leader* ]]
 }
 reads_swarm() { docker node ls --quiet >/dev/null 2>&1; }
+
+# While the leader changes, a node's report may be forwarded twice. The new leader then takes it for a report of the manager that
+# forwarded it first: https://github.com/moby/moby/issues/46167. Only that manager's next report corrects this.
+warn_of_mixed_up_manager() {
+  local hostname
+  for hostname in $(docker node ls --format '{{.Status}} {{.Hostname}}' 2>/dev/null | sed -n 's/^Ready //p' | sort | uniq -d); do
+    say "warning: the swarm shows two nodes with the hostname $hostname. Docker may have mixed up a manager with that node when the leader changed. After this update, 'digitalocean-swarm status' says whether it is still so, and what to do"
+  done
+}
