@@ -125,7 +125,7 @@ refuse_beside_quorum() {
     [[ $address == "$ADVERTISE" ]] || ! answers "$address" || found+=("$address")
   done
   ((2 * ${#found[@]} <= managers)) ||
-    fail "the swarm is not given up, as most of its managers answer, at ${found[*]}: they can go on without this host, and do not reach it. Open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run the update again. If 'docker node ls' finds no leader on them either, stop their engines first"
+    fail "the swarm is not given up, as most of its managers answer, at ${found[*]}, and can go on without this host. If they were just started, wait until 'docker node ls' on them shows a leader. If they do not reach this host, open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run the update again. If 'docker node ls' finds no leader on them either, stop their engines first"
 }
 
 # With autolock, the unlock key encrypts the key of the Raft logs on the disk.
