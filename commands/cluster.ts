@@ -70,11 +70,7 @@ export function readCluster(outputs: Values): Cluster {
     );
   const door = doorOf(find("dockerHost", /^ssh:\/\//));
   const controlEndpoint = find("controlEndpoint") ?? door?.host;
-  // The output `access` has the shape of a bastion, but leads to the control endpoint.
-  const logins = objects.filter(isLogin);
-  const access = logins.find(({ host }) => host === controlEndpoint);
-  const named: readonly object[] = objectsIn(objectsIn(outputs).map(one => one.sshProxy ?? one.proxy));
-  const bastion = named.find(isLogin) ?? logins.find(({ host }) => host !== controlEndpoint);
+  const access = objects.filter(isLogin).find(({ host }) => host === controlEndpoint);
   const privateKey = find("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
   const missing = [
     ...(nodes.some(({ role }) => role === "manager") ? [] : ["managers"]),
@@ -96,11 +92,17 @@ export function readCluster(outputs: Values): Cluster {
     privateKey,
     user: find("sshUser") ?? door?.user ?? "root",
     port: port ?? door?.port ?? 22,
-    bastion,
+    bastion: bastionIn(objects, controlEndpoint),
     dockerApi,
     clusterId: find("clusterId"),
     unlockKey: find("unlockKey", /^SWMKEY-/),
   };
+}
+
+/** Finds the bastion by its name, or else by its shape. The output `access` has that shape, but leads to the control endpoint. */
+function bastionIn(objects: readonly object[], controlEndpoint: string): Bastion | undefined {
+  const named: readonly object[] = objectsIn((objects as Values[]).map(one => one.sshProxy ?? one.proxy));
+  return named.find(isLogin) ?? objects.filter(isLogin).find(({ host }) => host !== controlEndpoint);
 }
 
 /** Finds a node by its name or hostname. @throws CommandFailed if there is none, with the names of all nodes. */

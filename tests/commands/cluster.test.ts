@@ -28,6 +28,10 @@ test.each([
   expect(readCluster({ ...OUTPUTS, ...more }).bastion).toEqual(bastion);
 });
 
+test("a program that exports the key only in `access` is logged in to with that one", () => {
+  expect(readCluster({ ...OUTPUTS, sshPrivateKey: undefined, access: ACCESS }).privateKey).toBe(KEY);
+});
+
 test("an output with another name is found by its shape, also deeper down and in Python's spelling", () => {
   const python = (node: object) =>
     Object.fromEntries(
