@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { SCRIPTS } from "../swarm/copied-scripts";
 import { lastCommands } from "../swarm/last-commands";
+import { ARCHIVE, scriptArchive } from "../swarm/script-archive";
 import type { Compose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -52,7 +52,7 @@ export function deploy(
     {
       connection,
       // A deployment and its rollback, after those of an `up` that was interrupted.
-      create: `cd ${folderOf(name)} && timeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${name}`,
+      create: `cd ${folderOf(name)} && tar -xmf ${ARCHIVE} && timeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${name}`,
       stdin,
       // One secret hides all of stdin, so `pulumi preview --diff` shows the changes here.
       triggers: [shown.file, { versions: versions.parts, ...settings }, attempt],
@@ -110,8 +110,8 @@ function copyScripts(
     `${name}-stack-scripts`,
     {
       connection,
-      source: new pulumi.asset.FileArchive(`${SCRIPTS}/`),
-      remotePath: folderOf(name),
+      source: scriptArchive(),
+      remotePath: `${folderOf(name)}/${ARCHIVE}`,
       triggers: [attempt],
     },
     { parent, protect: false, dependsOn: cluster, replaceOnChanges: onMove(cluster) },

@@ -4,8 +4,8 @@ import * as path from "node:path";
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { SCRIPTS } from "../swarm/copied-scripts";
 import { quote } from "../swarm/script";
+import { SCRIPTS } from "../swarm/script-archive";
 import type { StackContext } from "./context";
 
 /** A program for Node.js that fails with ADVICE if nobody answers at HOST and PORT. */

@@ -1,32 +1,16 @@
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
-import * as path from "node:path";
-
 import { remote } from "@pulumi/command";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
-/** Folder of the scripts that run on hosts. */
-export const SCRIPTS = path.join(__dirname, "..", "scripts");
+import { ARCHIVE, EDITION, scriptArchive } from "./script-archive";
+
 /** Folder of the scripts on a host, below the home folder of the user who logs in. */
 export const FOLDER = "swarm-steps";
-
-/**
- * Names this edition of the scripts by a hash of their content. Each edition has its own folder on a host, because copying
- * overwrites files in place, and a script there may be running.
- */
-const EDITION = editionOf(SCRIPTS);
-/** Folder of this edition on a host. */
+/** Folder of this edition on a host. Each edition has its own, because a script of another one may be running. */
 export const PLACE = `${FOLDER}/${EDITION}`;
-
-function editionOf(folder: string): string {
-  const hash = createHash("sha256");
-  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(file =>
-    /\.(sh|py|pl)$/.test(file),
-  );
-  for (const file of files.map(name => name.replaceAll(path.sep, "/")).sort())
-    hash.update(`${file}\0${readFileSync(path.join(folder, file), "utf8")}\0`);
-  return hash.digest("hex").slice(0, 7);
-}
+/** Path that this edition is copied to. */
+export const COPY = `${PLACE}/${ARCHIVE}`;
+/** Unpacks a new copy in its folder. The lock is for the other Commands that start on the host at the same time. */
+export const UNPACK = `flock -w 60 . sh -c '[ ! -e ${ARCHIVE} ] || tar -xmf ${ARCHIVE} && rm -f ${ARCHIVE}'`;
 
 /** Arguments of {@link copyScripts}. */
 export interface CopyArgs {
@@ -43,14 +27,8 @@ export function copyScripts(
 ): remote.CopyToRemote {
   return new remote.CopyToRemote(
     name,
-    {
-      connection,
-      // With the slash, the folder's files are copied, not the folder.
-      source: new pulumi.asset.FileArchive(`${SCRIPTS}/`),
-      remotePath: PLACE,
-      triggers,
-    },
-    // `source` cannot be ignored: a refresh takes the folder's path from the state.
+    { connection, source: scriptArchive(), remotePath: COPY, triggers },
+    // `source` cannot be ignored: a refresh takes the file's path from the state.
     { ...opts, protect: false, ignoreChanges: ["connection"] },
   );
 }

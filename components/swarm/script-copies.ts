@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../nodes/node";
-import { PLACE } from "./copied-scripts";
+import { COPY, PLACE } from "./copied-scripts";
 import type { NeededCleanup } from "./image-cleanup-state";
 import type { FindLast } from "./last-commands";
 import { hasRunFor } from "./released-states";
@@ -38,7 +38,7 @@ export function copiesFor(
   const decide = async (): Promise<Copies | pulumi.Resource[]> => {
     const copied = await lastOf(`${node.name}-scripts`, "remote:CopyToRemote");
     const joined = await lastOf(`${node.name}-join`);
-    if (!joined || copied?.remotePath === PLACE) return copyNow();
+    if (!joined || copied?.remotePath === COPY) return copyNow();
     const updated = await lastOf(`${node.name}-update`);
     const cleanup = await cleanups.get(node);
     return pulumi.all([asked, change, isThere, cleanup]).apply(([join, update, hasChange, cleaning]) => {

@@ -1,5 +1,5 @@
 import type { Role } from "../nodes/node";
-import { FOLDER, PLACE } from "./copied-scripts";
+import { FOLDER, PLACE, UNPACK } from "./copied-scripts";
 import type { RosterEntry } from "./roster";
 
 /** Certificates and private key for a manager's Docker API, as the scripts take them. Secret. */
@@ -221,7 +221,7 @@ export function command(name: ScriptName, about: string, seconds: number, user =
   const run = interpreter === "bash" ? `bash ${name}.sh` : `python3 -ES ${name}.py`;
   // `timeout` must be root itself to end a program of root.
   const asRoot = user === "root" ? "" : "sudo -n ";
-  return `cd ${PLACE} && ${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
+  return `cd ${PLACE} && ${UNPACK} && ${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
 }
 
 /**

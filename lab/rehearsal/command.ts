@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -38,17 +37,17 @@ export function command(tell: Tell): Handler {
   };
 }
 
-/** Handles `command:remote:CopyToRemote` for a folder. */
+/** Handles `command:remote:CopyToRemote` for a file. */
 export const copyToRemote: Handler = {
   replaceOn: ["triggers"],
   create: async (inputs, name) => {
     const [source, target] = [text(inputs.source) ?? "", text(inputs.remotePath) ?? ""];
-    await loggedIn(inputs, client => copyFolder(client, source, target));
+    await loggedIn(inputs, client => copyFile(client, source, target));
     return { id: newId(name), outputs: {} };
   },
 };
 
-async function copyFolder(client: Client, source: string, target: string): Promise<void> {
+async function copyFile(client: Client, source: string, target: string): Promise<void> {
   const sftp = await promisify(client.sftp.bind(client))();
   const make = async (folder: string): Promise<void> => {
     if (folder === ".") return;
@@ -56,13 +55,8 @@ async function copyFolder(client: Client, source: string, target: string): Promi
     // The folder may exist already, so an error is ignored.
     await new Promise(resolve => sftp.mkdir(folder, resolve));
   };
-  for (const file of readdirSync(source, { recursive: true, withFileTypes: true })) {
-    if (!file.isFile()) continue;
-    const from = path.join(file.parentPath, file.name);
-    const to = path.posix.join(target, path.relative(source, from).replaceAll(path.sep, "/"));
-    await make(path.posix.dirname(to));
-    await promisify((done: (error?: Error | null) => void) => sftp.fastPut(from, to, done))();
-  }
+  await make(path.posix.dirname(target));
+  await promisify((done: (error?: Error | null) => void) => sftp.fastPut(source, target, done))();
 }
 
 async function loggedIn<T>(inputs: Props, work: (client: Client) => Promise<T>): Promise<T> {

@@ -122,8 +122,8 @@ async function withInputs(request: Omit<Registration, "inputs">, raw: Props): Pr
   const secret = Object.keys(raw).filter(key => pulumi.runtime.isRpcSecret(raw[key]));
   const inputs = await Promise.all(
     Object.entries(raw).map(async ([key, value]) => {
-      // The journal stores a folder as its path.
-      if (value instanceof pulumi.asset.FileArchive) return [key, await value.path];
+      // The journal stores a file as its path.
+      if (value instanceof pulumi.asset.FileAsset) return [key, await value.path];
       return [key, pulumi.runtime.unwrapRpcSecret(value) as unknown];
     }),
   );

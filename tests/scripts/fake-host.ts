@@ -21,7 +21,7 @@ import { gossip, routesText } from "./machine";
 
 /** All that a host has for the scripts, besides docker, curl and hostname, which are fakes. */
 const TOOLS =
-  "awk base64 bash cat chmod cp cut date dirname env grep gzip head install ln ls mkdir mv paste python3 rm rmdir sed sha256sum sleep stat sync tail tee timeout tr";
+  "awk base64 bash cat chmod cp cut date dirname env flock grep gzip head install ln ls mkdir mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq";
 
 /** The scripts, as they are copied to hosts. */
 export const SCRIPTS = path.join(__dirname, "../../components/scripts");

@@ -1,5 +1,5 @@
 import type { SwarmClusterArgs } from "../../components";
-import { PLACE } from "../../components/swarm/copied-scripts";
+import { COPY, PLACE } from "../../components/swarm/copied-scripts";
 import { makeCluster } from "./cluster";
 import type { MockOptions } from "./mocks";
 
@@ -35,11 +35,11 @@ const copied = (remotePath: string) => ({
   "web-0-scripts": { remotePath },
   "web-1-scripts": { remotePath },
 });
-const OTHER = "swarm-steps/0000000";
+const OTHER = "swarm-steps/0000000/scripts.tar";
 
 test.each<[string, Partial<SwarmClusterArgs>, State, string[]]>([
   ["a new cluster", {}, {}, WORKERS],
-  ["a cluster that was made with this edition", {}, { ...joined("0 "), ...copied(PLACE) }, WORKERS],
+  ["a cluster that was made with this edition", {}, { ...joined("0 "), ...copied(COPY) }, WORKERS],
   ["an upgrade", {}, { ...joined("0 "), ...copied(OTHER) }, []],
   ["what follows an upgrade", {}, joined("0 "), []],
   ["a cluster of 6a7ebbe", {}, joined(), []],
@@ -68,8 +68,8 @@ test.each<[string, Partial<SwarmClusterArgs>, State, string[]]>([
 
 test("another edition is copied to managers again, beside the earlier one", async () => {
   const { inputs, ignoreChanges } = (await makeCluster()).get("demo-manager-0-scripts");
-  expect(inputs).toMatchObject({ remotePath: PLACE, triggers: ["7010", "0 ", PLACE] });
-  // After a refresh the state has no path of the folder, which the provider needs.
+  expect(inputs).toMatchObject({ remotePath: COPY, triggers: ["7010", "0 ", PLACE] });
+  // After a refresh the state has no path of the file, which the provider needs.
   expect(ignoreChanges).not.toContain("source");
 });
 

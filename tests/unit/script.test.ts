@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { PLACE } from "../../components/swarm/copied-scripts";
+import { COPY, PLACE } from "../../components/swarm/copied-scripts";
 import {
   BOUNDS,
   command,
@@ -11,6 +11,7 @@ import {
   type Inputs,
   type ScriptName,
 } from "../../components/swarm/script";
+import { scriptArchive } from "../../components/swarm/script-archive";
 import { FakeHost, SCRIPTS } from "../scripts/fake-host";
 import { makeCluster } from "./cluster";
 
@@ -96,11 +97,25 @@ test("the scripts wait as long as the program thinks that they do", () => {
 describe("a command line", () => {
   test("says what it runs, as root, and ends it in time", () => {
     expect(command("join", "web-0", 90)).toMatch(
-      /^cd swarm-steps\/[0-9a-f]{7} && timeout 90 bash join\.sh web-0$/,
+      /^cd swarm-steps\/[0-9a-f]{7} && flock .* && timeout 90 bash join\.sh web-0$/,
     );
     expect(command("leave", "a;reboot", 90, "ops")).toMatch(
-      /^cd \S+ && sudo -n timeout 90 python3 -ES leave\.py 'a;reboot'$/,
+      /^cd \S+ && flock .* && sudo -n timeout 90 python3 -ES leave\.py 'a;reboot'$/,
     );
+  });
+
+  test("unpacks a new copy, also beside others that start with it, and runs nothing of a copy that was cut", async () => {
+    const host = new FakeHost().manager();
+    const archive = readFileSync(await scriptArchive().path);
+    const members = () => host.run("members", { CLUSTER: "the-cluster", ASKED: "", JOIN_SECONDS: 1 });
+    rmSync(host.path(PLACE));
+    mkdirSync(host.path(PLACE));
+    writeFileSync(host.path(COPY), archive.subarray(0, archive.length / 2 + 1));
+    expect(await members()).toMatchObject({ code: 2, stderr: expect.stringMatching(/^tar: /) as string });
+    writeFileSync(host.path(COPY), archive);
+    const outcomes = await Promise.all([members(), members(), members(), members()]);
+    for (const outcome of outcomes) expect(outcome).toMatchObject({ code: 0, stderr: "" });
+    expect([host.read(`${PLACE}/shared/lib.sh`), host.read(COPY)]).toEqual([read("shared/lib.sh"), ""]);
   });
 
   test("for a deletion runs the newest edition of the scripts if the host has not got its own", async () => {

@@ -1,0 +1,46 @@
+/**
+ * The scripts travel to a host as one tar file. The provider copies the files of a folder one after the other, with three round
+ * trips for each, which takes a distant host many seconds.
+ */
+import { createHash, randomUUID } from "node:crypto";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+
+import * as pulumi from "@pulumi/pulumi";
+import { createTar } from "nanotar";
+
+/** Folder of the scripts that run on hosts. */
+export const SCRIPTS = path.join(__dirname, "..", "scripts");
+/** Name of the tar file on a host. */
+export const ARCHIVE = "scripts.tar";
+
+/** The same scripts give the same bytes on every machine. */
+const BYTES = createTar(
+  readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
+    .filter(file => /\.(sh|py|pl)$/.test(file))
+    .map(file => file.replaceAll(path.sep, "/"))
+    .sort()
+    .map(name => ({ name, data: readFileSync(path.join(SCRIPTS, name)) })),
+  { attrs: { mode: "644", uid: 0, gid: 0, mtime: 0 } },
+);
+
+/** Names this edition of the scripts by a hash of their content. */
+export const EDITION = createHash("sha256").update(BYTES).digest("hex").slice(0, 7);
+
+let written: pulumi.asset.FileAsset | undefined;
+
+/** Returns the tar file. It is a file on this machine, because the state would keep the whole text of any other asset. */
+export function scriptArchive(): pulumi.asset.FileAsset {
+  written ??= new pulumi.asset.FileAsset(write());
+  return written;
+}
+
+/** Writes the file anew, at once: another program may be reading it, and a file that somebody else put there must not reach root. */
+function write(): string {
+  const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${EDITION}.tar`);
+  const fresh = `${file}.${randomUUID()}`;
+  writeFileSync(fresh, BYTES, { flag: "wx", mode: 0o600 });
+  renameSync(fresh, file);
+  return file;
+}
