@@ -105,7 +105,7 @@ describe("a command line", () => {
   });
 
   test("unpacks a new copy, also beside others that start with it, and runs nothing of a copy that was cut", async () => {
-    const host = new FakeHost().manager();
+    const host = new FakeHost().manager().node("control-node", { Role: "manager" });
     const archive = readFileSync(await scriptArchive().path);
     const members = () => host.run("members", { CLUSTER: "the-cluster", ASKED: "", JOIN_SECONDS: 1 });
     rmSync(host.path(PLACE));
