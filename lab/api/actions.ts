@@ -2,7 +2,7 @@
 import type { ActionRecord } from "./records";
 import type { Store } from "./store";
 
-/** Formats a time, by default the current one, like all times in answers: ISO 8601, UTC, whole seconds. */
+/** Formats a time as the API's answers do: ISO 8601, UTC, whole seconds. The default is the current time. */
 export function timestamp(time = new Date()): string {
   return time.toISOString().replace(/\.\d+Z$/, "Z");
 }

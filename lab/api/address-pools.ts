@@ -1,7 +1,7 @@
 /**
- * Chooses the addresses of droplets, load balancers and reserved IPs. An address that was freed is given again only when the
- * pool has none left that was never used; then the address that was freed first comes first. At DigitalOcean, too, a new
- * droplet hardly ever gets the address of the one before it.
+ * Chooses the addresses of droplets, load balancers and reserved IPs. A freed address is reused only when the pool has no
+ * unused address left, and the one that was freed first is reused first. At DigitalOcean, too, a new droplet hardly ever gets
+ * the address of the one before it.
  */
 import { allocate } from "./addresses";
 import type { Behaviour } from "./behaviour";
@@ -46,7 +46,7 @@ export interface Source {
   readonly pool: string;
   /** Its CIDR range. */
   readonly range: string;
-  /** The end of the range from which addresses that were never used are taken; `low` by default. */
+  /** The end of the range at which the search for an unused address starts; `low` by default. */
   readonly from?: "low" | "high";
 }
 
@@ -67,7 +67,7 @@ export class AddressPools {
     return allocate(range, new Set([...taken, ...free]), from) ?? free[0];
   }
 
-  /** Notes that an address was freed: of all freed addresses, it is given again last. */
+  /** Notes that an address was freed. It goes to the end of the queue of freed addresses. */
   public free(pool: string, address: string): void {
     const before = this.freed(pool).filter(other => other !== address);
     this.store.pools.put({ id: pool, freed: [...before, address] });

@@ -8,7 +8,7 @@ export interface Range {
   readonly prefix: number;
 }
 
-/** Returns an IPv4 address as a number. DigitalOcean's actions have this number as the id of a reserved IP. */
+/** Returns an IPv4 address as a number. DigitalOcean's actions use this number as the id of a reserved IP. */
 export function toNumber(address: string): number {
   return ipaddr.IPv4.parse(address).octets.reduce((sum, octet) => sum * 256 + octet, 0);
 }
@@ -83,13 +83,13 @@ export function allocateRange(within: string, prefix: number, taken: readonly Ra
   return undefined;
 }
 
-/** Returns whether a firewall rule accepts a text, which must be an IPv4 or IPv6 address or CIDR range. */
+/** Returns whether a string is an IPv4 or IPv6 address or CIDR range, which is what firewall rules accept. */
 export function isAddressOrRange(text: string): boolean {
   if (!text.includes("/")) return ipaddr.IPv4.isValidFourPartDecimal(text) || ipaddr.IPv6.isValid(text);
   return ipaddr.IPv4.isValidCIDRFourPartDecimal(text) || ipaddr.IPv6.isValidCIDR(text);
 }
 
-/** Returns an address or a range in CIDR notation. */
+/** Converts an address to a CIDR range. A range is returned as it is. */
 export function asRange(text: string): string {
   if (text.includes("/")) return text;
   return text.includes(":") ? `${text}/128` : `${text}/32`;

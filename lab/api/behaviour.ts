@@ -26,8 +26,8 @@ export interface BehaviourSettings {
   /** The number of droplets that the account can have. DigitalOcean's support can raise it. @default 25 */
   readonly dropletLimit: number;
   /**
-   * Whether a new droplet gets the addresses that were freed last. If not, a freed address is given again only when no other is
-   * left, which is nearly always so at DigitalOcean.
+   * Whether a new droplet gets the addresses that were freed last. If not, a freed address is reused only when no other is
+   * left. DigitalOcean, too, hardly ever reuses one at once.
    * @default false
    */
   readonly reuseAddresses: boolean;

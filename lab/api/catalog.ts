@@ -1,6 +1,6 @@
 /**
- * The catalogue: regions, sizes and images, with DigitalOcean's real slugs. The prices were DigitalOcean's at the time of
- * writing. They are there only because its answers have them; nothing in the lab costs anything.
+ * The catalogue: regions, sizes and images, with DigitalOcean's real slugs. The prices are DigitalOcean's and may be out of
+ * date. They are there only because its answers have them; nothing in the lab costs anything.
  */
 import { unprocessable } from "./errors";
 
@@ -98,7 +98,7 @@ const IMAGE_TABLE: readonly (readonly [string, number, string, string])[] = [
   ["debian-12-x64", 195910190, "Debian", "12 x64"],
 ];
 
-/** The account's own snapshots: id and name. Each is of a droplet with the Docker version that the name tells. */
+/** The account's own snapshots: id and name. The name says which Docker version is installed. */
 const SNAPSHOT_TABLE: readonly (readonly [number, string])[] = [
   [160020010, "lab-docker-20-10"],
   [160026001, "lab-docker-26-1"],
@@ -121,7 +121,6 @@ export const SIZES: readonly Size[] = SIZE_TABLE.map(
   }),
 );
 
-/** All regions. */
 const REGIONS: readonly Region[] = Object.entries(REGION_NAMES).map(([slug, name]) => ({
   name,
   slug,
@@ -169,22 +168,20 @@ export const IMAGES: readonly Image[] = [
   })),
 ];
 
-/** Returns the size with this slug. */
 export function findSize(slug: string): Size | undefined {
   return SIZES.find(size => size.slug === slug);
 }
 
-/** @throws 422, in DigitalOcean's words, if a region does not have a size. */
+/** Checks that a region offers a size. @throws 422, in DigitalOcean's words, if it does not. */
 export function checkSizeInRegion(size: Size, region: string): void {
   if (!size.regions.includes(region)) throw unprocessable("Size is not available in this region.");
 }
 
-/** Returns the region with this slug. */
 export function findRegion(slug: string): Region | undefined {
   return REGIONS.find(region => region.slug === slug);
 }
 
-/** @throws 422 if there is no such region. */
+/** Returns the region with this slug. @throws 422 if there is none. */
 export function requireRegion(slug: string): Region {
   const region = findRegion(slug);
   if (region === undefined) throw unprocessable("You specified an invalid region.");

@@ -16,7 +16,7 @@ const IDS: Readonly<Record<number, string>> = {
   504: "gateway_timeout",
 };
 
-/** Returns DigitalOcean's error id for an HTTP status. If it has none: `server_error` from 500 on, else `error`. */
+/** Returns DigitalOcean's error id for an HTTP status. The fallback is `server_error` for 500 and above, otherwise `error`. */
 export function errorId(status: number): string {
   return IDS[status] ?? (status >= 500 ? "server_error" : "error");
 }

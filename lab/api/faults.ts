@@ -12,10 +12,10 @@ export interface FaultSpec {
   readonly path: string;
   /** The status of the answer, 400 to 599. */
   readonly status: number;
-  /** The number of requests that it hits; 1 by default. */
+  /** The number of requests that fail; 1 by default. */
   readonly times?: number;
   readonly message?: string;
-  /** The number of matching requests that pass before it hits one; 0 by default. */
+  /** The number of matching requests that succeed before the fault begins; 0 by default. */
   readonly after?: number;
 }
 
@@ -36,7 +36,7 @@ interface Armed extends Fault {
 export class Faults {
   private armed: Armed[] = [];
 
-  /** @throws 422 if the path is not a regular expression. */
+  /** Arms a fault. @throws 422 if the path is not a regular expression. */
   public add(spec: FaultSpec): void {
     let pattern: RegExp;
     try {

@@ -70,7 +70,7 @@ export function readFirewall(
   return content;
 }
 
-/** @throws 422 if a rule is invalid. */
+/** Reads the rules of both directions. @throws 422 if a rule is invalid. */
 function readRules(store: Store, body: Static<typeof RulesBody>): Rules {
   return {
     inbound: (body.inbound_rules ?? []).map(rule => readRule(store, rule, rule.sources)),
@@ -78,14 +78,14 @@ function readRules(store: Store, body: Static<typeof RulesBody>): Rules {
   };
 }
 
-/** Returns the ids without repetitions. @throws 422 if a droplet does not exist. */
+/** Returns the ids without duplicates. @throws 422 if a droplet does not exist. */
 export function readDropletIds(store: Store, ids: readonly number[]): number[] {
   const missing = ids.find(id => store.droplets.get(id) === undefined);
   if (missing !== undefined) throw unprocessable(`droplet ${missing} does not exist`);
   return [...new Set(ids)];
 }
 
-/** @throws 422 if a firewall has no rules, or more of anything than DigitalOcean allows. */
+/** Checks a firewall's size. @throws 422 if it has no rules, or more of anything than DigitalOcean allows. */
 function checkLimits(content: FirewallContent): void {
   const rules = [...content.inbound, ...content.outbound];
   if (rules.length === 0) throw unprocessable("at least one rule must be specified");
@@ -120,7 +120,7 @@ function readRule(
   return { protocol, ports, target: readTarget(store, target) };
 }
 
-/** Returns a rule's ports as answers have them. A request can write `"0"` or `"all"` for all ports; answers have `"0"`. */
+/** Normalizes a rule's ports. A request may say `"0"` or `"all"` for all ports; an answer always says `"0"`. */
 function readPorts(text: string): string {
   if (text === "all" || text === "0") return "0";
   const [, low, high] = /^(\d{1,5})(?:-(\d{1,5}))?$/.exec(text) ?? [];

@@ -33,7 +33,7 @@ export interface Balancer {
   readonly addresses: readonly string[];
 }
 
-/** A host's firewall, with a key that differs if the content differs. */
+/** A host's firewall, with a key that changes whenever the rules change. */
 export interface ResolvedFirewall {
   readonly firewall: HostFirewall;
   readonly key: string;

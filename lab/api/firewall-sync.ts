@@ -1,6 +1,6 @@
 /**
- * Keeps the hosts' firewalls as the records say. Changes are gathered, and applied without making a request wait. A droplet has
- * at most one update waiting, and the update applies the rules as they are when it runs.
+ * Keeps the hosts' firewalls in sync with the records. Changes are batched and applied in the background. A droplet has at most
+ * one update waiting, and that update applies the rules as they are when it runs.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 
@@ -40,17 +40,17 @@ export class FirewallSync {
     private readonly hosts: Hosts,
     private readonly lanes: Lanes,
     private readonly log: (line: string) => void,
-    /** Called once for all changes of the same moment, because load balancers follow droplets and tags, too. */
+    /** A callback that runs once per batch of changes, because load balancers also depend on droplets and tags. */
     private readonly also: () => void,
   ) {}
 
-  /** Notes that a firewall, a droplet, a tag or a reserved IP changed. */
+  /** Notes that a firewall, droplet, tag, reserved IP, load balancer or NAT gateway changed. */
   public changed(): void {
     this.resolved = undefined;
     if (this.scheduled) return;
     this.scheduled = true;
     void this.lanes.run("firewalls", async () => {
-      // Changes of the same moment, such as ten droplets at once, become one update.
+      // Changes that come together, such as ten new droplets, become one update.
       await nextTurn();
       this.scheduled = false;
       this.enqueue();
@@ -122,7 +122,7 @@ export class FirewallSync {
   private async apply(id: number): Promise<void> {
     this.queued.delete(id);
     const droplet = this.store.droplets.get(id);
-    // A host that is off, or being booted, takes its firewall when it starts.
+    // A host that is off, or being booted, gets its firewall when it starts.
     if (droplet?.status !== "active" || droplet.deleting) return;
     const { firewall, key } = this.current(id);
     if (this.applied.get(id) === key) return;

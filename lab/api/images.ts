@@ -10,12 +10,12 @@ export function allImages(store: Store): Image[] {
   return [...IMAGES, ...store.snapshots.all().map(snapshotImage)];
 }
 
-/** Finds an image by its slug or its id. The id can be a text. */
+/** Finds an image by its slug or its id. The id can be a string. */
 export function findImage(store: Store, key: string | number): Image | undefined {
   return allImages(store).find(image => image.slug === key || String(image.id) === String(key));
 }
 
-/** Checks whether a droplet can have an image. @throws 422, in the lab's own words, if it cannot. */
+/** Checks that an image is in a region and fits a size's disk. @throws 422, in the lab's own words, if not. */
 export function checkImageFits(image: Image, size: Size, region: string): void {
   if (!image.regions.includes(region))
     throw unprocessable(`Image ${image.id} is not available in this region.`);

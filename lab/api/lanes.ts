@@ -1,4 +1,4 @@
-/** Queues by name: the jobs of one lane run one after another, and different lanes run at the same time. */
+/** Lanes are named queues. The jobs of one lane run one after another, and different lanes run concurrently. */
 
 /** A set of lanes. An idle lane takes no memory. */
 export class Lanes {

@@ -1,6 +1,6 @@
 /**
- * Makes the hosts follow the droplets' records. Operations on one droplet run one after another. Requests do not wait for them,
- * except one that deletes an assigned reserved IP. A failure ends the action as `errored` and is logged.
+ * Keeps the hosts in sync with the droplets' records. Operations on one droplet run one after another. Requests do not wait for
+ * them, except a request that deletes an assigned reserved IP. A failure ends the action as `errored` and is logged.
  */
 import { messageOf } from "../engine/errors";
 import type { Hosts, HostSpec } from "../hosts/hosts";

@@ -1,6 +1,6 @@
 /**
  * The metadata service, which droplets find at 169.254.169.254. It gives a droplet its own id, host name and user data. It
- * knows the droplet by the address that the request comes from, and answers 404 to everybody else.
+ * identifies the droplet by the request's source address, and answers 404 to everybody else.
  */
 import type { App, Context } from "./context";
 

@@ -52,7 +52,7 @@ export interface Belonging {
   /** Its path below `/v2/`. */
   readonly path: string;
   readonly project: Assignment;
-  /** Whether a droplet holds it, so that it can only move with the droplet. */
+  /** Whether it is a reserved IP that a droplet holds. Such an IP can only move with its droplet. */
   readonly held: boolean;
   readonly move: (to: Assignment) => void;
 }

@@ -10,13 +10,12 @@ import { ApiError, errorId } from "./errors";
 import type { RateLimit } from "./rate-limit";
 import type { Shape } from "./shapes";
 
-/** The things that {@link installProtocol} needs besides the context. */
 export interface ProtocolOptions {
   readonly rate: RateLimit;
   readonly log: (line: string) => void;
 }
 
-/** Returns whether a path is one of the lab's own, which need no token and do not count for the rate limits. */
+/** Returns whether a path is one of the lab's own, which need no token and do not count towards the rate limits. */
 function isLabPath(url: string): boolean {
   return url.startsWith("/lab/");
 }
@@ -95,7 +94,7 @@ function sendError(request: FastifyRequest, reply: FastifyReply, status: number,
 function answerStatus(error: FastifyError | ApiError): number {
   if (error instanceof ApiError) return error.status;
   if (error.validation !== undefined) {
-    // A path with an invalid id names nothing, so 404. An invalid body is well-formed JSON that cannot be processed, so 422.
+    // An invalid id in the path names no resource: 404. An invalid body is well-formed JSON that cannot be processed: 422.
     if (error.validationContext === "params") return 404;
     return error.validationContext === "body" ? 422 : 400;
   }

@@ -5,7 +5,7 @@ export interface RateState {
   readonly limited: boolean;
   /** Requests allowed per hour. */
   readonly limit: number;
-  /** Requests left in this hour; 0 if the request is over the limit of the hour or of the minute. */
+  /** Requests left in this hour; 0 if the request exceeds either limit. */
   readonly remaining: number;
   /** The time at which the oldest request of the last hour stops counting, in seconds since the epoch. */
   readonly reset: number;
@@ -41,7 +41,7 @@ export class RateLimit {
     const state = {
       limited,
       limit: this.perHour,
-      // This is 0 over the limit of the minute, too, as DigitalOcean documents it.
+      // DigitalOcean documents that this is also 0 if the limit per minute is exceeded.
       remaining: limited ? 0 : this.perHour - this.times.length,
       reset: Math.ceil(((this.times[0] ?? now) + HOUR_MS) / 1000),
     };

@@ -49,13 +49,14 @@ function endInterruptedActions({ store }: Context): void {
     if (action.status !== "in-progress") continue;
     const droplet =
       action.resourceType === "droplet" ? store.droplets.get(Number(action.resourceId)) : undefined;
-    // It is unknown whether any other operation took effect. It becomes `errored`, and a client can try it again.
+    // Only a create can be checked. Any other operation may or may not have taken effect, so it becomes `errored`, and a client
+    // can try it again.
     action.status = action.type === "create" && droplet?.status === "active" ? "completed" : "errored";
     action.completedAt = timestamp();
   }
 }
 
-/** Ends interrupted attachments of volumes, and gives each running host the volumes that its droplet has, and no others. */
+/** Cancels interrupted volume attachments, and gives each running host exactly the volumes of its droplet. */
 async function restoreVolumes({ store, hosts }: Context, log: (line: string) => void): Promise<void> {
   for (const volume of store.volumes.all()) volume.nextDropletId = null;
   for (const { id, status, hostless } of store.droplets.all()) {

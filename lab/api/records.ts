@@ -10,7 +10,6 @@ export interface Assignment {
   readonly since: string;
 }
 
-/** A project. */
 export interface ProjectRecord {
   readonly id: string;
   readonly name: string;
@@ -36,7 +35,6 @@ export interface TagRecord {
   readonly name: string;
 }
 
-/** A VPC. */
 export interface VpcRecord {
   readonly id: string;
   name: string;
@@ -47,7 +45,7 @@ export interface VpcRecord {
   isDefault: boolean;
   /** The time at which a droplet in it was last removed, in milliseconds since the epoch. */
   memberLeftAt?: number;
-  /** ISO 8601, UTC, whole seconds, as all times here. */
+  /** The time of creation: ISO 8601, UTC, whole seconds, like all times that are strings here. */
   readonly createdAt: string;
 }
 
@@ -58,7 +56,6 @@ export interface VpcRecord {
  */
 export type DropletStatus = "new" | "active" | "off" | "errored";
 
-/** A droplet. */
 export interface DropletRecord {
   readonly id: number;
   name: string;
@@ -68,7 +65,7 @@ export interface DropletRecord {
   readonly disk: number;
   /** The image's slug, or a snapshot's id. */
   readonly image: string;
-  /** May hold secrets. It is kept to boot the host, and never logged. Only the droplet itself can read it, in its metadata. */
+  /** The user data, kept to boot the host. It may hold secrets, so it is never logged; only the droplet's metadata shows it. */
   readonly userData: string;
   /** The public keys themselves, as they were when the droplet was created. */
   readonly sshKeys: readonly string[];
@@ -81,11 +78,11 @@ export interface DropletRecord {
   status: DropletStatus;
   /** Whether it is being removed. It is still listed until its host is gone. */
   deleting: boolean;
-  /** Whether it has no public network. `publicAddress` is then only its way to the lab's services, and no answer shows it. */
+  /** Whether it has no public network. If so, it uses `publicAddress` only to reach the lab's services, and `/v2` hides it. */
   readonly isPrivate?: boolean;
   /** Whether it is only a record, without a machine. */
   readonly hostless?: boolean;
-  /** If absent, it belongs to the project that every account has from the beginning. This holds for all resources. */
+  /** The project. If this is absent, here or in any other record, the resource is in the account's first project. */
   project?: Assignment;
   readonly createdAt: string;
 }
@@ -138,23 +135,26 @@ export interface VolumeRecord {
   readonly name: string;
   readonly region: string;
   readonly description: string;
-  /** In GiB. */
+  /** The size in GiB. */
   size: number;
   readonly filesystem?: HostFilesystem;
   /** The file system's label; may be empty. */
   readonly label: string;
   tags: string[];
-  /** The droplet that has it. */
+  /** The droplet that it is attached to. */
   dropletId: number | null;
   /** The droplet that it is being attached to. */
   nextDropletId: number | null;
-  /** Whether a running droplet has had it. Only the first one mounts it by itself, if it was created with a file system. */
+  /**
+   * Whether a running droplet has had it, or it was made from a snapshot. If not, and it has a file system, the next droplet
+   * mounts it automatically.
+   */
   mounted: boolean;
   project?: Assignment;
   readonly createdAt: string;
 }
 
-/** A snapshot of a volume, which may be gone. */
+/** A snapshot of a volume. It can outlive the volume. */
 export interface VolumeSnapshotRecord extends Pick<
   VolumeRecord,
   "id" | "name" | "region" | "size" | "filesystem" | "label" | "createdAt"
@@ -192,7 +192,7 @@ export interface SnapshotRecord {
   readonly dropletId: number;
   readonly distribution: string;
   readonly region: string;
-  /** The smallest disk of a droplet that can have this image, in GiB. */
+  /** The smallest disk that a droplet with this image needs, in GiB. */
   readonly minDisk: number;
   readonly createdAt: string;
 }

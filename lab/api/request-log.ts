@@ -20,7 +20,7 @@ export class RequestLog {
 
   public add(entry: RequestEntry): void {
     this.entries.push(entry);
-    // The log drops many entries at once, because each time that it drops any, it has to copy all the others.
+    // The log drops entries in batches, because each drop copies all the remaining ones.
     if (this.entries.length >= 2 * this.capacity) this.entries = this.entries.slice(-this.capacity);
   }
 

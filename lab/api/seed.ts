@@ -1,5 +1,5 @@
 /**
- * Puts things into the account that stand for somebody else's: VPCs, droplets, a load balancer, keys, tags and a firewall. A
+ * Seeds the account with resources that simulate another user's: VPCs, droplets, a load balancer, keys, tags and a firewall. A
  * test can then check that its program does not touch them. This is an extension of the lab. The droplets and the load balancer
  * have no machine, so nothing answers at their addresses.
  */
@@ -15,7 +15,7 @@ import { createVpc, defaultVpc } from "./vpcs";
 const MADE = "2025-03-01T09:00:00Z";
 const WORLD = { addresses: ["0.0.0.0/0", "::/0"] };
 
-/** Public keys by name. Nobody has private keys for them: there never were any. */
+/** Public keys by name. They are made up, so no private keys exist for them. */
 const KEYS: Readonly<Record<string, string>> = {
   "alice@laptop": "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDexdC5kEy2jLfxvR9Y5nUeFm4Q7VwB8tHsGzKpXaRcN",
   ci: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ0sWb7uYqTzXk3hMfRgP2dNvEcL6aHxSiOoUy8wKjZt",

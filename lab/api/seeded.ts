@@ -18,7 +18,7 @@ const NAMES: Readonly<Record<SeededKind, string>> = {
 };
 const KINDS = Object.keys(NAMES) as SeededKind[];
 
-/** The properties that all records have in common that can be seeded. */
+/** The properties that all seedable records share. */
 interface Thing {
   readonly name: string;
   readonly isDefault?: boolean;
@@ -28,7 +28,7 @@ function things(store: Store, kind: SeededKind): Collection<string | number, Thi
   return store[kind] as unknown as Collection<string | number, Thing>;
 }
 
-/** Notes that a thing was seeded, with its present properties. */
+/** Notes that a thing was seeded, with its current properties. */
 export function remember(store: Store, kind: SeededKind, key: string | number): void {
   const before = look(store, kind, key);
   if (before === undefined) throw new Error(`there is no ${NAMES[kind]} ${key}`);
@@ -52,7 +52,7 @@ export function touched(store: Store): string[] {
   });
 }
 
-/** Restores all seeded things to their properties when they were seeded. */
+/** Restores all seeded things to the state in which they were seeded. */
 export async function restore({ store, hosts }: Context): Promise<void> {
   for (const { kind, key, before } of store.seeded.all()) {
     // Only `before` has `appliedFirewalls`; a droplet's record does not.
@@ -63,8 +63,8 @@ export async function restore({ store, hosts }: Context): Promise<void> {
 }
 
 /**
- * Makes the account like a new one, which has no resources, not even a default VPC. It keeps snapshots of droplets.
- * @throws 409 if the account has anything else that was not seeded, except default VPCs and the default project.
+ * Resets the account to a new one, without even a default VPC. Snapshots and NAT gateways are neither checked nor removed.
+ * @throws 409 if the account has any other resource that was not seeded, except default VPCs and the default project.
  */
 export async function emptyAccount({ store, hosts, addresses }: Context): Promise<void> {
   const left = [
@@ -90,8 +90,8 @@ export async function emptyAccount({ store, hosts, addresses }: Context): Promis
 }
 
 /**
- * Returns the present properties of a thing. A droplet's include the names of the firewalls that apply to it, because a tag
- * that somebody adds to a firewall can change these.
+ * Returns the current properties of a thing. For a droplet they include the names of the firewalls that apply to it, because
+ * adding a tag to a firewall can affect the droplet without changing its record.
  */
 function look(store: Store, kind: SeededKind, key: string | number): SeededRecord["before"] | undefined {
   const thing = things(store, kind).get(key);

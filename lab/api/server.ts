@@ -53,7 +53,7 @@ import { Store } from "./store";
 export interface ApiOptions {
   /** The machines behind the droplets. */
   readonly hosts: Hosts;
-  /** The faults on demand, if another server shares them. By default the API has its own. */
+  /** The injected faults, to share them with another server. By default the API has its own. */
   readonly faults?: Faults;
   /** The file for the state. Without it, the state is lost when the server ends. */
   readonly stateFile?: string;
@@ -77,8 +77,8 @@ export interface ApiOptions {
 export interface Api {
   readonly app: App;
   /**
-   * The metadata service. Listen at the public network's gateway, where the hosts look for it. It recognizes droplets by the
-   * address that their requests come from.
+   * The metadata service. Listen on the public network's gateway, where the hosts look for it. It identifies droplets by the
+   * source address of their requests.
    */
   readonly metadata: App;
   /** Starts a droplet's host again. Call it when the droplet's operating system has rebooted by itself and its host is off. */
@@ -92,7 +92,7 @@ export interface Api {
 }
 
 /**
- * Makes a lab's API ready: loads the state, prepares the hosts, and makes both agree.
+ * Creates a lab's API: loads the state, prepares the hosts, and reconciles the two.
  * @throws If a range or the state file is invalid, or the hosts cannot be prepared.
  */
 export async function createApi(options: ApiOptions): Promise<Api> {

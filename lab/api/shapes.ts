@@ -103,7 +103,7 @@ function networksShape(context: Context, droplet: DropletRecord): Shape {
     {
       ip_address: droplet.privateAddress,
       netmask: netmask(parseRange(vpc.range).prefix),
-      // There is no gateway, and DigitalOcean answers this text then.
+      // DigitalOcean returns this string if there is no gateway.
       gateway: "nil",
       type: "private",
     },

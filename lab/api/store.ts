@@ -64,7 +64,7 @@ export class Collection<Id extends string | number, Item> {
   }
 }
 
-/** A lab's state as it is saved. Beside these fields it has the records of each collection, by the collection's name. */
+/** A lab's state as it is saved. Besides these fields it has the records of each collection, by the collection's name. */
 interface State {
   /** The version of the file's format. The lab refuses any other. */
   readonly version: 1;
@@ -149,7 +149,7 @@ export class Store {
    * @throws If the file cannot be written. The changes stay noted, and the next call tries again.
    */
   public async flush(): Promise<void> {
-    // The current write may have begun before the latest change. Then one more is enough, whichever call starts it.
+    // The current write may have begun before the latest change. One more write is then enough for all waiting calls.
     if (this.writing !== undefined) await this.writing;
     if (!this.dirty) return;
     this.writing ??= this.write().finally(() => (this.writing = undefined));

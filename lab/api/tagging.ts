@@ -6,7 +6,7 @@ import type { Store } from "./store";
 /** DigitalOcean's rule for a tag's name. */
 const TAG_NAME = /^[a-zA-Z0-9_:-]{1,255}$/;
 
-/** Finds a tag by its name. Capitals do not matter, because no two tags differ only in them. */
+/** Finds a tag by its name, ignoring case. No two tags differ only in case. */
 function findTag(store: Store, name: string): TagRecord | undefined {
   const wanted = name.toLowerCase();
   return store.tags.get(name) ?? store.tags.all().find(tag => tag.name.toLowerCase() === wanted);
@@ -23,7 +23,7 @@ export function checkTagName(name: string): void {
 
 /**
  * Returns the tag with this name, and creates it if there is none. DigitalOcean does the same when a droplet is created with a
- * new tag. A tag that exists keeps the capitals of its name.
+ * new tag. An existing tag keeps its capitalization.
  * @throws 422 if the name is invalid.
  */
 export function ensureTag(store: Store, name: string): TagRecord {
@@ -37,7 +37,7 @@ export function ensureTag(store: Store, name: string): TagRecord {
 }
 
 /**
- * Returns the names of existing tags, without repetitions. Here capitals matter, as DigitalOcean documents it.
+ * Returns the names of existing tags, without duplicates. Case matters here, as DigitalOcean documents.
  * @throws 422 if a name is invalid, or a tag does not exist.
  */
 export function requireTags(store: Store, names: readonly string[]): string[] {

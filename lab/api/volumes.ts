@@ -52,7 +52,10 @@ function checkSize(size: number): void {
   }
 }
 
-/** Checks a new volume. @throws 409 if the region has a volume with this name; 403 if the account can have no more volumes. */
+/**
+ * Checks that there is room for a new volume.
+ * @throws 409 if the region has a volume with this name; 403 if the account's limit or the region's capacity would be exceeded.
+ */
 export function checkRoom(
   { store, settings }: Context,
   wanted: Pick<VolumeRecord, "name" | "region" | "size">,
@@ -139,7 +142,7 @@ export function asHostVolume({ id, name, filesystem, mounted }: VolumeRecord): H
   return { id, name, mount: mounted ? undefined : filesystem };
 }
 
-/** Notes that a running host has mounted its volumes, so that no host mounts them by itself again. */
+/** Notes that a running host has mounted its volumes, so that no host mounts them automatically again. */
 export function noteMounted(store: Store, dropletId: number): void {
   for (const volume of volumesOf(store, dropletId)) volume.mounted = true;
   store.changed();

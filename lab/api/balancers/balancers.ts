@@ -1,4 +1,4 @@
-/** Makes the machines of load balancers follow their records and the changes of droplets and tags. */
+/** Keeps the machines of load balancers in sync with their records, and with changes to droplets and tags. */
 import { messageOf } from "../../engine/errors";
 import type { HostBalancer, Hosts } from "../../hosts/hosts";
 import { type AddressPools, PUBLIC_POOL } from "../address-pools";
@@ -73,7 +73,7 @@ export class Balancers {
         this.enqueue(balancer, hostId => this.tell(balancer, hostId));
   }
 
-  /** Finds out after a restart which machines run, and gives these their settings again. */
+  /** Finds out after a restart which machines run, and sends them their settings again. */
   public async restore(): Promise<void> {
     const { store, hosts } = this.parts;
     for (const balancer of store.loadBalancers.all())

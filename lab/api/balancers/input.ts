@@ -64,7 +64,7 @@ export const BalancerBody = Type.Object({
   ),
 });
 
-/** Returns the text, or `undefined` if it is empty: the provider sends an empty text for a setting that is not set. */
+/** Returns the string, or `undefined` if it is empty: the provider sends an empty string for a setting that is not set. */
 export const said = (text?: string): string | undefined => (text === "" ? undefined : text);
 
 /**

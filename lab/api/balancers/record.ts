@@ -7,7 +7,7 @@ export interface ForwardingRule {
   readonly entry_port: number;
   readonly target_protocol: "http" | "https" | "tcp";
   readonly target_port: number;
-  /** The id of the certificate with which the load balancer ends TLS; empty if it does not end TLS. */
+  /** The id of the certificate with which the load balancer terminates TLS; empty if it does not. */
   readonly certificate_id: string;
   readonly tls_passthrough: boolean;
 }
@@ -40,16 +40,15 @@ export interface BalancerContent {
   readonly http_idle_timeout_seconds: number;
 }
 
-/** A certificate for load balancers. The machine that ends TLS makes it, so it is not kept. */
+/** A certificate for load balancers. The record holds no key: the lab makes a self-signed one for each machine that uses it. */
 export interface CertificateRecord {
   readonly id: string;
   readonly name: string;
-  /** The names that it is for. */
+  /** The DNS names that it is valid for. */
   readonly domains: readonly string[];
   readonly createdAt: string;
 }
 
-/** A load balancer. */
 export interface LoadBalancerRecord {
   readonly id: string;
   /** The same name as in `content`. */

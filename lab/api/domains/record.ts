@@ -1,7 +1,7 @@
 /** The lab's record of a domain. */
 import type { Assignment } from "../records";
 
-/** One record of a domain. */
+/** A DNS record. */
 export interface NameRecord {
   readonly id: number;
   readonly type: "A";

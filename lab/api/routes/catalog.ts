@@ -3,7 +3,7 @@ import { SIZES } from "../catalog";
 import type { App } from "../context";
 import { PageQuery, paginate } from "../paging";
 
-/** Sizes: list. */
+/** Serves the list of sizes. */
 export function catalogRoutes(app: App): void {
   app.get("/v2/sizes", { schema: { querystring: PageQuery } }, request => paginate(request, "sizes", SIZES));
 }

@@ -12,7 +12,7 @@ import type { Shape } from "../shapes";
 
 const DAYS = 90;
 
-/** Certificates: create, list, get, delete. */
+/** Serves certificates: create, list, get, delete. */
 export function certificateRoutes(app: App, { store }: Context): void {
   const params = Type.Object({ id: Type.String() });
   const find = (id: string): CertificateRecord => existing(store.certificates.get(id));

@@ -20,7 +20,7 @@ const RecordBody = Type.Object({
   ttl: Type.Optional(Type.Integer({ minimum: 30 })),
 });
 
-/** Domains: create, get, delete. Their A records: create, get, change, delete. */
+/** Serves domains (create, get, delete) and their A records (create, get, change, delete). */
 export function domainRoutes(app: App, { store }: Context): void {
   const params = Type.Object({ domain: Type.String() });
   const find = (name: string): DomainRecord => existing(store.domains.get(name.toLowerCase()));

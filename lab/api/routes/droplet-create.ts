@@ -50,7 +50,7 @@ export function checkDropletName(name: string): void {
   }
 }
 
-/** Droplets: create. They are `new` in the answer, and boot afterwards. */
+/** Serves the creation of droplets. They are `new` in the answer, and boot afterwards. */
 export function dropletCreateRoutes(app: App, context: Context): void {
   app.post("/v2/droplets", { schema: { body: CreateBody } }, async (request, reply) => {
     const { body } = request;

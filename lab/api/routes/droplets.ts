@@ -16,7 +16,7 @@ export function requireDroplet(store: Store, id: number): DropletRecord {
   return existing(store.droplets.get(id));
 }
 
-/** Droplets: list, get, delete. */
+/** Serves droplets: list, get, delete. */
 export function dropletRoutes(app: App, context: Context): void {
   const { store, machines } = context;
   const ListQuery = Type.Object({

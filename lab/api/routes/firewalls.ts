@@ -20,7 +20,7 @@ function requireFirewall(store: Store, id: string): FirewallRecord {
   return existing(store.firewalls.get(id));
 }
 
-/** Firewalls: create, list, get, replace, delete. */
+/** Serves firewalls: create, list, get, replace, delete. */
 export function firewallRoutes(app: App, context: Context): void {
   const { store, firewalls } = context;
   const params = FirewallParams;

@@ -7,7 +7,7 @@ import { allImages, findImage, hostSnapshot, snapshotImage } from "../images";
 import { PageQuery, paginate } from "../paging";
 import { DropletParams, requireDroplet } from "./droplets";
 
-/** Images: list, get, delete. `droplet-actions.ts` makes snapshots. */
+/** Serves images: list, get, delete. `droplet-actions.ts` makes snapshots. */
 export function imageRoutes(app: App, { store, hosts }: Context): void {
   const ImagesQuery = Type.Object({
     ...PageQuery.properties,

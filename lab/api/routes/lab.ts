@@ -1,13 +1,13 @@
 /**
  * `/lab`: routes that DigitalOcean does not have, for faults, the log of requests, a list of resources and more. They need no
- * token, answer nothing secret, and do not count for the rate limits.
+ * token, return nothing secret, and do not count towards the rate limits.
  *
  * - `POST /lab/faults` arms a fault: `{method, path, status, times?, message?, after?}`, see `faults.ts`.
  * - `DELETE /lab/faults` disarms all faults.
  * - `POST /lab/behaviour` makes the lab slower or less reliable, see `behaviour.ts`; `DELETE` makes it behave as usual again.
- * - `GET /lab/requests?count=` answers the last requests, oldest first.
- * - `GET /lab/status` lists what the account has. `GET /lab/addresses?count=` answers the addresses that come next.
- * - `POST /lab/seed` puts things into the account that stand for somebody else's, see `seed.ts`, or restores them. `GET` tells
+ * - `GET /lab/requests?count=` returns the last requests, oldest first.
+ * - `GET /lab/status` lists what the account has. `GET /lab/addresses?count=` returns the addresses that come next.
+ * - `POST /lab/seed` creates or restores resources that simulate another user's, see `seed.ts`. `GET` says
  *   which of them are gone or changed. `DELETE` makes the account like a new one.
  */
 import { Type } from "@fastify/type-provider-typebox";
@@ -116,7 +116,7 @@ function addressesToCome({ store, settings, addresses }: Context, count: number)
   };
 }
 
-/** Lists what the account has. The public range tells this lab from another one at the same port. */
+/** Lists what the account has. The public range distinguishes this lab from another one on the same port. */
 function status({ store, settings }: Context): Shape {
   const named = ({ id, name }: { id: string | number; name: string }) => ({ id, name });
   const listed = (kind: SeededKind) => (thing: { id: string | number; name: string }) => ({

@@ -1,4 +1,4 @@
-/** `/v2/vpc_nat_gateways`: the way out for droplets without a public network. The lab opens it, but translates no address. */
+/** `/v2/vpc_nat_gateways`. A gateway lets droplets without a public network connect out. The lab translates no addresses. */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";

@@ -25,7 +25,7 @@ const KINDS =
   "MarketplaceApp Saas Volume";
 const TAKEN = new Set(["reservedip", "space", "dbaas", ...KINDS.toLowerCase().split(" ")]);
 
-/** Projects: create, list, get, delete. Their resources: list, and move into a project. */
+/** Serves projects (create, list, get, delete) and their resources (list, move into a project). */
 export function projectRoutes(app: App, context: Context): void {
   const { store, behaviour } = context;
   const params = Type.Object({ id: Type.String() });

@@ -126,7 +126,7 @@ function assignable({ store, actions }: Context, id: number, reserved: ReservedI
   return droplet;
 }
 
-/** Returns the pool of reserved IPs: the upper end of the public range, which the hosts' network carries without a route. */
+/** Returns the pool of reserved IPs. It is the upper end of the public range, so the addresses need no route of their own. */
 export function reservedSource({ publicRange }: Settings): Source {
   return { pool: PUBLIC_POOL, range: publicRange, from: "high" };
 }

@@ -18,7 +18,10 @@ const Resources = Type.Object({
   ),
 });
 
-/** Tags: create, list, get, delete, add to resources, remove from them. A droplet's tags decide which firewalls apply to it. */
+/**
+ * Serves tags: create, list, get, delete, add to resources, and remove from them. A droplet's tags decide which firewalls apply
+ * to it.
+ */
 export function tagRoutes(app: App, context: Context): void {
   const { store, firewalls } = context;
   const params = Type.Object({ name: Type.String() });

@@ -1,4 +1,4 @@
-/** Snapshots of volumes. Each is a copy of the volume's file, without what its droplet has not written yet. */
+/** Snapshots of volumes. Each is a copy of the volume's file, so it lacks data that the droplet has not flushed yet. */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";
@@ -14,7 +14,7 @@ import { VolumeParams as params } from "./volumes";
 
 const MOST_PER_VOLUME = 25;
 
-/** Snapshots of volumes: create, list, get, delete. */
+/** Serves snapshots of volumes: create, list, get, delete. */
 export function volumeSnapshotRoutes(app: App, { store, hosts }: Context): void {
   const of = (id: string): VolumeSnapshotRecord[] =>
     store.volumeSnapshots.all().filter(({ volumeId }) => volumeId === id);

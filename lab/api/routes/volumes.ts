@@ -23,13 +23,13 @@ const CreateBody = Type.Object({
   size_gigabytes: Type.Integer(),
   description: Type.Optional(Type.String()),
   snapshot_id: Type.Optional(Type.String()),
-  // The provider sends empty texts for settings that are not set.
+  // The provider sends empty strings for settings that are not set.
   filesystem_type: Type.Optional(Type.Enum(["", "ext4", "xfs"])),
   filesystem_label: Type.Optional(Type.String()),
   tags: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Null()])),
 });
 
-/** Volumes: create, list, get, delete. */
+/** Serves volumes: create, list, get, delete. */
 export function volumeRoutes(app: App, context: Context): void {
   const { store, lanes } = context;
 

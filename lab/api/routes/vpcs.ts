@@ -23,7 +23,7 @@ const UpdateBody = Type.Object({
   default: Type.Optional(Type.Boolean()),
 });
 
-/** VPCs: create, list, get, change, delete. */
+/** Serves VPCs: create, list, get, change, delete. */
 export function vpcRoutes(app: App, context: Context): void {
   const { store, hosts, lanes, behaviour, addresses } = context;
   const params = Type.Object({ id: Type.String() });
@@ -53,7 +53,7 @@ export function vpcRoutes(app: App, context: Context): void {
       const { name = vpc.name, description = vpc.description, default: makeDefault } = request.body;
       checkVpcName(store, name, vpc);
       Object.assign(vpc, { name, description });
-      // A request can make a VPC the default of its region. It stays the default until another VPC becomes it.
+      // A request can make a VPC the default of its region. It stays the default until another VPC takes its place.
       if (makeDefault === true) {
         for (const other of store.vpcs.all()) {
           if (other.region === vpc.region) other.isDefault = other === vpc;
