@@ -1,4 +1,4 @@
-/** `npm run bench`: measures, and prints a table for each question. */
+/** `npm run bench` runs the benchmarks, and prints a table for each. */
 import "../broken-pipe";
 
 import { cpus, release, totalmem } from "node:os";
@@ -15,13 +15,13 @@ import { measureWhole } from "./whole/measure";
 const SCRATCH = path.resolve(__dirname, "../..", ".bench");
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 
-/** Returns the number of runs by the number of nodes: the usual ones, or three of the size that `--nodes` names. */
+/** Returns the number of runs for each cluster size: the defaults, or three runs of the size that `--nodes` gives. */
 function chosen(usual: Readonly<Record<number, number>>): Readonly<Record<number, number>> {
   const { nodes } = program.opts<{ nodes?: number }>();
   return nodes ? { [nodes]: 3 } : usual;
 }
 
-/** The questions, each with what returns its table. */
+/** The benchmarks by name. Each function measures and returns a table. */
 const QUESTIONS = {
   stock: () => measureStock(chosen({ 5: 3, 20: 1 }), SCRATCH, say),
   readiness: () => measureReadiness(chosen({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),

@@ -1,6 +1,6 @@
-/** Figures as a table in Markdown. */
+/** Formats measurements as a Markdown table. */
 
-/** Returns the middle value; of an even number the mean of the two in the middle. @throws RangeError of none. */
+/** Returns the middle value, or the mean of the two middle values. @throws RangeError if there are no values. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((one, other) => one - other);
   const high = sorted[Math.floor(sorted.length / 2)];
@@ -9,14 +9,14 @@ export function median(values: readonly number[]): number {
   return (low + high) / 2;
 }
 
-/** Returns the median of some seconds, with the least and the most; of a single run its figure alone. */
+/** Formats times as `median (minimum to maximum)`. A single time is shown without the range. */
 export function spread(seconds: readonly number[]): string {
   const digits = (value: number) => value.toFixed(value < 10 ? 2 : 1);
   if (seconds.length === 1) return digits(median(seconds));
   return `${digits(median(seconds))} (${digits(Math.min(...seconds))} to ${digits(Math.max(...seconds))})`;
 }
 
-/** Returns a table; cells of the first column are left, others right. */
+/** Returns a table whose first column is aligned left, and whose other columns are aligned right. */
 export function markdownTable(
   head: readonly string[],
   rows: readonly (readonly (string | number)[])[],

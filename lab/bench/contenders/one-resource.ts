@@ -1,4 +1,4 @@
-/** A program with one resource. Its unchanged `up` shows what Pulumi, Node.js and the provider need to start. */
+/** A program with one resource. An `up` without changes shows the start-up time of Pulumi, Node.js and the provider. */
 import * as digitalocean from "@pulumi/digitalocean";
 
 new digitalocean.Tag("floor");

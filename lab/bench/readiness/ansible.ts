@@ -6,12 +6,12 @@ import execa from "execa";
 
 const REQUIREMENTS = path.join(__dirname, "..", "contenders", "requirements.txt");
 
-/** Returns the version that is installed: the line of `requirements.txt`. */
+/** Returns the pinned version of ansible-core: the one line of `requirements.txt`. */
 export async function ansibleVersion(): Promise<string> {
   return (await readFile(REQUIREMENTS, "utf8")).trim();
 }
 
-/** Runs a playbook on this number of hosts. @throws If it fails. */
+/** Runs a playbook. `hosts` is the number of hosts to work on at once. @throws If it fails. */
 export type Playbook = (inventory: string, playbook: string, hosts: number) => Promise<unknown>;
 
 /** Installs ansible-core into a directory of `scratch`, unless it is there. Returns the function that runs a playbook. */
@@ -31,7 +31,7 @@ export async function ansible(scratch: string, say: (line: string) => void): Pro
   return (inventory, playbook, hosts) =>
     execa(binary, ["--inventory", inventory, playbook], {
       env: {
-        // These are the fast settings from Ansible's documentation: as few sessions as possible, and all hosts at once.
+        // These are the fast settings from Ansible's documentation: as few SSH operations as possible, and all hosts at once.
         ANSIBLE_PIPELINING: "True",
         ANSIBLE_FORKS: String(hosts),
         ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",

@@ -1,4 +1,4 @@
-/** The ways to make a swarm of hosts that are up, each of which measures its time. */
+/** The contenders: different ways to make a swarm of running hosts. Each measures its own time. */
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -17,18 +17,22 @@ export interface Took {
 /** One way to make the swarm. */
 export interface Contender {
   readonly name: string;
-  /** Waits for droplets that boot, and installs the engine. The program has none: its droplets do so. @throws If it fails. */
+  /**
+   * Waits for the droplets to boot, and installs the engine. The Pulumi program lacks this step, because its droplets install
+   * the engine themselves.
+   * @throws If it fails.
+   */
   install?(hosts: BenchHosts, dockerMirror: string): Promise<unknown>;
-  /** @throws If it fails. */
+  /** Makes the swarm. @throws If it fails. */
   run(hosts: BenchHosts): Promise<Took>;
 }
 
 const FILES = path.join(__dirname, "..", "contenders");
 const LONGEST_MS = 10 * 60_000;
-/** Pulumi's steps at a time: by default four for each core, and every contender is told to join all nodes at once. */
+/** Pulumi's `--parallel`. It is above the default of four per core, so that the program can join all nodes at once. */
 const PARALLEL = 64;
 
-/** Returns a script that gets the hosts by its environment. */
+/** Returns a contender that runs a shell script. The script gets the hosts in environment variables. */
 function script(name: string, file: string, install: Contender["install"]): Contender {
   return {
     name,
@@ -45,7 +49,7 @@ function script(name: string, file: string, install: Contender["install"]): Cont
   };
 }
 
-/** Installs the engine on a host, as soon as that lets anybody in. */
+/** Installs the engine on a host, as soon as the host accepts SSH logins. */
 async function installOn(hosts: BenchHosts, { publicAddress }: BenchHost, mirror: string): Promise<void> {
   const env = { SSH: sshCommand(hosts).join(" "), HOST: `root@${publicAddress}`, DOCKER_MIRROR: mirror };
   await execa("bash", [path.join(FILES, "install-on.sh")], { env, timeout: LONGEST_MS });
@@ -58,7 +62,7 @@ const inTurns: Contender["install"] = async (hosts, mirror) => {
   for (const host of hosts.hosts) await installOn(hosts, host, mirror);
 };
 
-/** The program's copies and Commands, from the first one's start to the last one's end. */
+/** The Pulumi program. Its time runs from the start of its first remote copy or Command to the end of its last one. */
 const program: Contender = {
   name: "this program",
   async run({ dir }) {
@@ -74,7 +78,7 @@ const program: Contender = {
   },
 };
 
-/** Returns all contenders that this machine can run; the program first. @throws Without the Pulumi CLI. */
+/** Returns all contenders, with the Pulumi program first. @throws If the Pulumi CLI is missing. */
 export async function contenders(scratch: string, say: (line: string) => void): Promise<Contender[]> {
   if (!(await hasPulumiCli()))
     throw new Error("there is no `pulumi` on PATH: what it needs cannot be measured");

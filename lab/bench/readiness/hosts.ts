@@ -1,4 +1,4 @@
-/** Creates hosts in a lab, prepared as the program prepares them or as their image is. */
+/** Creates hosts in a lab: either prepared with the program's user data, or stock. */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -11,7 +11,6 @@ import { ApiClient, POLL_MS } from "../../client";
 import { waitFor } from "../../engine/wait";
 import type { Lab } from "../../lab";
 
-/** A host. */
 export interface BenchHost {
   /** The host's name, which is also its hostname. */
   readonly name: string;
@@ -32,11 +31,11 @@ export interface BenchHosts {
   readonly dir: string;
 }
 
-/** This file exists when a host's preparation is over, and has the result. */
+/** The file to which a host writes the result of its preparation when that has ended. */
 export const PREPARED = "/var/lib/digitalocean-swarm/prepared";
 const MANAGERS = 3;
 const BOOT_MS = 600_000;
-/** The number of droplets that DigitalOcean creates in one request. */
+/** The most droplets that DigitalOcean creates in one request. */
 const PER_REQUEST = 10;
 
 /** Creates droplets in a lab and waits until all are prepared. The first three are managers. */
@@ -58,7 +57,7 @@ export async function createHosts(lab: Lab, count: number, dir: string): Promise
   return made;
 }
 
-/** Creates droplets that are as their image makes them, except for their host key. It does not wait for them. */
+/** Creates stock droplets, whose user data only sets the host key. It does not wait for them to boot. */
 export function createStockHosts(
   lab: Lab,
   counts: { readonly managers: number; readonly workers: number },
@@ -116,7 +115,7 @@ async function requestHosts(
   return { hosts, privateKey: login.private, hostKey: host.public.trim(), dir };
 }
 
-/** Returns the first `count` hosts, with files of their own. */
+/** Returns the first `count` hosts, and writes their key, `known_hosts` and `hosts.json` to a directory of their own. */
 export async function firstOf(count: number, all: BenchHosts): Promise<BenchHosts> {
   const dir = path.join(all.dir, String(count));
   await mkdir(dir, { recursive: true, mode: 0o700 });

@@ -1,6 +1,6 @@
 /**
- * From hosts that are up to a swarm: all contenders on the same hosts. Every round has all of them and all sizes, so that a machine
- * that is slower for some minutes is so for all.
+ * Measures the time from running hosts to a swarm, with all contenders on the same hosts. Every round runs all contenders and
+ * all sizes, so that a few slow minutes of this machine affect them all alike.
  */
 import { mkdir } from "node:fs/promises";
 import * as path from "node:path";
@@ -11,14 +11,13 @@ import { contenders } from "./contenders";
 import { createHosts, firstOf } from "./hosts";
 import { checkSwarm, makeFresh } from "./state";
 
-/** With more nodes the program is compared with the fastest of the others alone. */
+/** Above this number of nodes, the program is compared only with its fastest rival. */
 const FEW = 5;
 
 /**
- * Measures all contenders.
- * @param runs - How many runs, by the number of nodes.
- * @param scratch - Directory for what is installed and for keys.
- * @returns the table.
+ * Measures all contenders, and returns the results as a table.
+ * @param runs - The number of runs for each number of nodes.
+ * @param scratch - The directory for installed tools and for keys.
  */
 export async function measureReadiness(
   runs: Readonly<Record<number, number>>,
@@ -37,13 +36,14 @@ export async function measureReadiness(
         .slice(0, nodes > FEW ? 2 : all.length)
         .map(contender => ({ nodes, contender, seconds: [] as number[] })),
     );
-    // Engines and disks that were never used are slower, whoever comes first: the first round is not counted.
+    // The first round is not counted: unused engines and disks would slow down whichever contender runs first.
     for (let round = 0; round <= Math.max(...Object.values(runs)); round++)
       for (const { nodes, contender, seconds } of trials.filter(one => round <= (runs[one.nodes] ?? 0))) {
         const chosen = await firstOf(nodes, hosts);
         const { from, to } = await contender.run(chosen);
         await checkSwarm(lab, chosen);
-        // Now, not before the next run: that may have fewer hosts, and the others would look for their managers meanwhile.
+        // The hosts are reset now, not before the next run. That run may use fewer hosts, and the rest would keep looking for
+        // their managers during it.
         await makeFresh(lab, chosen);
         if (round > 0) seconds.push((to - from) / 1000);
         say(`${nodes} nodes: ${contender.name}: ${((to - from) / 1000).toFixed(2)} s`);

@@ -7,8 +7,8 @@ import type { Lab } from "../../lab";
 import type { BenchHosts } from "./hosts";
 
 /**
- * Takes every host out of its swarm, and starts its engine anew: one that has joined again and again builds no network
- * for the swarm after the sixth time, and hangs after the thirty-third (Docker 26.1).
+ * Takes every host out of its swarm, and restarts its engine. Without a restart, Docker 26.1 creates no swarm network after the
+ * sixth join, and hangs after the thirty-third.
  */
 export async function makeFresh(lab: Lab, { hosts }: BenchHosts): Promise<void> {
   const script =
@@ -21,15 +21,16 @@ export async function makeFresh(lab: Lab, { hosts }: BenchHosts): Promise<void> 
     if (code !== 0) throw new Error(`${name} could not be made fresh: ${stdout}`);
   });
   await Promise.all(freshened);
-  // The engines still tidy up, which must not count for the next contender.
+  // The engines are still cleaning up, which must not count against the next contender.
   await sleep(2000);
 }
 
 const CHECK_MS = 30_000;
 
 /**
- * Waits until the hosts are one swarm. If the managers have just elected another leader, nodes report to it first.
- * @throws If the swarm is not what every contender is to make of the hosts.
+ * Waits until the hosts form one swarm. That can take a while after a leader election, because the nodes have to report to the
+ * new leader.
+ * @throws If the nodes do not have the expected roles, states and labels within 30 s.
  */
 export async function checkSwarm(lab: Lab, { hosts }: BenchHosts): Promise<void> {
   const format =

@@ -1,6 +1,6 @@
 /**
- * From nothing to a swarm, on droplets that come as DigitalOcean's images make them. They take as long to be made as DigitalOcean's,
- * and install their engine from a mirror on this machine.
+ * Measures the time from nothing to a swarm, on stock droplets. They take as long to create as DigitalOcean's, and install
+ * their engine from a mirror on this machine.
  */
 import { mkdir, rm } from "node:fs/promises";
 import * as path from "node:path";
@@ -17,40 +17,40 @@ import { checkSwarm } from "../readiness/state";
 import { markdownTable, median, spread } from "../table";
 
 const STOCK = "debian-13-x64";
-/** A snapshot of the lab's account that has Docker's engine, as the command `image` makes one. */
+/** A snapshot in the lab's account with Docker installed, like one that the command `image` makes. */
 const PREPARED = "lab-docker-28-5";
-/** The times that DigitalOcean's droplets need to become active. */
+/** The times that DigitalOcean's droplets need to become active, in ms. */
 const CREATION_MS = [32_000, 27_000, 40_000, 25_000, 35_000];
 const GONE_MS = 120_000;
 const PARALLEL = 64;
 
-/** Returns how many nodes of each role a cluster has: three managers, and five for a larger cluster. */
+/** Returns how many nodes of each role a cluster has. It has three managers, or five if it has 20 nodes or more. */
 function countsOf(nodes: number): { readonly managers: number; readonly workers: number } {
   const managers = nodes < 20 ? 3 : 5;
   return { managers, workers: nodes - managers };
 }
 
-/** The seconds of one run. */
+/** The times of one run, in seconds. */
 interface Run {
-  /** From the first command to a swarm of all nodes. */
+  /** The time from the first command until all nodes are in the swarm. */
   readonly whole: number;
-  /** Of that, from the request for the droplets until the last of them had its engine. */
+  /** The part of `whole` from the request for the droplets until the last of them has its engine. */
   readonly hosts: number;
 }
 
-/** The program, with an image that has the engine. */
+/** The name of the trial that runs the program with an image that has Docker installed. */
 const WITH_IMAGE = "with a prepared image";
 
-/** A contender from nothing to a swarm. */
+/** A contender that starts from nothing and ends with a swarm. */
 interface Trial {
   readonly name: string;
   run(lab: Lab, nodes: number): Promise<Run>;
 }
 
 /**
- * Measures the contenders that install an engine; the program also with a prepared image.
- * @param runs - How many runs, by the number of nodes.
- * @returns the table.
+ * Measures the contenders that install an engine, and the program with a stock image and with a prepared one. Returns the
+ * results as a table.
+ * @param runs - The number of runs for each number of nodes.
  */
 export async function measureStock(
   runs: Readonly<Record<number, number>>,
@@ -67,7 +67,7 @@ export async function measureStock(
   const fewest = Math.min(...sizes);
   const all: { readonly nodes: number; readonly trial: Trial; readonly taken: Run[] }[] = [];
   await withLab("bench", say, async lab => {
-    // The lab builds images that it has not, and packages may come from afar: what waits for them is not counted.
+    // These warm-up runs are not counted: the lab may have to build images and download packages first.
     for (const trial of own) {
       await trial.run(lab, fewest);
       await removeAll(lab);
@@ -80,7 +80,7 @@ export async function measureStock(
       all.push(...trials);
       for (let round = 0; round < (runs[nodes] ?? 0); round++)
         for (const { trial, taken } of trials) {
-          // Anew for each: their first droplet takes as long.
+          // This restarts the list of creation times, so that every trial gets the same ones.
           await lab.behave({ creationMs: CREATION_MS });
           const run = await trial.run(lab, nodes);
           taken.push(run);
@@ -141,7 +141,7 @@ async function lastPrepared(lab: Lab): Promise<number> {
   return Math.max(...(await Promise.all(hosts)));
 }
 
-/** Droplets by DigitalOcean's API, the engine by the contender, then the swarm. */
+/** Returns a trial that creates droplets through the API, then lets the contender install the engine and make the swarm. */
 function other(contender: Contender, scratch: string): Trial {
   return {
     name: contender.name,

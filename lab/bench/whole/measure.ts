@@ -1,4 +1,4 @@
-/** A cluster's life on droplets that have their engine: `up` from nothing, `up` that changes nothing, and `destroy`. */
+/** Measures a cluster's life cycle on droplets with Docker installed: the first `up`, an `up` without changes, and `destroy`. */
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -10,15 +10,17 @@ import { markdownTable, spread } from "../table";
 
 const ONE_RESOURCE = path.join(__dirname, "../contenders/one-resource.ts");
 const MANAGERS = 3;
-/** Steps at a time. */
+/** Pulumi's `--parallel`, and the account's droplet limit. */
 const PARALLEL = 100;
-/** From so many nodes on, the provider needs the pace that docs/operate.md names, and two cores boot no more at a time. */
+/**
+ * Above this number of nodes, the provider needs the request rate that docs/operate.md gives. It is also the most droplets that
+ * two cores can boot at once.
+ */
 const MANY = 25;
 
 /**
- * Measures lives of clusters.
- * @param runs - How many lives, by the number of nodes.
- * @returns the table.
+ * Measures the life cycles of clusters, and returns the results as a table.
+ * @param runs - The number of life cycles for each number of nodes.
  */
 export async function measureWhole(
   runs: Readonly<Record<number, number>>,
@@ -50,11 +52,11 @@ export async function measureWhole(
   );
 }
 
-/** Seconds of each run. */
+/** The times of the runs in one life cycle, in seconds. */
 interface Life {
   readonly up: readonly number[];
   readonly unchanged: readonly number[];
-  /** An unchanged `up` of a program with one resource. */
+  /** The times of an `up` without changes, for a program with one resource. */
   readonly floor: readonly number[];
   readonly destroy: readonly number[];
 }
