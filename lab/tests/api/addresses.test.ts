@@ -1,4 +1,4 @@
-/** Which addresses droplets and reserved IPs get, one after the other. */
+/** Tests the order in which droplets and reserved IPs get their addresses. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -15,7 +15,7 @@ async function remove(lab: Lab, id: number): Promise<void> {
   await lab.settled();
 }
 
-test("a freed address is not given again while others were never used", async () => {
+test("a freed address is not reused while unused ones are left", async () => {
   const lab = await Lab.start();
   const first = await lab.droplet();
   expect(both(first)).toEqual(["198.18.0.2", "0.2"]);
@@ -28,7 +28,7 @@ test("a freed address is not given again while others were never used", async ()
   });
 });
 
-test("if no address is left, the one that was freed first comes again", async () => {
+test("if no address is left, the one that was freed first is reused", async () => {
   const lab = await Lab.start({ publicRange: "198.18.0.0/28" });
   const ids: number[] = [];
   for (let i = 0; i < 13; i++) ids.push((await lab.droplet()).id);
@@ -39,7 +39,7 @@ test("if no address is left, the one that was freed first comes again", async ()
   expect(addressOf(await lab.droplet(), "public")).toBe("198.18.0.4");
 });
 
-test("a server that starts again remembers the order", async () => {
+test("a restarted server remembers the order", async () => {
   const directory = mkdtempSync(path.join(tmpdir(), "lab-state-"));
   try {
     const stateFile = path.join(directory, "state.json");

@@ -27,7 +27,7 @@ test("a droplet is still listed for a while after it was deleted, and its addres
   expect(addressOf(await lab.find(second.id), "public")).not.toBe(addressOf(droplet, "public"));
 });
 
-test("new droplets take as long as told before they boot, in turns", async () => {
+test("new droplets take the configured creation times in turn", async () => {
   const lab = await Lab.start({ behaviour: { creationMs: [3_600_000, 0] } });
   const create = async (name: string) =>
     (await lab.post<{ droplet: DropletBody }>("/v2/droplets", dropletRequest({ name }))).body.droplet;
@@ -47,7 +47,7 @@ test("a server that is told to end does not wait for slow deletions", async () =
   await lab.api.close();
 });
 
-test("a VPC has members for a while after they went", async () => {
+test("a VPC still counts its members for a while after they are deleted", async () => {
   const lab = await Lab.start({ behaviour: { membersMs: 3_600_000 } });
   await lab.droplet();
   const { id } = (await lab.post<Vpc>("/v2/vpcs", { name: "net", region: "fra1" })).body.vpc;
@@ -60,7 +60,7 @@ test("a VPC has members for a while after they went", async () => {
   expect((await lab.delete(`/v2/vpcs/${id}`)).status).toBe(204);
 });
 
-test("a change of the behaviour is checked, and answered", async () => {
+test("a change of the behaviour is validated, and the new settings are returned", async () => {
   const lab = await Lab.start();
   expect((await lab.post("/lab/behaviour", { slowly: true })).status).toBe(422);
   expect((await lab.post("/lab/behaviour", { removalMs: -1 })).status).toBe(422);

@@ -27,7 +27,7 @@ afterAll(() => {
   else process.env.SWARM_LAB_HOME = before;
 });
 
-/** Makes an engine that has one network of any lab, and says what is removed. */
+/** Returns a fake engine that lists one network for any lab, and records what is removed. */
 function engine() {
   const removed: string[] = [];
   const docker = {
@@ -40,7 +40,7 @@ function engine() {
   return { removed, docker, engine: { docker, socket: "", ours: true } as never };
 }
 
-test("a lab whose engine was killed goes from the engine's data, too", async () => {
+test("a lab whose engine was killed is also removed from the engine's data", async () => {
   await ensureSettings({ name: "mine" });
   mkdirSync(enginePaths().dataRoot, { recursive: true });
   const started = engine();
@@ -50,11 +50,11 @@ test("a lab whose engine was killed goes from the engine's data, too", async () 
   expect(existsSync(labDirectory("mine"))).toBe(false);
 });
 
-test("a droplet that the engine was still starting goes, too", async () => {
+test("a droplet that the engine was still starting is removed, too", async () => {
   await ensureSettings({ name: "mine" });
   const late = ["droplet-1"];
   const docker = {
-    // The first look is too early.
+    // The first listing comes before the container exists.
     listContainers: jest.fn(() => Promise.resolve(late.map(Id => ({ Id })))).mockResolvedValueOnce([]),
     getContainer: () => ({ remove: () => Promise.resolve(void late.pop()) }),
     listNetworks: () => Promise.resolve([{ Id: "network-1" }]),
@@ -71,7 +71,7 @@ test("a droplet that the engine was still starting goes, too", async () => {
   expect([late, existsSync(labDirectory("mine"))]).toEqual([[], false]);
 });
 
-test("an engine that lets a network not go is started anew", async () => {
+test("an engine that refuses to remove a network is restarted", async () => {
   await ensureSettings({ name: "mine" });
   const [hung, fresh] = [engine(), engine()];
   hung.docker.getNetwork = () => ({ remove: () => Promise.reject(new Error("it counts one that is gone")) });

@@ -34,7 +34,7 @@ test("a droplet stands for all its addresses, a reserved IP included, and one th
   expect(rules?.[0]?.ranges).toEqual(["10.0.0.3/32", "198.18.0.254/32", "198.18.0.3/32"]);
 });
 
-test("IPv4 and IPv6 addresses become ranges, without repetitions", () => {
+test("IPv4 and IPv6 addresses become ranges, without duplicates", () => {
   const addresses = ["192.0.2.7", "0.0.0.0/0", "::/0", "2001:db8::1", "192.0.2.7/32"];
   const rules = inboundOf([firewall("a", { dropletIds: [1], inbound: [tcp("0", { addresses })] })], 1);
   expect(rules).toEqual([

@@ -1,7 +1,7 @@
 import { type ErrorBody, firewallRequest, Lab, SSH_RULE } from "./helpers";
 
 describe("firewalls", () => {
-  test("ports are answered as the provider expects them", async () => {
+  test("ports are returned as the provider expects them", async () => {
     const lab = await Lab.start();
     const sources = { addresses: ["0.0.0.0/0"] };
     const sent = ["all", "0", "22", "1-65535", "8000-9000"].map(ports => ({

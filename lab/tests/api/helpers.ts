@@ -5,7 +5,7 @@ import { NoHosts } from "../../hosts/none";
 /** A token that must never show up in any log. */
 export const TOKEN = "dop_v1_token-of-the-test";
 
-/** An answer, with its JSON body taken for what the test says it is. */
+/** An answer. Its JSON body is cast to the type that the test gives, without a check. */
 export interface Answer<Body> {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | number | string[] | undefined>>;
@@ -78,7 +78,7 @@ export interface VpcBody {
 
 type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
-/** A running lab and its imaginary hosts. */
+/** A running lab and its simulated hosts. */
 export class Lab {
   private constructor(
     public readonly api: Api,
@@ -198,7 +198,7 @@ export function addressOf(droplet: DropletBody, type: "public" | "private"): str
   return droplet.networks.v4.find(network => network.type === type)?.ip_address;
 }
 
-/** Makes a valid OpenSSH public key; each number makes another one. */
+/** Makes a valid OpenSSH public key; each number gives a different one. */
 export function publicKey(number = 1): string {
   const field = (bytes: Buffer): Buffer => {
     const length = Buffer.alloc(4);

@@ -21,7 +21,7 @@ describe("SSH keys", () => {
 });
 
 describe("tags", () => {
-  test("a tag that exists is answered, in the capitals it was created with", async () => {
+  test("creating a tag that exists returns it with its original capitalization", async () => {
     const lab = await Lab.start();
     await lab.post("/v2/tags", { name: "Prod" });
     expect((await lab.post<Tag>("/v2/tags", { name: "prod" })).body.tag.name).toBe("Prod");
@@ -29,7 +29,7 @@ describe("tags", () => {
     expect((await lab.get<{ tags: object[] }>("/v2/tags")).body.tags).toHaveLength(1);
   });
 
-  test("capitals count if a tag is named", async () => {
+  test("references to a tag are case-sensitive", async () => {
     const lab = await Lab.start();
     const { id } = await lab.droplet({ tags: ["Prod"] });
     const resources = { resources: [{ resource_id: id, resource_type: "droplet" }] };

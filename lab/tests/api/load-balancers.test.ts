@@ -68,7 +68,7 @@ test("a load balancer follows the droplets that have its tag, in its own VPC", a
   expect(lab.hosts.called("balance")).toHaveLength(calls);
 });
 
-test("a load balancer ends TLS with a certificate, which cannot be deleted meanwhile", async () => {
+test("a load balancer terminates TLS with a certificate, which cannot be deleted meanwhile", async () => {
   const lab = await Lab.start();
   const wanted = { name: "web", type: "lets_encrypt", dns_names: ["www.example.org"] };
   expect((await lab.post("/v2/certificates", wanted)).status).toBe(422);

@@ -11,7 +11,7 @@ test("a droplet gets its own user data, and nobody else gets any", async () => {
   const two = await lab.droplet({ user_data: "two's secret" });
   expect(await ask(await lab.reservedIp(one.id))).toBe("200 one's secret");
   expect(await ask(addressOf(two, "public"))).toBe("200 two's secret");
-  // This machine, an address that nobody has, and a private one, which several VPCs may have.
+  // The senders are this machine, an unused address, and a private address, which may exist in several VPCs.
   for (const from of ["127.0.0.1", "198.18.0.1", "198.18.0.200", addressOf(two, "private")])
     expect(await ask(from)).toBe("404 not found");
   await lab.delete(`/v2/droplets/${two.id}`);

@@ -74,7 +74,7 @@ describe("a project's resources", () => {
   });
 });
 
-test("a project is a leftover, and an account with one is not a new one", async () => {
+test("a project is listed in the status, and keeps the account from being reset", async () => {
   const lab = await Lab.start();
   await projectIn(lab);
   const { projects } = (await lab.get<{ projects: object[] }>("/lab/status")).body;

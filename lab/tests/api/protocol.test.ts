@@ -35,7 +35,7 @@ describe("errors have DigitalOcean's form", () => {
     expect(body.request_id).toMatch(/^[0-9a-f-]{36}$/);
   });
 
-  test("404 for an id that cannot be one, 400 for bad paging and bad JSON, 422 for a body that does not fit", async () => {
+  test("404 for a malformed id, 400 for bad paging and bad JSON, 422 for a body that does not fit", async () => {
     const lab = await Lab.start();
     expect((await lab.get("/v2/droplets/abc")).status).toBe(404);
     expect((await lab.get("/v2/droplets?page=0")).status).toBe(400);
@@ -98,7 +98,7 @@ describe("rate limits", () => {
     const over = await lab.get<ErrorBody>("/v2/account");
     expect(over.status).toBe(429);
     expect(over.body.id).toBe("too_many_requests");
-    // None is left for now, though the hour has many.
+    // The header says 0, although the limit per hour is far from reached.
     expect(over.headers["ratelimit-remaining"]).toBe("0");
     expect(Number(over.headers["retry-after"])).toBeGreaterThan(0);
     expect((await lab.get("/lab/status")).status).toBe(200);

@@ -43,7 +43,7 @@ describe("reserved IPs", () => {
     expect((await lab.delete(`/v2/reserved_ips/${ip}`)).status).toBe(422);
   });
 
-  test("an account can have three, and an existing droplet of the same region one", async () => {
+  test("an account can have three; a droplet can have one, from its own region", async () => {
     const lab = await Lab.start();
     const here = await lab.droplet();
     const there = await lab.droplet({ region: "nyc3" });

@@ -39,7 +39,7 @@ const PATHS = [
 ];
 const everything = (lab: Lab) => Promise.all(PATHS.map(async path => (await lab.get(path)).body));
 
-/** Returns the state file as it is now, as if the server had been killed and nothing more been written. */
+/** Copies the state file as it is now, as if the server had been killed. Returns the path of the copy. */
 function crashCopy(): string {
   const copy = path.join(directory, "copy.json");
   writeFileSync(copy, readFileSync(stateFile));
@@ -121,7 +121,7 @@ test("a create that a crash interrupted ends: active if the host runs, errored i
   expect(await Promise.all(statuses)).toEqual(["completed", "errored"]);
 });
 
-test("a delete that a crash interrupted is done", async () => {
+test("a delete that a crash interrupted is finished after the restart", async () => {
   const hosts = new NoHosts({ otherMs: 100 });
   const before = await Lab.start({ hosts, stateFile });
   const { id } = await before.droplet();
@@ -132,7 +132,7 @@ test("a delete that a crash interrupted is done", async () => {
   expect(hosts.hosts.size).toBe(0);
 });
 
-test.each(["{", "[]", "null", '{"version":2}'])("a file that is no state is refused: %s", text => {
+test.each(["{", "[]", "null", '{"version":2}'])("an invalid state file is refused: %s", text => {
   writeFileSync(stateFile, text);
   expect(() => new Store(stateFile)).toThrow(stateFile);
 });

@@ -1,4 +1,4 @@
-/** Somebody else's things in the account. */
+/** Tests the seeded resources, which simulate another user's. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -86,7 +86,7 @@ test.each<[string, (lab: Lab) => Promise<unknown>, string[]]>([
   expect(await touched(lab)).toEqual([]);
 });
 
-test("the account becomes a new one, unless something else is there", async () => {
+test("the account can be reset, unless it has resources that were not seeded", async () => {
   const lab = await seeded();
   const { id } = await lab.droplet({ tags: ["mine"] });
   await lab.post("/v2/reserved_ips", { region: "fra1" });

@@ -15,7 +15,7 @@ afterAll(() => {
   rmSync(home, { recursive: true });
 });
 
-/** Starts a process that sleeps, with such words behind its program. */
+/** Starts a sleeping process with these extra arguments, and records it as the server of the lab "mine". */
 function sleeper(...words: string[]) {
   const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)", ...words], { stdio: "ignore" });
   mkdirSync(path.join(home, "mine"), { recursive: true });
@@ -23,7 +23,7 @@ function sleeper(...words: string[]) {
   return child;
 }
 
-test("a lab's server ends with it, whichever checkout started it", async () => {
+test("a lab's server is stopped, whichever checkout started it", async () => {
   const child = sleeper("/elsewhere/lab/serve.ts", "mine");
   const ended = once(child, "exit");
   await stopServer("mine");
@@ -33,7 +33,7 @@ test("a lab's server ends with it, whichever checkout started it", async () => {
 test.each([
   ["/elsewhere/lab/serve.ts", "theirs"],
   ["/elsewhere/other.ts", "mine"],
-])("a process that has the number by now goes on: %s %s", async (...words) => {
+])("another process that has the server's pid by now is left alone: %s %s", async (...words) => {
   const child = sleeper(...words);
   await stopServer("mine");
   expect(child.exitCode ?? child.signalCode).toBeNull();

@@ -4,7 +4,7 @@ interface Snapshots {
   snapshots: { id: number; name: string; regions: string[]; min_disk_size: number }[];
 }
 
-test("a snapshot is for its region, and for disks that are as large", async () => {
+test("a snapshot can be used only in its region, and on a disk that is large enough", async () => {
   const lab = await Lab.start();
   const { id } = await lab.droplet({ size: "s-1vcpu-2gb" });
   await lab.post(`/v2/droplets/${id}/actions`, { type: "snapshot", name: "ready" });

@@ -18,12 +18,12 @@ beforeAll(async () => {
 });
 afterAll(() => host.stop());
 
-test("a command that takes too long is given up", async () => {
+test("a command that takes too long times out", async () => {
   host.endless.add("wait");
   await expect(ssh(target, "wait", "", 0.3)).rejects.toThrow('127.0.0.1: "wait" took longer than 0.3 s');
 });
 
-test("another host key, none in place of one, and a port that nobody answers are refused", async () => {
+test("a wrong host key, an empty host key and a closed port are errors", async () => {
   const hostKey = new FakeLab().hostKey;
   await expect(ssh({ ...target, hostKey }, "work")).rejects.toThrow(
     "127.0.0.1: ssh: handshake failed: ssh: host key mismatch",

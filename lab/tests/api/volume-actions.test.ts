@@ -170,7 +170,7 @@ describe("after a restart", () => {
     await before.post("/lab/behaviour", { actionMs: 60_000 });
     const halfway = await volumeIn(before, { name: "halfway" });
     await act(before, halfway, { type: "attach", droplet_id: droplet.id });
-    // The server is killed, and this machine was started anew, too.
+    // This simulates a killed server and a reboot of this machine.
     Object.assign(hosts.hosts.get(droplet.id) ?? {}, { volumes: [] });
     const after = await Lab.start({ hosts, stateFile });
     await after.settled();

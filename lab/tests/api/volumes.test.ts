@@ -77,7 +77,7 @@ describe("volumes of a new droplet", () => {
     await lab.delete("/lab/behaviour");
     await lab.settled();
     expect((await find(lab, volume.id)).droplet_ids).toEqual([]);
-    // Its file system was mounted by the first droplet. The next one is left to mount it itself.
+    // Only the first droplet mounts the file system automatically. The next one has to mount it by hand.
     const next = await lab.droplet({ volumes: [volume.id] });
     expect(lab.hosts.hosts.get(next.id)?.spec.volumes).toEqual([{ id: volume.id, name: "data" }]);
   });

@@ -9,7 +9,7 @@ test("the first error is thrown, and a later one is reported", async () => {
   expect(told.join()).toContain("networks in use");
 });
 
-test("a result is given only when all is clean", async () => {
+test("the result is returned only if the cleanup succeeds", async () => {
   const nothing = () => undefined;
   await expect(withCleanup(() => Promise.resolve(1), fail("networks in use"), nothing)).rejects.toThrow(
     "networks",

@@ -16,7 +16,7 @@ const lines = (more: Partial<HostBalancer>) =>
     .split("\n")
     .map(line => line.trim());
 
-test("TCP passes as it is, with the client's address before it if that is asked for", () => {
+test("TCP is forwarded unchanged, with the PROXY protocol if that is turned on", () => {
   const tcp = lines({
     forwarding: [{ mode: "tcp", port: 443, targetPort: 443 }],
     check: { ...BALANCER.check, path: undefined },

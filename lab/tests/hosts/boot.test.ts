@@ -1,4 +1,4 @@
-/** Whether a droplet stays up, seen on an engine that is not there. */
+/** Tests the wait for a droplet's boot, with a fake engine. */
 import { PassThrough } from "node:stream";
 
 import { awaitBoot } from "../../hosts/boot";

@@ -1,4 +1,4 @@
-/** The cloud firewall's rules and real packets, between two network namespaces that stand for a droplet and all others. */
+/** Tests the cloud firewall with real packets between two network namespaces: one for a droplet, one for everybody else. */
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
@@ -24,7 +24,7 @@ const needs = missing.length === 0 ? "" : ` (this machine lacks ${missing.join("
 const script = path.join(__dirname, "packets.py");
 const droplet = `droplet-${process.pid}`;
 const others = `others-${process.pid}`;
-/** The others' addresses, on the public network and in the VPC; the droplet's end in 2. */
+/** The addresses of everybody else, on the public network and in the VPC. The droplet's addresses end in 2. */
 const OUTSIDE = "198.18.0.9";
 const INSIDE = "10.114.0.9";
 const OUTSIDE6 = "2001:db8::9";
@@ -80,7 +80,7 @@ const apply = async (inbound: HostRule[], outbound: HostRule[]) => {
   const input = renderRuleset({ rules: { inbound, outbound } });
   await execa("ip", ["netns", "exec", droplet, "nft", "-f", "-"], { input });
 };
-/** Sends packets. A packet that should be answered gets all the time that it needs. */
+/** Sends packets, and checks which are answered. It waits up to 30 s for an expected answer, and 2 s otherwise. */
 async function sees(from: string, expected: Record<string, "answered" | "silent">): Promise<void> {
   const outcomes = Object.entries(expected).map(async ([what, outcome]) => {
     const [protocol = "", address = "", port = "0"] = what.split(" ");
@@ -107,7 +107,7 @@ real(`a packet that no outbound rule allows is dropped, in the VPC too${needs}`,
     [`udp ${OUTSIDE} 53`]: "silent",
     [`icmp ${OUTSIDE}`]: "silent",
   });
-  // Its own containers and itself are no business of a cloud firewall's.
+  // A cloud firewall does not filter a droplet's traffic to itself or to its own containers.
   await within(droplet, "ip", "link", "set", "lo", "up");
   await sees(droplet, { "tcp 127.0.0.1 81": "answered" });
 });

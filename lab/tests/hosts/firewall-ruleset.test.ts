@@ -4,7 +4,7 @@ import type { HostRule } from "../../hosts/hosts";
 const inbound = (...rules: HostRule[]) => renderRuleset({ rules: { inbound: rules, outbound: [] } });
 const tcp = (ports: string, ...ranges: string[]): HostRule => ({ protocol: "tcp", ports, ranges });
 
-test("no firewall means no table, also if there was one", () => {
+test("no firewall means no table, even if there was one before", () => {
   expect(renderRuleset({})).toBe("table inet cloud_firewall\ndelete table inet cloud_firewall\n");
 });
 

@@ -1,4 +1,4 @@
-/** Kernel settings, on files in their place. */
+/** Tests the kernel settings, with ordinary files in place of /proc/sys. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -24,7 +24,7 @@ afterAll(() => {
   else process.env.SWARM_LAB_HOME = before;
 });
 
-test("a setting that is too low is raised, once, and taken back with the last lab", async () => {
+test("a setting that is too low is raised, once, and restored with the last lab", async () => {
   const said: string[] = [];
   const report = (line: string) => void said.push(line);
   await raise(INOTIFY, report, root);
@@ -47,7 +47,7 @@ test("a setting that is high enough, or that somebody changed since, is left alo
   expect(read()).toBe("8192\n");
 });
 
-test("forwarding is turned on, and taken back", async () => {
+test("forwarding is turned on, and restored", async () => {
   await raise(FORWARDING, () => undefined, root);
   expect(readFileSync(path.join(root, "net/ipv4/ip_forward"), "utf8")).toBe("1");
   await restoreKernel(() => undefined, root);
@@ -55,7 +55,7 @@ test("forwarding is turned on, and taken back", async () => {
 });
 
 test("if this user may not change a setting, the error says what to set", async () => {
-  // A file that not even root may write.
+  // Not even root may write /proc/version.
   const wanted = { name: "version", least: 1, why: "tests need it" };
   await expect(raise(wanted, () => undefined, "/proc")).rejects.toThrow(
     /^version is Linux .*: tests need it\. Run as root, or set it with: sysctl -w version=1$/s,

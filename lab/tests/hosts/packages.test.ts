@@ -68,7 +68,7 @@ describe("the repository's server", () => {
   });
 });
 
-describe("an engine of one's own", () => {
+describe("a custom engine", () => {
   const engine = (text: string) => {
     const made = directory();
     for (const name of ["dockerd", "docker", "containerd", "containerd-shim-runc-v2", "runc"]) {
@@ -78,12 +78,12 @@ describe("an engine of one's own", () => {
     return made;
   };
 
-  test("is none if SWARM_LAB_ENGINE is not set", async () => {
+  test("is undefined if SWARM_LAB_ENGINE is not set", async () => {
     expect(await ownEngine({})).toBeUndefined();
     expect(await ownEngine({ SWARM_LAB_ENGINE: "" })).toBeUndefined();
   });
 
-  test("makes another image when a program is another one", async () => {
+  test("has a different hash if a program differs", async () => {
     const [one, same, other] = [engine("a"), engine("a"), engine("b")];
     const hash = async (place: string) => (await ownEngine({ SWARM_LAB_ENGINE: place }))?.hash;
     expect(await hash(one)).toBe(await hash(same));
@@ -99,7 +99,7 @@ describe("an engine of one's own", () => {
   });
 });
 
-test("a recipe's hash is that of its files, by name and content, and of no TypeScript", async () => {
+test("a recipe's hash covers the names and contents of its files, except TypeScript", async () => {
   const [one, other] = [directory(), directory()];
   writeFileSync(path.join(one, "a.sh"), "x");
   writeFileSync(path.join(other, "a.sh"), "x");

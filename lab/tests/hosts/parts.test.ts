@@ -20,7 +20,7 @@ test("the mirror is the main archive, known by its label, or by its address befo
   expect(chooseMirror("")).toBeUndefined();
 });
 
-test("elsewhere than on Linux the error says what to do instead", () => {
+test("on a system other than Linux, the error says what to do instead", () => {
   expect(() => requireLinux("darwin")).toThrow(/darwin.*VM.*pulumi up/);
 });
 
@@ -35,11 +35,11 @@ test("a missing prerequisite is found by command, or by path", async () => {
   expect(absent.map(({ command }) => command)).toEqual(["no-such-command", "/no/such/file"]);
 });
 
-test.each(["_engine", "A", "../x", "-a", "a-", ""])("%j is no name for a lab", name => {
+test.each(["_engine", "A", "../x", "-a", "a-", ""])("%j is not a valid name for a lab", name => {
   expect(() => labDirectory(name)).toThrow("is no name for a lab");
 });
 
-// Mounting takes root, as the lab does.
+// Mounting needs root, as the lab does.
 (process.getuid?.() === 0 ? test : test.skip)(
   "the data of an engine that was killed is removed, though it is still mounted",
   async () => {

@@ -1,4 +1,4 @@
-/** Volumes as real loop devices of this machine, without droplets. */
+/** Tests volumes as real loop devices of this machine, without droplets. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -58,7 +58,7 @@ real(
       0o600,
       0o700,
     ]);
-    // Sparse: what is not written takes no room.
+    // The file is sparse, so unwritten blocks take no space.
     expect(blocks * 512).toBeLessThan(GIB / 4);
 
     await volumes.give(droplet("1"), [{ id: "a", name: "data", mount: "ext4" }]);
@@ -86,7 +86,7 @@ real(`a volume keeps one device, which ends when the volume is taken away${needs
   await volumes.give(droplet("1"), [a, b]);
   const minor = (await loopOf("a"))?.minor;
   const end = await volumes.give(droplet("1"), [a]);
-  // Until the droplet has let go, the device is there.
+  // The device stays until the droplet has released it.
   expect(await loopOf("b")).toBeDefined();
   await end();
   expect([(await loopOf("a"))?.minor, await loopOf("b")]).toEqual([minor, undefined]);

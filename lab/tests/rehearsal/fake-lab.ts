@@ -11,7 +11,7 @@ export interface Ran {
   readonly stdin: string;
 }
 
-/** The least of DigitalOcean's API that the rehearsal needs, and a host that answers SSH, in this process. */
+/** An in-process fake of the few parts of DigitalOcean's API that the rehearsal needs, and of a host that answers SSH. */
 export class FakeLab {
   /** Things by kind and id: `droplets/1`. */
   public readonly things = new Map<string, Json>();
@@ -37,12 +37,12 @@ export class FakeLab {
         response.writeHead(answer ? 200 : 404).end(JSON.stringify(answer ?? { message: "not found" }));
       });
     });
-    // One pair in 150 cannot be read again.
+    // One in 150 key pairs from ssh2 is unreadable.
     let key = utils.generateKeyPairSync("ed25519");
     while (utils.parseKey(key.private) instanceof Error) key = utils.generateKeyPairSync("ed25519");
     this.hostKey = key.public;
     this.ssh = new SshServer({ hostKeys: [key.private] }, client => {
-      // The types lack it; without it each step waits for a delayed acknowledgement.
+      // The types lack `setNoDelay` here. Without it, each step waits for a delayed TCP acknowledgement.
       (client as unknown as Client).setNoDelay();
       client.on("error", () => undefined);
       client.on("authentication", context =>

@@ -42,7 +42,7 @@ describe("deleteInOrder", () => {
   test("a resource that could not be deleted keeps those that it depends on", async () => {
     expect(await order([...chain, entry(4)], ["droplet"])).toEqual(["r4", "leave", "droplet"]);
   });
-  test("both of a replaced pair wait for what depends on them", async () => {
+  test("a replaced resource and its replacement both wait for their dependants", async () => {
     const old = entry(0, { name: "droplet", replaced: true });
     expect((await order([old, ...chain]))[0]).toBe("leave");
   });
@@ -66,7 +66,7 @@ describe("Journal", () => {
   test.each([
     ["a passphrase", "correct horse"],
     ["a key file", undefined],
-  ])("holds no secret in clear, and gives it back, with %s", (_what, passphrase) => {
+  ])("stores no secret in clear text, and reads secrets back, with %s", (_what, passphrase) => {
     const journal = Journal.open(dir, passphrase);
     journal.put(token);
     // Nobody said that this one is secret.

@@ -3,7 +3,8 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-// Every type and option that the swarm uses, on as few resources as possible. Run by the rehearsal's own test.
+// The program that the rehearsal's own test runs. It has the swarm's main resource types and options, on as few resources as
+// possible.
 const config = new pulumi.Config();
 const count = config.requireNumber("count");
 

@@ -165,7 +165,7 @@ describe("if something goes wrong, the rehearsal", () => {
     expect(happened()).toEqual([expect.stringMatching("^POST reserved_ips/"), "ssh join node-0"]);
   });
 
-  test("fails to delete what is gone, unless it looks first", async () => {
+  test("fails to delete a resource that is gone, unless it refreshes first", async () => {
     await driver.up(config());
     for (const key of lab.things.keys()) if (key.startsWith("droplets/")) lab.things.delete(key);
     expect((await failure(driver.destroy())).message).toContain("404");
