@@ -16,9 +16,9 @@ export class RequestFailed extends Error {
   }
 }
 
-/** Stands for the status if there was no connection. The request is tried again, as after an error of the server. */
+/** The status that stands for a failed connection. The request is retried, as after a server error. */
 const NO_ANSWER = 599;
-/** The time between two looks at something that takes a while, in ms. */
+/** The time between two polls, in ms. */
 export const POLL_MS = 500;
 /** How long an action may take, in ms. */
 const ACTION_MS = 300_000;
@@ -29,7 +29,7 @@ export interface Action {
   readonly status: string;
 }
 
-/** A client that tries failed requests again, as DigitalOcean's own client does. */
+/** A client that retries failed requests, as DigitalOcean's own client does. */
 export class ApiClient {
   /** @param firstRetry - The wait before the second try, in ms. It doubles each time. */
   public constructor(

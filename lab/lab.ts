@@ -1,4 +1,4 @@
-/** A lab as a program uses it: starts it, looks at it, changes things behind Pulumi's back, and removes it. */
+/** The interface through which programs start a lab, inspect it, change things behind Pulumi's back, and remove it. */
 import { readFile, rm } from "node:fs/promises";
 
 import { gatewayOf } from "./api/addresses";
@@ -34,7 +34,7 @@ export class Lab {
     this.endpoint = endpointOf(settings);
   }
 
-  /** The address of the lab's repository like Docker's, for stock droplets. */
+  /** The URL of the lab's stand-in for Docker's package repository, for stock droplets. */
   public get dockerMirror(): string {
     return `http://${gatewayOf(this.settings.publicRange)}:${REPOSITORY_PORT}`;
   }
@@ -58,7 +58,7 @@ export class Lab {
     }));
   }
 
-  /** Runs a command inside a droplet, without SSH and past the firewall. */
+  /** Runs a command inside a droplet, bypassing SSH and the firewall. */
   public async exec(hostname: string, command: readonly string[]): Promise<ExecResult> {
     return execIn(this.engine.docker, (await this.container(hostname)).container, command);
   }
@@ -86,7 +86,7 @@ export class Lab {
     ];
   }
 
-  /** Deletes everything that {@link leftovers} finds in the account. Delete the droplets before: this leaves them alone. */
+  /** Deletes everything that {@link leftovers} finds in the account. It does not delete droplets, so delete them first. */
   public async removeLeftovers(): Promise<void> {
     for (const path of ownPaths(await this.status())) await this.request("DELETE", `/v2/${path}`);
   }
@@ -126,7 +126,7 @@ export class Lab {
     await this.request("DELETE", "/lab/behaviour");
   }
 
-  /** Puts things of somebody else into the account. If they are there, restores them to what they were. */
+  /** Puts somebody else's resources into the account, or restores them if they were seeded before. */
   public async seed(): Promise<void> {
     await this.request("POST", "/lab/seed");
   }
@@ -142,8 +142,8 @@ export class Lab {
   }
 
   /**
-   * Makes the account a new one, which has nothing, not even a default VPC.
-   * @throws If the account has anything that was not seeded, except default VPCs.
+   * Resets the account to a new one, without even a default VPC. Snapshots and NAT gateways are neither checked nor removed.
+   * @throws If the account has any other resource that was not seeded, except default VPCs and the default project.
    */
   public async emptyAccount(): Promise<void> {
     await this.request("DELETE", "/lab/seed");

@@ -53,8 +53,7 @@ async function main(): Promise<void> {
   };
   process.once("SIGTERM", end);
   process.once("SIGINT", end);
-  // Only root may use port 53. Without it droplets cannot look up the account's domains, just as nobody outside the lab
-  // can.
+  // Only root may use port 53. Without it the lab still works, but droplets cannot look up the account's domains.
   await names.listen(metadata.address, 53).catch((error: unknown) => {
     say(`droplets do not find the account's domains: ${messageOf(error)}`);
   });

@@ -8,7 +8,7 @@ import { labDirectory } from "./engine/paths";
 import { isAlive, waitFor } from "./engine/wait";
 import type { LabSettings } from "./settings";
 
-/** The start takes so long if the image has to be built first. */
+/** The time limit for the start. It is this long because the image may have to be built first. */
 const START_MS = 10 * 60_000;
 const STOP_MS = 60_000;
 

@@ -5,7 +5,6 @@ import * as path from "node:path";
 
 import { labDirectory, labHome } from "./engine/paths";
 
-/** The settings of one lab. */
 export interface LabSettings {
   readonly name: string;
   /** The lab's number on this machine. It decides the port and the public range. */
@@ -89,8 +88,8 @@ async function freeIndex(name: string): Promise<number> {
 }
 
 /**
- * Returns the numbers whose range this machine has an address in. A lab of another home or somebody's own benchmark
- * uses them.
+ * Returns the lab numbers in whose range this machine already has an address. A lab with another `SWARM_LAB_HOME`, or
+ * somebody's own benchmark, may be using them.
  */
 function indicesInUse(): number[] {
   return Object.values(networkInterfaces())

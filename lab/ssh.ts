@@ -32,9 +32,9 @@ export interface SshResult {
 }
 
 /**
- * In ms. If nothing was heard from a host for so long, the kernel asks ten times, once a second, whether it is there. A
- * host that vanished is given up after that: after 150 s, as with Go's SSH library, which Pulumi uses. As long as the
- * host's kernel answers, there is no limit.
+ * The idle time before TCP keepalive begins, in ms. The kernel then sends ten probes, one per second, so a host that has
+ * vanished is given up after 150 s, as with Go's SSH library, which Pulumi uses. While the host's kernel answers, there is no
+ * limit.
  */
 const SILENCE = 140_000;
 
@@ -43,7 +43,7 @@ export type OnData = (stream: "stdout" | "stderr", chunk: Buffer) => void;
 
 /**
  * Logs in, runs one command and logs out.
- * @param seconds - The time after which the command is given up.
+ * @param seconds - The time limit of the command.
  */
 export async function ssh(target: SshTarget, command: string, stdin = "", seconds = 60): Promise<SshResult> {
   try {

@@ -6,7 +6,7 @@ export interface LabDroplet {
   readonly hostname: string;
   readonly status: string;
   readonly size: string;
-  /** The image's slug. */
+  /** The image's slug, or a snapshot's id. */
   readonly image: string;
   readonly publicAddress: string;
   readonly privateAddress: string;
@@ -39,7 +39,7 @@ export interface Status {
   readonly tags: readonly Listed[];
 }
 
-/** The fields that all resources have which can be seeded, that is, belong to somebody else. */
+/** The fields that all seedable resources share. A seeded resource simulates another user's. */
 export interface Listed {
   readonly id?: string | number;
   readonly name: string;

@@ -22,8 +22,8 @@ export function withLab<Result>(
 }
 
 /**
- * Calls `act`, and cleans up in any case. If both fail, it throws the first error and reports the second one, because
- * people look first for what went wrong first.
+ * Calls `act`, and cleans up in any case. If both fail, it throws the error of `act` and only reports the other one, because
+ * the first failure matters most.
  */
 export async function withCleanup<Result>(
   act: () => Promise<Result>,

@@ -75,7 +75,7 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
   }
 }
 
-/** Returns the driver that made the present cluster. The other driver would know nothing of it, and make a second cluster. */
+/** Returns the driver that made the existing cluster. The other driver would not know it, and would make a second cluster. */
 function kindOfState(): Driver["kind"] | undefined {
   if (existsSync(path.join(STATE, "journal.jsonl"))) return "rehearsal";
   return existsSync(path.join(STATE, "Pulumi.yaml")) ? "cli" : undefined;

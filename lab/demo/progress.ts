@@ -2,7 +2,7 @@ import ora from "ora";
 
 /** Shows the progress on stderr: a spinner in a terminal, plain lines elsewhere. */
 export interface Progress {
-  /** Ends the step before, and begins a new one. */
+  /** Ends the previous step, and begins a new one. */
   step(text: string): void;
   /** Takes output of a step. Its last line is shown beside the step. */
   output(text: string): void;
@@ -10,7 +10,6 @@ export interface Progress {
   fail(): void;
 }
 
-/** Starts showing progress. */
 export function startProgress(): Progress {
   const spinner = ora({ stream: process.stderr });
   let current = "";
@@ -38,7 +37,7 @@ export function startProgress(): Progress {
   };
 }
 
-/** Returns whether a line is worth showing. The engine's dots and its remarks on the place of its plugins are not. */
+/** Returns whether a line is worth showing. The engine's dots and its notes on where it found its plugins are not. */
 function isNews(line: string): boolean {
   return /[a-z]/i.test(line) && !line.startsWith("@") && !line.includes("from $PATH");
 }

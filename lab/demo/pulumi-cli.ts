@@ -16,15 +16,14 @@ const INSTALL = [
   'require("@pulumi/pulumi/automation").PulumiCommand.install().catch(error => { console.error(error.message ?? error); process.exit(1); })',
 ];
 
-/** Options for fetching the CLI. */
 export interface Fetching {
-  /** The time in seconds after which it is given up. @default 20 */
+  /** The time limit for the download, in seconds. @default 20 */
   readonly seconds?: number;
   /** The command that fetches the CLI. @default the Automation API of Pulumi's SDK, which downloads it */
   readonly command?: readonly string[];
   /** The user's home directory. @default the one of this process */
   readonly home?: string;
-  /** Is called when the download begins. */
+  /** Receives a message when the download begins. */
   readonly say: (text: string) => void;
 }
 
@@ -49,7 +48,7 @@ export async function findPulumiCli({
     const wasThere = existsSync(root);
     const failure = await bounded(command, seconds);
     if (failure !== undefined || !(await runs(fetched))) {
-      // `npx pulumi` would take half a CLI for a whole one.
+      // `npx pulumi` would mistake a partial download for a complete one.
       if (!wasThere) await rm(root, { recursive: true, force: true });
       return failure ?? `${fetched} does not run`;
     }
@@ -64,7 +63,7 @@ async function runs(pulumi: string): Promise<boolean> {
   return !failed;
 }
 
-/** Runs a command in its own process group, and ends the group when the time is over. @returns The reason if it failed. */
+/** Runs a command in its own process group, and kills the group at the time limit. @returns The reason if it failed. */
 async function bounded(
   [file = "", ...args]: readonly string[],
   seconds: number,

@@ -29,7 +29,7 @@ import { childrenOf, end, processesIn } from "./processes";
 export interface Project {
   readonly name: string;
   readonly main: string;
-  /** How the program is run. @default as `Pulumi.yaml` says, as for users */
+  /** How the program is run. @default the runtime in `Pulumi.yaml`, which users get too */
   readonly runtime?: ProjectRuntimeInfo;
 }
 
@@ -59,8 +59,8 @@ export async function hasPulumiCli(): Promise<boolean> {
 }
 
 /**
- * Runs the program with the Pulumi CLI, by its Automation API. The state is in files of the driver's own, so no account
- * is needed, and the user's own Pulumi account and stacks stay as they are.
+ * Runs the program with the Pulumi CLI, through its Automation API. The driver keeps the state in its own files, so it needs no
+ * account, and does not touch the user's Pulumi account and stacks.
  */
 export class CliDriver implements Driver {
   public readonly kind = "cli";
@@ -209,9 +209,9 @@ export class CliDriver implements Driver {
   }
 
   /**
-   * Ends the present run with SIGKILL. The Automation API can only interrupt a run, and the engine then finishes all
-   * steps that it has begun. The process that the Automation API has started may be a wrapper, like the one of the npm
-   * package `pulumi`, so this looks for the processes of `pulumi` below it.
+   * Ends the current run with SIGKILL. The Automation API can only interrupt a run, and the engine then finishes all steps that
+   * it has begun. The process that the Automation API started may be a wrapper, like the one in the npm package `pulumi`, so
+   * this also looks for `pulumi` processes among its descendants.
    */
   private kill(): void {
     for (const pid of processesIn(realpathSync(this.dir), "pulumi")) {
@@ -221,8 +221,7 @@ export class CliDriver implements Driver {
   }
 
   /**
-   * Removes a file that a kill may have cut short, as docs/troubleshooting.md says: the attributes beside the state. They are
-   * not needed.
+   * Removes the state's `.attrs` file, as docs/troubleshooting.md advises. A kill may have truncated it, and it is not needed.
    */
   private async mendState(): Promise<void> {
     await rm(`${this.stateFile}.attrs`, { force: true });

@@ -9,7 +9,7 @@ export type { Changes };
 /** The configuration by key. Keys have their namespace, as in `Pulumi.STACK.yaml`: `digitalocean-swarm:managers`. */
 export type StackConfig = Readonly<Record<string, unknown>>;
 
-/** A step of a run: what it did to one resource. Times are in ms since the epoch. */
+/** A step of a run: one operation on one resource. Times are in ms since the epoch. */
 export interface Step {
   readonly urn: string;
   /** `create`, `same`, `delete` ... */
@@ -65,11 +65,11 @@ export interface RunOptions {
 export interface UpOptions extends RunOptions {
   /** Logical names of resources to replace although they have not changed, together with all resources that depend on them. */
   readonly replace?: readonly string[];
-  /** The time in seconds after which the run is given up. @default 1200 */
+  /** The time limit of the run, in seconds. Only for the CLI. @default 1200 */
   readonly longest?: number;
   /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Ends the run at once when it is aborted, as SIGKILL would. */
+  /** A signal that ends the run at once when it is aborted, as SIGKILL would. */
   readonly kill?: AbortSignal;
 }
 

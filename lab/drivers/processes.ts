@@ -32,7 +32,7 @@ export function end(pid: number): void {
   }
 }
 
-/** Ignores the error for a process that has just ended by itself: it has no files and takes no signal. */
+/** Ignores the errors that mean that a process has already exited, and rethrows all others. */
 function ended(error: unknown): [] {
   const { code = "" } = error as NodeJS.ErrnoException;
   if (!["ENOENT", "ESRCH"].includes(code)) throw error;

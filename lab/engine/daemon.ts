@@ -82,8 +82,8 @@ export async function stopDaemon(report: Report): Promise<void> {
 }
 
 /**
- * Removes the data of a stopped engine. dockerd mounts its data directory on itself. If dockerd was killed, the mount
- * stays, and the next dockerd takes it for somebody else's.
+ * Removes the data of a stopped engine. dockerd mounts its data directory on itself. If dockerd was killed, the mount stays,
+ * and the next dockerd does not recognize it as its own.
  */
 export async function removeData(): Promise<void> {
   const { directory, dataRoot } = enginePaths();

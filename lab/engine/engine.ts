@@ -33,7 +33,6 @@ export function connect(socket: string): Docker {
   return new Docker({ socketPath: socket });
 }
 
-/** Returns an engine's description. */
 export async function engineInfo(docker: Docker): Promise<EngineInfo> {
   return (await docker.info()) as EngineInfo;
 }

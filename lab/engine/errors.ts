@@ -11,7 +11,7 @@ export function statusOf(error: unknown): number | undefined {
   return typeof error.statusCode === "number" ? error.statusCode : undefined;
 }
 
-/** Waits for an action, and takes it for a success if the engine refuses it with this HTTP status. */
+/** Waits for an action, and ignores the error if the engine refuses it with this HTTP status. */
 export async function unless(status: number, action: Promise<unknown>): Promise<void> {
   try {
     await action;

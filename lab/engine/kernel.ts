@@ -10,11 +10,11 @@ export interface KernelSetting {
   readonly name: string;
   /** The lowest value that is enough. */
   readonly least: number;
-  /** The reason for it, for a person who has to set it. */
+  /** The reason for the setting, shown to a user who has to set it by hand. */
   readonly why: string;
 }
 
-/** Needed only by labs with egress. */
+/** IP forwarding, which only labs with egress need. */
 export const FORWARDING: KernelSetting = {
   name: "net.ipv4.ip_forward",
   least: 1,
@@ -22,8 +22,8 @@ export const FORWARDING: KernelSetting = {
 };
 
 /**
- * A droplet's systemd, engine and services use about ten of these instances, and to the kernel all droplets are one
- * user. Many systems allow 128, which a dozen droplets use up: the next droplet ends while it boots.
+ * The limit of inotify instances per user. A droplet's systemd, engine and services use about ten, and to the kernel all
+ * droplets are one user. Many systems allow 128, which a dozen droplets use up: the next droplet exits while it boots.
  */
 export const INOTIFY: KernelSetting = {
   name: "fs.inotify.max_user_instances",

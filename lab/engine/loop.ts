@@ -1,6 +1,6 @@
 /**
  * Loop devices of this machine: block devices whose content is a file. The kernel lists them in /sys. Changing one
- * takes root and `losetup`.
+ * needs root and `losetup`.
  */
 import { access, readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";
@@ -69,7 +69,7 @@ export async function growLoop(file: string): Promise<void> {
   if (minor !== undefined) await losetup(["--set-capacity", `/dev/loop${minor}`]);
 }
 
-/** Ends the loop device of a file. If something still uses the device, it stays for so long, and no other file gets it. */
+/** Detaches the loop device of a file. A device that is still in use stays until it is released, and no other file gets it. */
 export async function endLoop(file: string): Promise<void> {
   const minor = await findLoop(file);
   if (minor === undefined) return;
@@ -84,7 +84,7 @@ export async function endLoop(file: string): Promise<void> {
   );
 }
 
-/** Ends the loop devices of all files below a directory. */
+/** Detaches the loop devices of all files below a directory. */
 export async function endLoopsBelow(directory: string): Promise<void> {
   for (const { file } of await loops()) if (file.startsWith(`${directory}/`)) await endLoop(file);
 }

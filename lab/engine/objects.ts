@@ -9,9 +9,9 @@ import type { Report } from "./prerequisites";
 import { waitFor } from "./wait";
 
 /**
- * Removes a lab's containers, networks, snapshots and volumes. An engine may count a container that is gone as a member
- * of a network, until the engine restarts. This function restarts the labs' own engine for that, unless it has droplets
- * of other labs.
+ * Removes a lab's containers, networks, snapshots and volumes. An engine may keep counting a removed container as a member of a
+ * network until it restarts. If the removal fails, this function therefore restarts the engine, but only if a lab started it
+ * and no droplets run on it.
  */
 export async function removeObjects({ docker, ours }: Engine, name: string, report: Report): Promise<void> {
   try {

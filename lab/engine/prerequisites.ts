@@ -8,7 +8,7 @@ export interface Need {
   /** A command on the PATH, or an absolute path. */
   readonly command: string;
   readonly package: string;
-  /** The reason for it, for a person who has to install it. */
+  /** The reason why it is needed, shown to a user who has to install it. */
   readonly why: string;
 }
 
@@ -58,7 +58,7 @@ export const NEEDS = {
 /** Receives a line of text for each step, for people to read. */
 export type Report = (line: string) => void;
 
-/** @throws If this is not Linux: a droplet is a Linux container with its own systemd. */
+/** Checks that this is Linux, because a droplet is a Linux container with its own systemd. @throws If it is not. */
 export function requireLinux(platform: NodeJS.Platform = process.platform): void {
   if (platform === "linux") return;
   throw new Error(
@@ -88,9 +88,8 @@ export function searchPath(): string {
 }
 
 /**
- * Installs what is missing, as root on Debian or Ubuntu.
- * @throws On another system or as another user: the error says what to install. Also if apt-get fails: the error has
- * its last lines.
+ * Installs the missing packages. This needs root on Debian or Ubuntu.
+ * @throws On another system or as another user, with the packages to install; or if apt-get fails, with its last lines.
  */
 export async function ensurePrerequisites(needs: readonly Need[], report: Report): Promise<void> {
   requireLinux();

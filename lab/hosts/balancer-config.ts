@@ -1,13 +1,10 @@
 /** Writes HAProxy's configuration for a load balancer. */
 import type { HostBalancer } from "./hosts";
 
-/** Returns the name of the file that has the certificate for some names, and its key. */
+/** Returns the name of the file that holds the certificate and the key for these DNS names. */
 export const certificateFile = (names: readonly string[]): string => `${names.join("+")}.pem`;
 
-/**
- * Renders the configuration. The API has checked everything in it. The path of the check is the only text that a person
- * wrote.
- */
+/** Renders the configuration. The API has validated all values. The path of the health check is the only free text. */
 export function renderBalancer(balancer: HostBalancer): string {
   const { idleSeconds, leastConnections, forwarding } = balancer;
   return [

@@ -1,4 +1,4 @@
-/** Boots and ends droplets. A container can start although the system in it ends a moment later, so the boot is watched. */
+/** Boots and stops droplets. A container can start even if its system exits a moment later, so the boot is watched. */
 import type Docker from "dockerode";
 
 import { statusOf, unless } from "../engine/errors";
@@ -9,14 +9,14 @@ const BOOT_MS = 5 * 60_000;
 const SHUTDOWN_SECONDS = 90;
 /** The exit status of a container that SIGKILL ended. */
 const KILLED = 137;
-/** How long one look may wait for systemd, in seconds. {@link execIn} gives a command up after a minute. */
+/** How long one probe may wait for systemd, in seconds. {@link execIn} times out after a minute. */
 const LOOK_SECONDS = 5;
-/** The exit status of a look that came too early. */
+/** The exit status of a probe that did not find systemd running yet. */
 const NOT_YET = 75;
 
 /**
- * Waits for systemd's socket, which exists when systemd has got all that it needs from the kernel. Then sets up the
- * IPv6 address, if the droplet was created with one and the kernel supports IPv6.
+ * The probe. It waits for systemd's socket, which exists once systemd has all that it needs from the kernel. Then it sets up
+ * the IPv6 address, if the droplet has one and the kernel supports IPv6.
  */
 const SCRIPT = `
 for _ in $(seq ${LOOK_SECONDS * 10}); do [ -S /run/systemd/private ] && break; sleep 0.1; done
@@ -27,7 +27,7 @@ ip -6 address replace "$LAB_IPV6" dev eth0 nodad`;
 
 /**
  * Waits until systemd runs in a container that was started. SSH and cloud-init come after that.
- * @throws If the container ends instead, with the end of its output. Also if systemd does not run after five minutes.
+ * @throws If the container exits, or systemd does not run within five minutes. The error has the end of its output.
  */
 export async function awaitBoot(docker: Docker, id: string): Promise<void> {
   const container = docker.getContainer(id);
@@ -60,7 +60,7 @@ export async function awaitBoot(docker: Docker, id: string): Promise<void> {
 
 /**
  * Shuts down a droplet's operating system, as the power button does.
- * @throws If it does not end in time. The engine has killed it then.
+ * @throws If it does not shut down in time, so that the engine has to kill it.
  */
 export async function shutDown(container: Docker.Container): Promise<void> {
   await unless(304, container.stop({ t: SHUTDOWN_SECONDS }));

@@ -7,7 +7,7 @@ import { ensurePrerequisites, NEEDS, searchPath } from "../engine/prerequisites"
 
 const PATIENCE_MS = 30_000;
 
-/** Makes a file with a certificate for some names, and its key, unless the file exists. */
+/** Writes a certificate for these DNS names and its key to a file, unless the file exists. */
 export async function ensureCertificate(file: string, names: readonly string[]): Promise<void> {
   const isThere = await access(file).then(
     () => true,

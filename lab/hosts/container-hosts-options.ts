@@ -2,7 +2,6 @@ import type Docker from "dockerode";
 
 import type { MetadataEndpoint } from "./hosts";
 
-/** The options of `ContainerHosts`. */
 export interface ContainerHostsOptions {
   readonly docker: Docker;
   /** The lab's name, which is the value of the label on all its objects. */
@@ -15,8 +14,8 @@ export interface ContainerHostsOptions {
   /** How long a stock droplet's agents hold each of apt's and dpkg's locks at its first boot, in seconds; 10 by default. */
   readonly agentSeconds?: number;
   /**
-   * Serves the package repository from which droplets install an engine. It builds the repository only if `needed` is
-   * true: a droplet whose image has an engine does without.
+   * Serves the package repository from which droplets install an engine. It builds the repository only if `needed` is true: a
+   * droplet whose image has an engine does not need it.
    */
   readonly packages?: (needed: boolean) => Promise<void>;
 }

@@ -212,7 +212,7 @@ export class ContainerHosts implements Hosts {
     await awaitBoot(this.docker, container.id);
   }
 
-  /** Runs a command in a container. It does not matter if the host was powered off meanwhile: then it needs no such command. */
+  /** Runs a command in a container. If the host was powered off meanwhile, the command is not needed, so that is no error. */
   private run(container: string, command: readonly string[]): Promise<unknown> {
     return unless(409, runInside(this.docker, container, command));
   }

@@ -11,7 +11,7 @@ export const DROPLET_LABEL = "digitalocean-swarm.droplet";
 /** Adds a setting that the engine has had since 20.10 and `@types/dockerode` lacks. */
 type HostConfig = Docker.HostConfig & { readonly CgroupnsMode: "private" | "host" };
 
-/** The facts besides the droplet that decide a container's settings. */
+/** The inputs to a container's settings, other than the droplet itself. */
 export interface ContainerContext {
   readonly lab: string;
   readonly image: string;
@@ -27,7 +27,7 @@ export interface ContainerContext {
 
 /**
  * Returns the name of the volume with a droplet's /var/lib/docker. It needs a volume, because an overlay file system
- * cannot lie on the container's own overlay.
+ * cannot be stacked on the container's own overlay.
  */
 export function volumeName(lab: string, id: number): string {
   return `${lab}-droplet-${id}`;
@@ -68,7 +68,7 @@ export function containerSettings(spec: HostSpec, context: ContainerContext): Do
     CgroupnsMode: "private",
     Tmpfs: { "/run": "", "/run/lock": "", "/tmp": "exec" },
     Memory: memory,
-    // A droplet gets no swap in addition, so it is the same on all machines.
+    // A droplet gets no swap, so that it behaves the same on all machines.
     MemorySwap: memory,
     RestartPolicy: { Name: "no" },
     Mounts: [

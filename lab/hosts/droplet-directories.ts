@@ -46,7 +46,7 @@ export class DropletDirectories {
     await rename(`${file}.new`, file);
   }
 
-  /** Writes all files that the machine of a load balancer reads. The same names keep the same certificate. */
+  /** Writes all files that the machine of a load balancer reads. An existing certificate for the same DNS names is kept. */
   public async writeBalancer(id: number, balancer: HostBalancer): Promise<void> {
     const directory = this.of(id);
     await copyFile(path.join(__dirname, RELOAD), path.join(directory, RELOAD));

@@ -5,7 +5,6 @@ import type Docker from "dockerode";
 
 const COMMAND_SECONDS = 60;
 
-/** The result of a command. */
 export interface ExecResult {
   readonly code: number | null;
   readonly stdout: string;

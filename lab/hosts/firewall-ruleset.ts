@@ -23,7 +23,7 @@ const METADATA = `ip daddr ${METADATA_ADDRESS} tcp dport 80 accept`;
  * Inbound packets are judged after connection tracking (-200) and before destination NAT (-100). So the port that
  * counts is the one that the sender dialled, and published container ports are covered, as they are by a cloud firewall
  * outside the machine. Packets that no rule allows are dropped without an answer.
- * @throws If a range, port or protocol does not have the documented form. So none of them can smuggle in other rules.
+ * @throws If a range, port or protocol does not have the documented form. This prevents the injection of rules.
  */
 export function renderRuleset(firewall: HostFirewall): string {
   // The table is named first, so that its deletion succeeds on a host that has none.
@@ -40,7 +40,7 @@ export function renderRuleset(firewall: HostFirewall): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Closes the public interface. The metadata service and the resolver, which the lab has there, stay within reach. */
+/** Closes the public interface. The lab's metadata service and name server stay reachable through it. */
 function renderIsolation(hasNat: boolean): string {
   return `${TABLE} {
   chain no_way_in {

@@ -2,8 +2,7 @@
  * The interface between the lab's API and the machines behind it.
  *
  * The API (lab/api) owns all records: ids, names, addresses, tags, rules, actions. A `Hosts` only makes the machines
- * match them. There are two: `ContainerHosts` boots containers. `NoHosts` boots nothing, and is for contract tests and
- * for simulated clusters that are larger than this machine.
+ * match them. There are two: `ContainerHosts` boots containers. `NoHosts` boots nothing, and is for contract tests.
  */
 
 /** One network interface of a host. */
@@ -36,7 +35,6 @@ export type HostFilesystem = "ext4" | "xfs";
 
 /** A new block storage volume, empty or with a file system. */
 export interface HostVolumeSpec {
-  /** The volume's id. */
   readonly id: string;
   /** The size in GiB. */
   readonly size: number;
@@ -98,7 +96,7 @@ export interface HostRule {
  * interfaces.
  */
 export interface HostFirewall {
-  /** For a droplet without a public network: whether a NAT gateway lets it out. Nothing comes in there. */
+  /** The isolation of a droplet without a public network: nothing enters `eth0`, and traffic leaves only if `hasNat` is set. */
   readonly isolated?: { readonly hasNat: boolean };
   readonly rules?: { readonly inbound: readonly HostRule[]; readonly outbound: readonly HostRule[] };
 }
@@ -110,7 +108,7 @@ export interface HostBalancer {
     readonly mode: "http" | "tcp";
     readonly port: number;
     readonly targetPort: number;
-    /** The host names for which it ends TLS, with a certificate that it makes for them. */
+    /** The host names for which it terminates TLS, with a self-signed certificate. */
     readonly tlsFor?: readonly string[];
   }[];
   /** Addresses of the hosts behind it. */
@@ -140,7 +138,7 @@ export type HostState = "running" | "off" | "missing";
 
 /** The machines behind the API. Every method is idempotent, and rejects with an `Error` that names the host. */
 export interface Hosts {
-  /** Prepares what all hosts share: the image and the public network. `report` gets a line per step. */
+  /** Prepares the image and the public network, which all hosts share. `report` gets a line per step. */
   prepare(publicNetwork: HostNetwork, report: (line: string) => void): Promise<void>;
   createNetwork(network: HostNetwork): Promise<void>;
   removeNetwork(network: HostNetwork): Promise<void>;
@@ -152,7 +150,7 @@ export interface Hosts {
   /** Removes a host with its disk. */
   remove(id: number): Promise<void>;
   /**
-   * Turns a host off. `powerOn` gives it its volumes again.
+   * Turns a host off and releases its volumes. `powerOn` attaches them again.
    * @param gracefully - Whether the operating system shuts down. Otherwise the plug is pulled, and data that was not
    * written is lost.
    * @throws If the operating system does not end.
@@ -163,7 +161,7 @@ export interface Hosts {
   state(id: number): Promise<HostState>;
   /** Replaces the firewall of a running host. A host that is off gets it at its next `powerOn`. */
   applyFirewall(id: number, firewall: HostFirewall): Promise<void>;
-  /** Tells a load balancer's host, which has the image `load-balancer`, its settings from now on. */
+  /** Applies new settings to a load balancer's host, which has the image `load-balancer`. */
   balance(id: number, balancer: HostBalancer): Promise<void>;
   /** Adds a reserved IP to the host's public interface. */
   attachAddress(id: number, address: string): Promise<void>;
@@ -177,9 +175,6 @@ export interface Hosts {
   removeVolume(id: string): Promise<void>;
   /** Makes a volume larger. A host that has it sees the new size; the file system stays as it is. */
   resizeVolume(id: string, size: number): Promise<void>;
-  /**
-   * Gives a running host these volumes and takes away all others, as if they were pulled out. If the host has mounted
-   * one of those, the mount is of no use any more.
-   */
+  /** Gives a running host these volumes and unplugs all others. A mount of an unplugged volume stops working. */
   setVolumes(id: number, volumes: readonly HostVolume[]): Promise<void>;
 }

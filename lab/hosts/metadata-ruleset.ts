@@ -1,4 +1,4 @@
-/** Leads a droplet's requests to the metadata service, by nftables rules for the droplet's own network namespace. */
+/** Redirects a droplet's requests to the metadata service, with nftables rules in the droplet's own network namespace. */
 import type { MetadataEndpoint } from "./hosts";
 
 /** The address at which a droplet's processes reach the service. */
@@ -7,9 +7,9 @@ export const METADATA_ADDRESS = "169.254.169.254";
 const TABLE = "table ip metadata_service";
 
 /**
- * Renders the rules as input for `nft -f`. The lab's server answers at the gateway of the public network. The rules
- * give packets the server's address when they leave the droplet, after all that the droplet itself may do to them. They
- * give answers the service's address before anything in the droplet has seen them. So the droplet, with its own packet
+ * Renders the rules as input for `nft -f`. The lab's server listens on the gateway of the public network. The rules
+ * give requests the server's address as their destination, after the droplet's own rules have run. They give replies
+ * the service's address as their source, before anything in the droplet sees them. So the droplet, with its own packet
  * filter and connection tracking, sees the service where DigitalOcean has it: at the other side of eth0.
  *
  * All other packets to that address are dropped: with egress they would reach the metadata service of this machine.

@@ -18,12 +18,12 @@ export class Networks {
     private readonly egress: boolean,
   ) {}
 
-  /** The name that the container engine has for the public network. */
+  /** The name of the public network in the container engine. */
   public get publicName(): string {
     return `${this.lab}-public`;
   }
 
-  /** Returns the name that the container engine has for a VPC's network. */
+  /** Returns the name of a VPC's network in the container engine. */
   public vpcName(id: string): string {
     return `${this.lab}-vpc-${id}`;
   }

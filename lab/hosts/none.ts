@@ -20,7 +20,7 @@ export interface HostCall {
   readonly id: number | string;
 }
 
-/** The data of one host that does not exist. */
+/** The state of one simulated host. */
 export interface ImaginaryHost {
   readonly spec: HostSpec;
   state: "running" | "off";

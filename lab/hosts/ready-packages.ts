@@ -5,8 +5,8 @@ import type { ContainerHostsOptions } from "./container-hosts-options";
 import type { HostSpec } from "./hosts";
 
 /**
- * Makes the package repository ready. If that fails, the droplet boots all the same. Its preparation fails then, and
- * says what it cannot reach.
+ * Makes the package repository ready. If that fails, the droplet still boots; its own preparation then fails and says what it
+ * cannot reach.
  */
 export async function readyPackages(
   packages: ContainerHostsOptions["packages"],

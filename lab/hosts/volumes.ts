@@ -27,7 +27,7 @@ export class Volumes {
   /** @param directory - The lab's own directory. */
   public constructor(private readonly directory: string) {}
 
-  /** Creates a volume. @throws If the file or the file system cannot be made. Nothing is left of the volume then. */
+  /** Creates a volume. @throws If the file or the file system cannot be made. The file is then removed. */
   public async create(
     { id, size, filesystem, label, copyOf }: HostVolumeSpec,
     report: Report,
@@ -64,9 +64,9 @@ export class Volumes {
   }
 
   /**
-   * Makes the devices of a droplet's volumes, and lists them in its directory.
-   * @returns A function that ends the devices of the volumes that the droplet no longer has. Call it when the droplet
-   * has let go of them.
+   * Makes the loop devices of a droplet's volumes, and lists them in its directory.
+   * @returns A function that detaches the devices of the volumes that the droplet no longer has. Call it after the droplet has
+   * released them.
    */
   public async give(directory: string, volumes: readonly HostVolume[]): Promise<() => Promise<void>> {
     const before = await listed(directory);
@@ -90,7 +90,7 @@ export class Volumes {
     return (await read(directory)) !== undefined;
   }
 
-  /** Ends the devices of all volumes of a droplet that is off or gone. Another droplet can have the volumes from now on. */
+  /** Detaches the devices of all volumes of a droplet that is off or gone, so that another droplet can have the volumes. */
   public async release(directory: string): Promise<void> {
     const end = await this.give(directory, []);
     await end();

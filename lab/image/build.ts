@@ -1,22 +1,22 @@
-/** Runs a build and tells of its steps. */
+/** Runs a build and reports its steps. */
 import { createInterface } from "node:readline";
 
 import execa from "execa";
 
 import { type Report, searchPath } from "../engine/prerequisites";
 
-/** A build script, and what it is run with. */
+/** A build script and its settings. */
 export interface Build {
   readonly command: readonly [string, ...string[]];
   readonly environment: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
   /** The name of the thing that is built, for the error. */
   readonly what: string;
-  /** Gets each line `I: ...ing ...` of the script's. */
+  /** Receives each step that the script announces with a line of the form `I: doing something...`. */
   readonly report: Report;
 }
 
-/** @throws If it fails, or takes too long, with the end of its output. */
+/** Runs a build script. @throws If it fails or takes too long. The error has the end of its output. */
 export async function runBuild({ command, environment, timeoutMs, what, report }: Build): Promise<void> {
   const [program, ...args] = command;
   const build = execa(program, args, {

@@ -20,11 +20,11 @@ export const IMAGE_REPOSITORY = "digitalocean-swarm-lab/droplet";
 const BUILD_MS = 10 * 60_000;
 const IMPORT_MS = 3 * 60_000;
 
-/** Builds under way, by image: droplets of one release that boot together wait for one build. */
+/** The builds in progress, by image, so that droplets that boot together share one build. */
 const building = new Map<string, Promise<void>>();
 
 /**
- * Readies the image that stands in for one of DigitalOcean's, and answers its name.
+ * Returns the name of the image that stands in for one of DigitalOcean's, and builds the image if it is missing.
  * @param name - A slug, or a snapshot's name.
  * @throws If it cannot be built, with the end of the build's output.
  */
@@ -49,7 +49,7 @@ export async function ensureImage(docker: Docker, name: string, report: Report):
   return image;
 }
 
-/** Removes all droplet images; not those that another lab's droplets run. */
+/** Removes all droplet images, except those that another lab's droplets use. */
 export async function removeImages(docker: Docker, report: Report): Promise<void> {
   const images = await docker.listImages({ filters: { reference: [IMAGE_REPOSITORY] } });
   for (const tag of images.flatMap(image => image.RepoTags ?? [])) {
@@ -71,7 +71,7 @@ async function imageExists(docker: Docker, image: string): Promise<boolean> {
 interface Wanted {
   readonly kind: Kind;
   readonly image: string;
-  /** See `SWARM_LAB_ENGINE`; empty for none. */
+  /** The directory that `SWARM_LAB_ENGINE` names; empty if there is none. */
   readonly engineDirectory: string;
 }
 

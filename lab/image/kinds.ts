@@ -1,6 +1,6 @@
 /** Describes each image of droplets, by DigitalOcean's slug or a snapshot's name. */
 
-/** Debian releases that a droplet can be. */
+/** The Debian releases that a droplet can run. */
 export type Release = "bookworm" | "trixie";
 
 /** One of the images that droplets are made from. */
@@ -9,12 +9,12 @@ export interface Kind {
   readonly name: string;
   readonly release: Release;
   /**
-   * The source of the image's engine. `none`: it has none, as DigitalOcean's own images; `distribution`: the
-   * release's package `docker.io`; else the start of a version, from the lab's package repository. A load balancer has
-   * HAProxy in its place.
+   * The source of the image's engine. `none` means no engine, as in DigitalOcean's own images. `distribution` is the release's
+   * package `docker.io`. A version such as `28.5` comes from the lab's package repository. `haproxy` is for load balancers,
+   * which have HAProxy instead of an engine.
    */
   readonly engine: "none" | "haproxy" | "distribution" | `${number}.${number}`;
-  /** Whether the programs of a directory of one's own take the place of the engine's (`SWARM_LAB_ENGINE`). */
+  /** Whether the programs in the directory `SWARM_LAB_ENGINE` replace those of the engine. */
   readonly takesOwnEngine: boolean;
 }
 
@@ -39,7 +39,7 @@ export function isFromRepository(engine: Kind["engine"]): engine is `${number}.$
   return /^\d/.test(engine);
 }
 
-/** Returns the kind of an image. Images that are not named here are fast ones: trixie with its own engine. */
+/** Returns the kind of an image. An image that is not listed here is a fast one: trixie with Debian's `docker.io`. */
 export function kindOf(image: string): Kind {
   return KINDS[image] ?? FAST;
 }

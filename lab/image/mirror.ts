@@ -1,4 +1,4 @@
-/** The Debian mirror that this machine is configured to use, if it is a Debian. */
+/** The Debian mirror that this machine is configured to use, if it runs Debian. */
 import execa from "execa";
 
 /**
@@ -11,8 +11,8 @@ export function chooseMirror(targets: string): string | undefined {
     .map(line => line.trim().split(/\s+/))
     .map(([uri = "", origin = "", label = ""]) => ({ uri: uri.replace(/\/+$/, ""), origin, label }))
     .filter(archive => /^https?:\/\//.test(archive.uri));
-  // Origin and label are known once the package lists were fetched; before that the address must do. The security
-  // archive has another label.
+  // Origin and label are known only after the package lists were fetched; until then, the mirror is recognized by its URI. The
+  // security archive has another label.
   const named = archives.find(archive => archive.origin === "Debian" && archive.label === "Debian");
   return (named ?? archives.find(archive => archive.uri.endsWith("/debian")))?.uri;
 }

@@ -1,4 +1,4 @@
-/** An engine of one's own in the fast droplets: `SWARM_LAB_ENGINE=DIRECTORY`. */
+/** A custom Docker engine for the fast droplets: `SWARM_LAB_ENGINE=DIRECTORY`. */
 import { access, constants } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -10,7 +10,7 @@ const PROGRAMS = ["dockerd", "docker", "containerd", "containerd-shim-runc-v2", 
 /** A directory of engine programs. */
 export interface OwnEngine {
   readonly directory: string;
-  /** Part of the image's name: other programs make another image. */
+  /** The hash of the directory's files. It is part of the image's name, so different programs give a different image. */
   readonly hash: string;
 }
 

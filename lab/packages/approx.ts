@@ -32,10 +32,10 @@ export function approxConfig(settings: {
     `$cache ${settings.cache}`,
     `$user ${settings.user}`,
     `$group ${settings.group}`,
-    // Droplets that boot together ask for the same files, so a download waits up to 60 s for the same one in another
-    // process.
+    // Droplets that boot together ask for the same files, so a process waits up to 60 s for another one that is downloading the
+    // same file.
     "$max_wait 60",
-    // After 10 minutes a list in the cache is checked again: it would not fit a newer release of the mirror.
+    // A cached package list is checked again after 10 minutes, because a stale one would not match an updated mirror.
     "$interval 10",
     `debian ${settings.mirror}`,
     "",

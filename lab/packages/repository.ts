@@ -17,12 +17,12 @@ const LOOK_MS = 30_000;
 /** The directory of this machine's repositories, one per recipe. */
 export const repositoriesDirectory = (): string => path.join(labHome(), "_packages");
 
-/** Returns the directory of the repository for the present recipe. The repository may not have been built yet. */
+/** Returns the directory of the repository for the current recipe. The repository may not have been built yet. */
 export async function repositoryDirectory(): Promise<string> {
   return path.join(repositoriesDirectory(), await recipeHash(__dirname));
 }
 
-/** Returns whether the repository is built. A directory gets this name only when it is complete. */
+/** Returns whether the repository is built. Its directory gets its final name only when it is complete. */
 export async function isRepositoryBuilt(): Promise<boolean> {
   return (await readdir(await repositoryDirectory()).catch(() => [])).length > 0;
 }

@@ -16,7 +16,7 @@ import { ensureRepository, repositoriesDirectory } from "./repository";
 
 /** The port of the Debian mirror, which is behind a cache and answers at `/debian`. */
 export const MIRROR_PORT = 3142;
-/** The port of the repository like Docker's, which answers at `/linux/debian`. */
+/** The port of the stand-in for Docker's repository, which answers at `/linux/debian`. */
 export const REPOSITORY_PORT = 3143;
 
 /** Decides whether a request fails, and with which status; see the lab's faults. */
@@ -39,7 +39,7 @@ export class PackageServers {
     await this.listen(approxServer(repositoriesDirectory(), this.report), MIRROR_PORT);
   }
 
-  /** Serves the repository like Docker's, unless it is served already. @throws If it cannot be built. */
+  /** Serves the stand-in for Docker's repository, unless it is served already. @throws If it cannot be built. */
   public serveDocker(): Promise<void> {
     this.started ??= this.serveRepository().catch((error: unknown) => {
       this.started = undefined;
@@ -48,7 +48,6 @@ export class PackageServers {
     return this.started;
   }
 
-  /** Closes the servers. */
   public close(): void {
     for (const server of this.servers) server.close();
     this.servers = [];

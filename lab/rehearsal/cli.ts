@@ -46,8 +46,7 @@ async function run(verb: Verb, flags: Flags): Promise<void> {
     journal.close();
     report(verb, flags, stack, [...(stack?.errors ?? []), ...strays], outputs);
   };
-  // Collects errors that the program throws where nobody waits for them, for instance in an `apply`. Steps that are
-  // under way are finished.
+  // Collects the program's uncaught errors, for instance from an `apply`. Steps that are in progress still finish.
   const stray = (error: unknown) => void strays.add(messageOf(error));
   process.on("unhandledRejection", stray).on("uncaughtException", stray);
   process.on("beforeExit", () => {
@@ -136,8 +135,8 @@ function asTexts(config: Props): Record<string, string> {
 }
 
 /**
- * Returns the provider's settings. It refuses DigitalOcean itself: a rehearsal must cost nothing, and nobody must miss
- * its resources when they are lost.
+ * Returns the provider's settings. It refuses DigitalOcean itself: a rehearsal must cost nothing, and it must not matter if its
+ * resources are lost.
  */
 function providerOf(config: Props): { endpoint: string; token: string } {
   const endpoint = text(config["digitalocean:apiEndpoint"]) ?? text(config.endpoint);

@@ -82,8 +82,8 @@ export const localCommand: Handler = {
 const newId = (name: string) => `${name}${randomBytes(4).toString("hex")}`;
 
 /**
- * Connects, and tries again until it succeeds or has reached the limit. The first wait is 100 ms, and each further one
- * is half as long again, up to 5 s, as in the provider.
+ * Connects, and retries until it succeeds or reaches the limit. As in the provider, the first wait is 100 ms, and each further
+ * one is 1.5 times as long, up to 5 s.
  */
 async function dial(connection: Connection): Promise<Client> {
   const { dialErrorLimit: limit = 10, perDialTimeout = 15, user = "root" } = connection;

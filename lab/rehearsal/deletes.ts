@@ -1,9 +1,9 @@
 import type { Entry } from "./entry";
 
 /**
- * Removes resources, each one as soon as all resources that were made from it are removed. If a removal fails, the
- * resources that this one depends on stay. Dependencies may form a circle, because they may have been different when
- * the resources were made. Then the newest resource goes first.
+ * Removes resources, each one as soon as all resources that depend on it are removed. If a removal fails, that resource's
+ * dependencies stay. Dependencies can form a cycle, because they were recorded in different runs. In a cycle, the newest
+ * resource goes first.
  * @param remove - Removes a resource, and returns whether it did.
  */
 export async function deleteInOrder(
@@ -27,8 +27,8 @@ export async function deleteInOrder(
     free.sort((one, other) => other.seq - one.seq).forEach(start);
     if (running.size === 0) {
       const newest = [...left].sort((one, other) => other.seq - one.seq)[0];
-      // A resource that could not be removed is no longer in `left`, but still stands. The rest waits for the next run
-      // then.
+      // A resource that could not be removed is in `standing` but not in `left`. If there is one, the rest waits for the next
+      // run.
       if (!newest || standing.size > left.size) return;
       start(newest);
     }

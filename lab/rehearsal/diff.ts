@@ -24,7 +24,7 @@ export function decide(
   return { op: handler.update ? "update" : "replace", changed };
 }
 
-/** Applies `ignoreChanges`: for these inputs the journal counts, and not the program. `*` means all inputs. */
+/** Applies `ignoreChanges`: these inputs keep their values from the journal. `*` means all inputs. */
 export function withIgnored(wanted: Props, old: Props | undefined, ignored: readonly string[]): Props {
   if (!old || ignored.length === 0) return wanted;
   if (ignored.includes("*")) return old;

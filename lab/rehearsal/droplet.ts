@@ -18,7 +18,7 @@ interface Address {
   readonly type: string;
 }
 
-/** How many times in a row a new droplet may be missing before the provider gives it up. */
+/** How many times in a row a new droplet may be missing before the provider gives up. */
 const NOT_FOUND_CHECKS = 120;
 /** How long the provider waits for a deleted droplet to be gone, in ms. */
 const DELETION_MS = 60_000;

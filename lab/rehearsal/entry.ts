@@ -17,11 +17,11 @@ export interface Entry {
   readonly secrets: readonly string[];
   /** Whether the rehearsal made up the input `name`. The name then stays the same as long as the resource lives. */
   readonly autoNamed: boolean;
-  /** URNs of the resources that it was made from. They are deleted after it. */
+  /** URNs of the resources that it depends on. They are deleted after it. */
   readonly dependencies: readonly string[];
   /** URN of another resource. If that one is deleted, this one needs no deletion of its own. */
   readonly deletedWith?: string;
-  /** URNs of the resources that its inputs come from, for those inputs whose change replaces it. */
+  /** URNs of the resources that supply those of its inputs whose change replaces it. */
   readonly replacedBy?: readonly string[];
   /** If this value changes, the resource is replaced. */
   readonly replacementTrigger?: string;

@@ -74,7 +74,7 @@ export class Journal {
     return [...this.entries.values()].sort((one, other) => one.seq - other.seq);
   }
 
-  /** Returns the resource that has this URN now, and not one that it has replaced. */
+  /** Returns the current resource with this URN, ignoring those that were replaced. */
   public current(urn: string): Entry | undefined {
     for (const entry of this.entries.values()) if (entry.urn === urn && !entry.replaced) return entry;
     return undefined;
@@ -114,7 +114,7 @@ export class Journal {
     this.append({ provider: this.sealProvider() });
   }
 
-  /** Writes the journal anew and releases the lock. Everything that has turned out to be secret is encrypted now. */
+  /** Rewrites the journal and releases the lock. Values that turned out to be secret only later are now encrypted, too. */
   public close(): void {
     this.compact();
     rmSync(path.join(this.dir, "lock"), { force: true });

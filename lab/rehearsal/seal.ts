@@ -7,7 +7,7 @@ interface Sealed {
   readonly $sealed: string;
 }
 /**
- * The shortest text that is looked for in other values, in characters. A shorter secret (a port, `root`) would make
+ * The minimum length of a secret that is searched for in other values, in characters. A shorter one (a port, `root`) would make
  * every value secret that happens to contain it.
  */
 const TELLING_LENGTH = 16;
@@ -30,7 +30,7 @@ export class Seal {
     return { $sealed: Buffer.concat([nonce, cipher.getAuthTag(), body]).toString("base64") };
   }
 
-  /** Decrypts a value, and returns any other value as it is. @throws Error If the value has another key. */
+  /** Decrypts a value, and returns any other value as it is. @throws Error If it was encrypted with another key. */
   public open(value: unknown): unknown {
     if (!isSealed(value)) return value;
     const bytes = Buffer.from(value.$sealed, "base64");
@@ -52,7 +52,7 @@ function* leaves(value: unknown): Generator<string> {
     for (const inner of Object.values(value)) yield* leaves(inner);
 }
 
-/** The secret texts that are known. They are looked for in values that nobody has declared as secret. */
+/** The known secret strings. Values that nobody has declared as secret are searched for them. */
 export class KnownSecrets {
   private readonly texts = new Set<string>();
 

@@ -81,7 +81,7 @@ export class Stack {
     };
   }
 
-  /** Returns whether a resource that this one is made from has failed. If so, this one is not run. */
+  /** Returns whether a resource that this one depends on has failed. If so, this one is not run. */
   public isBlocked(urn: string, dependencies: readonly string[]): boolean {
     this.registered.add(urn);
     const blocked = dependencies.some(dependency => this.failed.has(dependency));
@@ -110,10 +110,10 @@ export class Stack {
     const triggered = trigger !== undefined && trigger !== (old?.replacementTrigger ?? trigger);
     const decision = decide(handler, old, inputs, forced || triggered);
     const { changed } = decision;
-    // The old resource may have been deleted already, with one that it was made from. This still counts as a
+    // The old resource may have been deleted already, together with one of its dependencies. This still counts as a
     // replacement.
     const op = this.replacedNow.has(wanted.urn) ? "replace" : decision.op;
-    // A new resource gets the inputs that the program says, even those whose changes are ignored.
+    // A new resource gets all its inputs from the program, even those whose changes are ignored.
     if (op === "replace") inputs = wanted.inputs;
     if (op === "replace" && autoNamed) inputs = { ...inputs, name: autoName(wanted.name) };
     if (op === "replace") this.replacedNow.add(wanted.urn);
@@ -161,12 +161,11 @@ export class Stack {
     );
   }
 
-  /** Deletes everything. */
   public async destroy(): Promise<void> {
     await this.remove(this.journal.all());
   }
 
-  /** Reads what still exists. Forgets resources that are gone, and takes over what somebody else has changed. */
+  /** Reads all resources. Forgets those that are gone, and records changes that somebody else has made. */
   public async refresh(): Promise<void> {
     const waiting = this.journal.all();
     const worker = async () => {
@@ -217,7 +216,7 @@ export class Stack {
 
   private async remove(entries: readonly Entry[]): Promise<void> {
     const going = new Set(entries.map(({ urn }) => urn));
-    // The journal has no components. A component goes only when everything goes.
+    // The journal has no components, so a component counts as deleted only if everything is deleted.
     const isAll = entries.length === this.journal.all().length;
     await deleteInOrder(entries, async entry => {
       try {

@@ -34,7 +34,7 @@ export const privateKey: Handler = {
   },
 };
 
-/** Makes an ED25519 key pair. One in 150 pairs of ssh2 1.17 cannot be read, not even by ssh2 itself, so this tries again. */
+/** Makes an ED25519 key pair. It retries, because one in 150 pairs from ssh2 1.17 is unreadable, even for ssh2 itself. */
 function generate(): { private: string; public: string } {
   for (;;) {
     const pair = utils.generateKeyPairSync("ed25519");
