@@ -8,7 +8,7 @@ import { StepFailed, walk } from "./walk";
 /** One cluster's steps. */
 export interface Planned {
   readonly seed: number;
-  /** How many steps the seed was asked for; some may be left out of {@link steps}. */
+  /** How many steps were planned from the seed. Some may be left out of {@link steps}. */
   readonly length: number;
   readonly steps: readonly Numbered[];
 }
@@ -17,11 +17,11 @@ export interface Planned {
 export interface Failure {
   /** How many of its steps were done before. */
   readonly done: number;
-  /** One line: `at step 12, "up": it is another swarm`. */
+  /** One line: `at step 12, "up" failed: it is another swarm`. */
   readonly summary: string;
 }
 
-/** Walks, and says so. Returns what failed. */
+/** Runs a walk and prints each step. Returns the failure, if there is one. */
 export async function attempt(world: World, { seed, steps }: Planned): Promise<Failure | undefined> {
   const numberOf = (done?: number) => (done === undefined ? "" : String(steps[done]?.number ?? ""));
   try {
@@ -44,7 +44,7 @@ export async function attempt(world: World, { seed, steps }: Planned): Promise<F
   }
 }
 
-/** Returns the line that tells most: what a script on a node ended with, or else what the step threw. */
+/** Returns the most useful line of a failure: the last error of a script on a node, or else the first line of the message. */
 export function reasonOf({ step, message }: StepFailed): string {
   const [first = "", ...others] = message.split("\n");
   const last = others.filter(line => /\berror: /.test(line)).at(-1);
@@ -52,9 +52,9 @@ export function reasonOf({ step, message }: StepFailed): string {
 }
 
 /**
- * Looks for a shorter walk that fails, and says how to walk it.
+ * Looks for a shorter walk that fails, and prints the command that repeats it.
  *
- * @param again - The command that walks all of its steps.
+ * @param again - The command that repeats the whole walk.
  */
 export async function shorten(world: World, failed: Planned, again: string, minutes: number): Promise<void> {
   const until = Date.now() + minutes * 60_000;

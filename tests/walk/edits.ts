@@ -16,7 +16,7 @@ function edit(model: Model, text: string, asked: Asked): Step {
 
 const pools = ({ workers }: Asked) => ["manager", ...Object.keys(workers)];
 
-/** How many nodes a pool has. */
+/** Changes the number of nodes in a pool. */
 const scale: Kind = model =>
   pools(model.asked).flatMap(pool => {
     const args = poolOf(model.asked, pool);
@@ -27,7 +27,7 @@ const scale: Kind = model =>
       );
   });
 
-/** A pool more, or one less. */
+/** Adds the pool `db`, or removes it. */
 const addPool: Kind = model => {
   const { db, ...others } = model.asked.workers;
   return [
@@ -37,13 +37,13 @@ const addPool: Kind = model => {
   ];
 };
 
-/** A node goes from the middle of its pool, or numbers that were left out are used again. */
+/** Removes a node from its pool with `skip`, or uses the skipped indices again. */
 const skip: Kind = model =>
   pools(model.asked).flatMap(pool => {
     const { skip: skipped = [], ...args } = poolOf(model.asked, pool);
     if (skipped.length > 0)
       return [edit(model, `pool ${pool} without gaps`, withPool(model.asked, pool, { ...args, skip: [] }))];
-    // The managers stay as many, which takes another number.
+    // The number of managers stays the same, so a manager with a new index takes the place of the skipped one.
     const count = pool === "manager" ? args.count : args.count - 1;
     return nodesOf(model.asked)
       .filter(node => node.pool === pool)
@@ -87,12 +87,12 @@ const ofNode: Kind = model =>
 /** Rotations that are made before nodes join: they need the first manager, a new root CA needs every node. */
 const ROTATIONS = ["workerTokenRotation", "managerTokenRotation", "caRotation"] as const;
 
-/** Returns whether one of them is asked for, and not made yet. */
+/** Returns whether one of these rotations is asked for, and not made yet. */
 export function isRotating({ asked, standing }: Model): boolean {
   return ROTATIONS.some(key => asked.swarm[key] !== standing.swarm[key]);
 }
 
-/** Raises the number of a rotation, which cannot be taken back. A broken cluster is mended first. */
+/** Raises the number of a rotation, which cannot be taken back. There is no such step while the cluster is broken. */
 const rotate: Kind = model => {
   const { asked, troubles } = model;
   if (Object.keys(troubles).length > 0) return [];
@@ -141,7 +141,7 @@ const settings: Kind = model => {
   ];
 };
 
-/** Asks for everything to be put back that was changed by hand. */
+/** Returns the configuration with another `reconcile`, which undoes all changes by hand. */
 export function putBack(asked: Asked): Asked {
   const { swarm } = asked;
   return { ...asked, swarm: { ...swarm, reconcile: String(Number(swarm.reconcile) + 1) } };

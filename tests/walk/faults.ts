@@ -7,7 +7,7 @@ import { isRotating } from "./edits";
 import { hasQuorum, type Model, nodesOf, type PlacedNode, type Trouble, voters } from "./model";
 import type { Kind, Step } from "./step";
 
-/** More at once is no sensible way to treat a cluster. */
+/** The most nodes that are broken at once. More would not be a sensible way to treat a cluster. */
 const MOST_TROUBLES = 2;
 
 function trouble(model: Model, { place }: PlacedNode, what: Trouble): Model {
@@ -15,8 +15,8 @@ function trouble(model: Model, { place }: PlacedNode, what: Trouble): Model {
 }
 
 /**
- * Returns whether something may break. Not after an `up` that was cut short, as nobody knows which nodes there are; and not while
- * a rotation is asked for that needs what may break.
+ * Returns whether another fault is allowed. None is after an interrupted `up`, as nobody knows which nodes exist then, or
+ * while a rotation is pending, as it needs the nodes that might break.
  */
 function mayBreak(model: Model): boolean {
   return (
@@ -141,7 +141,7 @@ const byHand: Kind = model =>
     return steps;
   });
 
-/** The swarm cannot go on: the way out is another generation. */
+/** Deletes so many managers that the quorum is lost. The way out is another generation. */
 const quorumLost: Kind = model => {
   const { all } = voters(model);
   if (!mayBreak(model) || Object.keys(model.troubles).length > 0) return [];
@@ -150,7 +150,7 @@ const quorumLost: Kind = model => {
     next: victims.reduce((before, node) => trouble(before, node, "deleted"), model),
     act: world => lose(world, victims),
   });
-  // Of a locked swarm, one manager cannot go on alone.
+  // With autolock, one manager cannot go on alone.
   const canGoOn = all.length > 2 && !model.standing.swarm.autolock;
   return [step("all managers", all), ...(canGoOn ? [step("all managers but the first", all.slice(1))] : [])];
 };
@@ -184,7 +184,7 @@ async function lose(world: World, nodes: readonly PlacedNode[]): Promise<void> {
   for (const hostname of hostnames) await gone(world, hostname);
 }
 
-/** Runs a command inside a node, which must succeed. */
+/** Runs a command inside a node. The command must succeed. */
 async function inside(world: World, { name }: PlacedNode, command: string): Promise<string> {
   const { code, stdout, stderr } = await world.inside(world.node(name), command);
   assert.equal(code, 0, `"${command}" on ${name}: ${stderr}`);
@@ -198,7 +198,7 @@ async function awake(world: World, node: PlacedNode): Promise<void> {
   });
 }
 
-/** Runs a command on a manager, when the managers agree; not on the one that it is about. */
+/** Waits until the managers agree, and runs a command on one of them other than `about`. */
 async function manage(world: World, model: Model, command: string, about?: PlacedNode): Promise<void> {
   await calm(world, model);
   const manager = voters(model).up.find(({ place }) => place !== about?.place);

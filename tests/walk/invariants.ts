@@ -7,7 +7,7 @@ import { unknownDroplets } from "../e2e/swarm";
 import type { World } from "../e2e/world";
 import { type Asked, type Model, nodesOf, poolOf, withPool } from "./model";
 
-/** The part of the swarm's own object that is looked at. */
+/** The fields of Docker's swarm object that are checked. */
 interface SwarmObject {
   readonly ID: string;
   readonly RootRotationInProgress: boolean;
@@ -19,11 +19,10 @@ interface SwarmObject {
 }
 
 /**
- * Asserts that the cluster is what was asked for, from the managers' side, that the outputs tell the truth, and that the
- * service is served.
+ * Asserts that the managers see the cluster that was asked for, that the outputs match it, and that the service answers.
  *
- * @param model - As it is after the `up`.
- * @param clusterId - That of the swarm before; nothing if a new one was to be made.
+ * @param model - The model after the `up`.
+ * @param clusterId - The swarm's ID before the `up`; undefined if a new swarm was to be made.
  */
 export async function checkCluster(world: World, model: Model, clusterId?: string): Promise<void> {
   world.askedFor = world.config({ ...expected(model) });
@@ -37,12 +36,12 @@ export async function checkCluster(world: World, model: Model, clusterId?: strin
   await checkService(world, expected(model));
 }
 
-/** Removes the droplets that no state knows, as the documentation says after a run that was killed. */
+/** Deletes the droplets that the stack does not know, as the documentation advises after a killed run. */
 export async function removeOrphans(world: World): Promise<void> {
   for (const hostname of await unknownDroplets(world)) await world.lab.deleteDroplet(hostname);
 }
 
-/** Returns the expected nodes: as they were asked for, with the changes by hand that stay. */
+/** Returns the configuration that the cluster should match: the one asked for, plus the drains by hand that stay. */
 function expected({ asked, drained }: Model): Asked {
   return nodesOf(asked)
     .filter(({ place }) => drained.includes(place))
@@ -79,7 +78,7 @@ function checkSettings({ Spec, RootRotationInProgress }: SwarmObject, { swarm }:
   );
 }
 
-/** Checks the outputs that let somebody in. */
+/** Asserts that the join tokens and the unlock key in the outputs are those of the swarm. */
 async function checkKeys(world: World, { swarm }: Asked): Promise<void> {
   const commands = {
     workerToken: "docker swarm join-token --quiet worker",

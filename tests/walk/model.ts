@@ -43,21 +43,21 @@ export interface Asked {
 }
 
 /**
- * The fault of a node until an `up` mends it. `deleted`, `off`: its droplet; `stranger`: the managers do not know its
- * host as a member; `demoted`, `promoted`: by hand.
+ * The fault of a node, until an `up` mends it. `deleted` and `off` are about its droplet. A `stranger` is a host that is no
+ * member of the swarm any more. `demoted` and `promoted` are changes by hand.
  */
 export type Trouble = "deleted" | "off" | "stranger" | "demoted" | "promoted";
 
-/** All that a walk knows. Nodes go by their place: `worker-1`, whatever their revision is. */
+/** All that a walk knows. Nodes are identified by their place, such as `worker-1`, whatever their revision is. */
 export interface Model {
   /** The configuration of the next `up`. */
   readonly asked: Asked;
   /** The configuration of the last `up` that succeeded. */
   readonly standing: Asked;
   readonly troubles: Readonly<Record<string, Trouble>>;
-  /** Drained by hand, which stays until the program says otherwise. */
+  /** The places of nodes that were drained by hand. They stay drained until the program sets their availability again. */
   readonly drained: readonly string[];
-  /** The configurations of the `up`s that have not ended since then. Nobody knows how far they came. */
+  /** The configurations of the `up`s that were cut short since the last successful one. Nobody knows how far they got. */
   readonly unfinished: readonly Asked[];
   /** Whether the API refuses the next droplet. */
   readonly refusing: boolean;
@@ -96,9 +96,9 @@ export const START: Model = {
 
 /** A node that is asked for. */
 export interface PlacedNode {
-  /** In the program: `worker-1-r2`. */
+  /** The name in the program, such as `worker-1-r2`. */
   readonly name: string;
-  /** `worker-1`. */
+  /** The name without the revision, such as `worker-1`. */
   readonly place: string;
   readonly pool: string;
   readonly index: number;
@@ -122,7 +122,7 @@ export function poolOf({ managers, workers }: Asked, pool: string): PoolAsked {
   return found;
 }
 
-/** Returns the configuration with another pool, without the settings for nodes that this pool lacks. */
+/** Returns the configuration with this pool set to `args`, without the settings of nodes that the pool no longer has. */
 export function withPool(asked: Asked, pool: string, args: PoolAsked): Asked {
   const put = (one: PoolAsked) =>
     pool === "manager"
@@ -133,7 +133,7 @@ export function withPool(asked: Asked, pool: string, args: PoolAsked): Asked {
   return put({ ...args, nodes: Object.fromEntries(nodes) });
 }
 
-/** Returns the nodes that take part in the managers' votes, those that are down included, and those that answer. */
+/** Returns the nodes that vote as managers: `all` includes those that are down, and `up` does not. */
 export function voters({ standing, troubles }: Model): {
   readonly all: PlacedNode[];
   readonly up: PlacedNode[];

@@ -1,4 +1,4 @@
-/** A walk is a list of steps by their texts: so it can be written down, shortened and walked again. */
+/** A walk is a list of the texts of its steps, so that it can be printed, shortened and repeated. */
 import * as fc from "fast-check";
 
 import { EDITS } from "./edits";
@@ -31,7 +31,7 @@ export function find(model: Model, text: string): Step | undefined {
   return undefined;
 }
 
-/** Makes a walk of so many steps. The same seed gives the same one. */
+/** Returns a walk of `length` steps. The same seed gives the same walk. */
 export function plan(seed: number, length: number): string[] {
   const [take] = fc.sample(fc.gen(), { seed, numRuns: 1 });
   if (!take) throw new Error("fast-check gave no sample");
@@ -64,7 +64,7 @@ export interface Numbered {
   readonly text: string;
 }
 
-/** Returns the steps that make sense, each after those before it. */
+/** Returns the steps without those that are impossible after the ones before them. */
 export function sensible(steps: readonly Numbered[]): Numbered[] {
   let model = START;
   return steps.filter(({ text }) => {

@@ -1,4 +1,4 @@
-/** Walks at random: `npm run walk -- --steps 500 --seed 1`. */
+/** Runs random walks: `npm run walk -- --steps 500 --seed 1`. */
 import "../../lab/broken-pipe";
 
 import { Command, Option } from "commander";
@@ -63,7 +63,7 @@ async function main(): Promise<void> {
   process.exitCode = run.hasFailed ? 1 : 0;
 }
 
-/** Returns the walks that so many steps come to, each with the next seed. */
+/** Splits the steps into walks, each with the next seed. */
 function planAll({ steps, length, seed, only }: Options): Planned[] {
   const numbers = only?.split(",").map(Number);
   return Array.from({ length: numbers ? 1 : Math.ceil(steps / length) }, (_, i) => {
@@ -77,7 +77,7 @@ function planAll({ steps, length, seed, only }: Options): Planned[] {
 
 const nameOf = ({ seed, steps }: Planned) => `seed ${seed}, ${steps.length} steps`;
 
-/** Walks, unless that was done before. Returns whether to go on with the next seed. */
+/** Runs a walk, unless the results already have it. Returns whether to go on with the next seed. */
 async function walkOne(world: World, one: Planned, run: Run, options: Options): Promise<boolean> {
   const { seed, length } = one;
   const { goOn = false, keep = false, shrinkMinutes } = options;

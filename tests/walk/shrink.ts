@@ -1,9 +1,9 @@
 /**
- * Looks for a shorter list that still fails: first the last items alone, then without each part of what is left. The last
- * item, at which it failed, stays.
+ * Looks for a shorter list that still fails: it tries the last items alone, and then leaves out ever smaller parts. The last
+ * item, at which the list failed, always stays.
  *
  * @param fails - Tries a list, which may take minutes.
- * @param hasTime - Asked before each try.
+ * @param hasTime - Is called before each try, and returns whether there is time for it.
  */
 export async function shrink<Item>(
   items: readonly Item[],

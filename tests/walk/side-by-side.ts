@@ -1,6 +1,6 @@
 /**
- * Hands each worker the next item when it is done with one. If `act` says `false`, or throws, no further item is begun; what
- * others have begun comes to its end first.
+ * Hands each worker the next item when it is done with one. If `act` returns `false` or throws, no further item is started,
+ * but those in progress are finished.
  */
 export async function sideBySide<Item, Worker>(
   items: readonly Item[],

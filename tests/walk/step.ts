@@ -1,17 +1,17 @@
 import type { World } from "../e2e/world";
 import type { Model } from "./model";
 
-/** One thing that somebody does to a cluster, or to what is asked for. */
+/** One action on a cluster, or one edit of its configuration. */
 export interface Step {
-  /** The step in words. It tells the step from the others that a model allows. */
+  /** The step in words. The text is unique among the steps that a model allows. */
   readonly text: string;
-  /** More about how it is done, for who reads along. */
+  /** Details that are printed after the text. */
   readonly how?: string;
   /** The model after the step. */
   readonly next: Model;
-  /** Does it. What only edits the configuration does nothing. */
+  /** Performs the step. A step that only edits the configuration has no `act`. */
   readonly act?: (world: World) => Promise<void>;
 }
 
-/** Steps of one kind that make sense now; none if it is not their time. */
+/** A kind of step: it returns the steps of that kind that the model allows, which may be none. */
 export type Kind = (model: Model) => Step[];

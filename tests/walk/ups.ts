@@ -1,4 +1,4 @@
-/** The steps that run the program: with all edits at once, and with what the documentation says against what broke. */
+/** The steps that run `up`: with all edits at once, and with the documented remedies for the faults. */
 import * as assert from "node:assert/strict";
 
 import { RunFailed } from "../../lab/drivers";
@@ -23,18 +23,17 @@ export function wayOut(model: Model): Way {
   const isInterrupted = unfinished.length > 0;
   let { asked } = model;
   const found = new Set(Object.values(troubles));
-  // First the swarm goes on; which managers it has is changed later.
+  // The swarm has to recover first. Changes to its managers come later.
   if (!hasQuorum(model))
     asked = {
       ...asked,
       managers: standing.managers,
       swarm: { ...asked.swarm, generation: asked.swarm.generation + 1 },
     };
-  // New managers find the swarm by its sound ones that stay, or by the control address, which leads to the first.
+  // New managers find the swarm through a sound manager that stays, or through the control address, which leads to the first.
   else if (isFirstManagerLost(model) && !staysAny(model)) asked = { ...asked, managers: standing.managers };
   const isOutOfStep = found.has("stranger") || found.has("demoted") || found.has("promoted");
-  // Whether the run that was cut short has put back what was drained by hand, or has removed a node that is to stay after
-  // all, nobody knows.
+  // The interrupted run may have undone a drain by hand, or removed a node that is now to stay.
   const mayHaveChanged = isInterrupted && (drained.length > 0 || mayHaveLeft({ ...model, asked }));
   if (isOutOfStep || mayHaveChanged) asked = putBack(asked);
   const wanted = new Set(nodesOf(asked).map(({ name }) => name));
@@ -51,7 +50,7 @@ function isFirstManagerLost({ standing, troubles }: Model): boolean {
   return first !== undefined && troubles[first.place] !== undefined;
 }
 
-/** Returns whether a sound manager is asked for as it stands. */
+/** Returns whether the new configuration keeps at least one sound manager. */
 function staysAny({ asked, standing, troubles }: Model): boolean {
   const wanted = nodesOf(asked).map(({ name }) => name);
   return nodesOf(standing).some(
@@ -88,7 +87,7 @@ export function mended(model: Model, { asked }: Way): Model {
   };
 }
 
-/** Moments to kill `up` at, by the resource that it says something about then; that it looks at it does not count. */
+/** Moments to kill `up` at, each with the resource that its output names then. A refresh of that resource does not count. */
 const MOMENTS = {
   "a droplet is made": "Droplet \\S+",
   "a node joins": "\\S+-join",
@@ -97,7 +96,7 @@ const MOMENTS = {
 };
 const moment = (resource: string) => new RegExp(`^ *[-+~]+ .*${resource} (?!refresh)|^ +${resource}: `, "m");
 
-/** `up`, to its end unless the API refuses it a droplet. */
+/** Runs `up` to its end, unless the API refuses a droplet. */
 export const up: Kind = model => {
   const way = wayOut(model);
   const after = mended(model, way);
@@ -105,7 +104,7 @@ export const up: Kind = model => {
     {
       text: "up",
       how: describe(way, model),
-      // Whether it needs a droplet is not worked out here: it may have come to its end, too.
+      // The model does not know whether this `up` needs a droplet, so it counts as unfinished even if it succeeds.
       next: model.refusing ? unfinished(model, way) : after,
       act: async world => {
         try {
@@ -121,8 +120,8 @@ export const up: Kind = model => {
 };
 
 /**
- * Another generation, though the swarm can go on: then it does so. Where the first manager is to be another host, which
- * has no state of it, no new swarm is made beside it: `up` fails, and the generation is as before.
+ * Raises the generation of a swarm that has its quorum, which leaves the swarm as it is. If the first manager is to be a new
+ * host without the swarm's state, `up` refuses to make a second swarm, and the generation stays as before.
  */
 export const needlessGeneration: Kind = model => {
   if (model.unfinished.length > 0 || model.refusing || !hasQuorum(model)) return [];
@@ -145,9 +144,9 @@ export const needlessGeneration: Kind = model => {
   ];
 };
 
-/** Runs `up`, which must succeed, and looks whether it has told the truth. */
+/** Runs an `up` that must succeed, and checks the cluster afterwards. */
 async function runUp(world: World, model: Model, way: Way): Promise<void> {
-  // Without a manager that has its state there is no way back to the old swarm, nor to its services.
+  // If no manager has the state any more, the old swarm and its services are lost.
   const isNew = voters(model).up.length === 0;
   const clusterId = isNew ? undefined : world.output("clusterId");
   const { changes, log } = await world.up({ ...way.asked }, { refresh: way.refresh, replace: way.replace });
@@ -163,7 +162,7 @@ async function runUp(world: World, model: Model, way: Way): Promise<void> {
   await checkCluster(world, mended(model, way), clusterId);
 }
 
-/** `up` that is killed before its end, or after it if the moment never came. */
+/** Runs `up`, and kills it at one of the moments. If that moment never comes, `up` runs to its end. */
 export const killedUp: Kind = model => {
   const way = wayOut(model);
   if (hasNothingToDo(model)) return [];
@@ -184,12 +183,12 @@ export const killedUp: Kind = model => {
   }));
 };
 
-/** Returns whether an `up` has failed for the droplet that the API refused it. */
+/** Returns whether an `up` failed because the API refused a droplet. */
 function isRefused({ refusing }: Model, error: unknown): boolean {
   return refusing && error instanceof RunFailed && error.log.includes("droplet limit");
 }
 
-/** Returns whether everything stands as it is asked for. What passes by itself, or was drained by hand, is no reason to act. */
+/** Returns whether the cluster is as it is asked for. Faults that pass by themselves and drains by hand do not count. */
 export function hasNothingToDo({ asked, standing, troubles, unfinished }: Model): boolean {
   return (
     unfinished.length === 0 &&

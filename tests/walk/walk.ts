@@ -1,4 +1,4 @@
-/** Walks: does the steps of a list, one after the other, on a cluster of its own. */
+/** Performs the steps of a walk, one after the other, on a cluster of its own. */
 import * as assert from "node:assert/strict";
 
 import { webService } from "../e2e/service";
@@ -15,7 +15,7 @@ export class StepFailed extends Error {
   public override readonly name = "StepFailed";
 
   public constructor(
-    /** How many steps of the list were done before it. All of them, if it failed at the end that every walk has. */
+    /** How many steps of the list were done before it: all of them if one of the closing steps of every walk failed. */
     public readonly done: number,
     public readonly step: string,
     cause: unknown,
@@ -25,10 +25,10 @@ export class StepFailed extends Error {
 }
 
 /**
- * Makes a cluster, walks, lets `up` mend what is broken by then, asks once more, which is to find nothing to do, and
- * destroys all.
+ * Makes a cluster, performs the steps, and runs `up` until everything is mended. One more `up` must find nothing to do. Then
+ * it destroys the cluster.
  *
- * @param steps - All of them make sense, each after those before it.
+ * @param steps - Each must be possible after those before it.
  * @throws StepFailed
  */
 export async function walk(world: World, steps: readonly string[], tell: Tell): Promise<void> {
