@@ -13,7 +13,7 @@ import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
-/** Takes the place of sshd for one connection, and closes it, as an sshd does that restarts. */
+/** A script that takes the place of sshd for one connection, and closes it as a restarting sshd does. */
 const BREAK_NEXT_LOGIN = `systemctl stop ssh.socket ssh.service
   systemd-run --property 'ExecStopPost=systemctl --no-block start ssh' python3 -c 'import socket; socket.create_server(("", 22)).accept()'`;
 const LATE_KEYS = path.resolve(__dirname, "../programs/late-keys.ts");
@@ -29,7 +29,7 @@ export const ACCESS: readonly Scenario[] = [
         name: "me@laptop",
         public_key: publicKey,
       });
-      // DigitalOcean's own words, which docs/troubleshooting.md explains.
+      // This is DigitalOcean's own error, which docs/troubleshooting.md explains.
       const again = await world.upFails({ ...SMALL, ssh: { publicKey, privateKey } });
       assert.match(again, /SSH Key is already in use on your account/);
       const unknown = await world.upFails({ ...SMALL, ssh: { existingKey: 1, privateKey } });
@@ -95,7 +95,7 @@ export const ACCESS: readonly Scenario[] = [
       } finally {
         agent.close();
       }
-      // A running cluster stays as it is, and destroy needs no connection.
+      // With the agent gone again, `up` fails and leaves the running cluster as it is.
       await world.upFails({ ...SMALL, workers: workers(2) }, { env });
       await world.unchanged(SMALL);
     },
@@ -218,7 +218,7 @@ export const ACCESS: readonly Scenario[] = [
   }),
 ];
 
-/** Asserts that a stack of another project gets in the same way. */
+/** Asserts that another project's `SwarmStack` can log in with the same SSH settings. */
 async function deploysAndRemoves(world: World): Promise<void> {
   const app = new AppStack(world);
   await app.up({ services: { one: sleeper() } });

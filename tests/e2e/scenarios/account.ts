@@ -7,7 +7,7 @@ import { managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
 
-/** "An account that is not ours alone": networks, and whatever else two may both want. */
+/** Scenarios about the account: VPCs, and other resources that the cluster shares with its other users. */
 export const ACCOUNT: readonly Scenario[] = [
   {
     name: "in a new account: up, destroy, and nothing is left but the VPC that DigitalOcean made",
@@ -164,13 +164,13 @@ export const ACCOUNT: readonly Scenario[] = [
       const config = { ...SMALL, vpc: {} };
       await world.destroy();
       await world.up(config);
-      // Longer than the provider waits by itself for all of a droplet's deletion, and for a VPC to be empty.
+      // Both take longer than the provider's default timeouts: for the deletion of a droplet, and for a VPC to be empty.
       await world.lab.behave({ removalMs: 50_000, membersMs: 130_000 });
       try {
         await world.destroy();
         assert.deepEqual(await world.lab.leftovers(), []);
         await world.up(SMALL);
-        // Longer than it waits for a droplet's last step, whatever it is told.
+        // This is longer than the provider waits for the last step of a droplet's deletion, whatever its timeouts are.
         await world.lab.behave({ removalMs: 75_000, membersMs: 3000 });
         const log = await world.destroyFails();
         assert.match(log, /timeout while waiting for state|waited 60 s for droplet/);

@@ -72,7 +72,7 @@ async function restored(world: World, storage: Storage, base: object): Promise<v
     assert.equal(await world.onControl("docker service ls --format '{{.Replicas}}'"), "2/2 (max 1 per node)"),
   );
   await world.unchanged(again(storage.key.identity));
-  // It is a swarm like any other: what it began with may be forgotten, and it has backups of its own.
+  // The restored swarm is like any other: `restore` can be removed, and it takes backups of its own.
   const next = { ...config, swarm: { generation: 1 } };
   await world.unchanged(next);
   await backupSince(world, storage);

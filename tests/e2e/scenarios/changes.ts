@@ -8,7 +8,7 @@ import { BASE, managers, workers } from "./configs";
 
 /**
  * Makes a scenario that changes a running cluster, and checks what holds for every change: the same cluster, exactly the
- * expected nodes Ready in their roles, no ghost, quorum always, no failed request, and nothing left to do.
+ * expected nodes Ready in their roles, no other node, no loss of quorum, no failed request, and nothing left to do.
  */
 function change(
   name: string,
@@ -39,12 +39,12 @@ function change(
   };
 }
 
-/** Names of nodes whose ID is not what it was. */
+/** Returns the names of the earlier nodes whose IDs are gone. */
 function touched(world: World, before: World["nodes"]): string[] {
   return before.filter(node => !world.nodes.some(now => now.nodeId === node.nodeId)).map(node => node.name);
 }
 
-/** "A cluster that can be changed": scale, edit, replace. */
+/** Scenarios that scale, edit and replace the nodes of a running cluster. */
 export const CHANGES: readonly Scenario[] = [
   change(
     "scale workers 2 to 5, and down to 2 without one from the middle",
@@ -108,7 +108,7 @@ export const CHANGES: readonly Scenario[] = [
   },
   change(
     "replace the only manager of a one-manager swarm",
-    // The next one finds the swarm through the control address alone: the manager that it was born on is gone.
+    // The second replacement finds the swarm through the control address alone: the manager that initialised it is gone.
     ["r2", "r3"].map(revision => ({ config: { ...BASE, managers: managers(1, { revision }) } })),
     {
       from: { ...BASE, managers: managers(1) },
@@ -132,7 +132,7 @@ async function editedInPlace(world: World): Promise<void> {
     managers: managers(3, edit),
     workers: workers(2, edit),
     dockerVersion: "distribution",
-    // A key that the account does not have: were it sent, the API would refuse it.
+    // The account does not have this key, so the API would refuse it if it were sent.
     ssh: { additionalKeys: ["512190"] },
   };
   const { log, changes } = await world.up(edited);

@@ -26,13 +26,13 @@ async function status(world: World, options?: CommandOptions): Promise<StatusRep
 
 const about = ({ findings }: StatusReport) => findings.map(finding => finding.about);
 
-/** Looking at a cluster, and into it. */
+/** Scenarios of the commands that inspect a cluster or log in to it. */
 export const COMMANDS: readonly Scenario[] = [
   {
     name: "commands: status of a healthy cluster, with a drained node, with a foreign one, with a host that is down",
     async run(world) {
       await world.up(BASE);
-      // A service without room beside a drained node would be found wrong, too.
+      // `status` would also report a service that has no room once a node is drained.
       await world.onControl("docker service ls --quiet | xargs --no-run-if-empty docker service rm");
       await settled(world);
       const healthy = await status(world);
@@ -88,7 +88,7 @@ export const COMMANDS: readonly Scenario[] = [
       assert.equal(other.exitCode, 255);
       assert.match(other.stderr, /Host key verification failed/);
 
-      // ssh takes the home of the account, whatever HOME says.
+      // ssh ignores HOME and uses the user's real home, so a wrapper passes it the configuration.
       const home = path.join(world.dir, "home");
       const env = {
         HOME: home,
@@ -193,7 +193,7 @@ export const CHANGING_COMMANDS: readonly Scenario[] = [
           JSON.stringify(findings),
         );
       });
-      // An edit that the managers have to make.
+      // This edit needs the managers.
       const edited = { ...config, workers: workers(2, { labels: { tier: "api" } }) };
       assert.match(await world.upFails(edited), /is locked: unlock it with 'docker swarm unlock'/);
       const { exitCode, stdout, stderr } = await swarm(world, ["unlock"]);

@@ -1,9 +1,8 @@
 /** Configurations that the scenarios move between. */
 
-/** Managers. */
 export const managers = (count: number, more: object = {}) => ({ count, ...more });
 
-/** One pool of workers, with a label. */
+/** Returns one pool of workers, with a label. */
 export const workers = (count: number, more: object = {}) => ({
   worker: { count, labels: { tier: "web" }, ...more },
 });

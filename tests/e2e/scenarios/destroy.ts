@@ -9,7 +9,7 @@ import { BASE, managers, workers } from "./configs";
 
 const PROTECTED = path.resolve(__dirname, "../programs/protected.ts");
 
-/** Removes everything, and asserts that nothing is left and that no host was asked. */
+/** Makes a scenario that destroys a cluster, and asserts that nothing is left and that no SSH connection was opened. */
 function destroy(name: string, prepare: (world: World) => Promise<void>, refresh = false): Scenario {
   return {
     name,

@@ -9,7 +9,7 @@ import { serves } from "../service";
 import { settled } from "../swarm";
 import { BASE, workers } from "./configs";
 
-/** In the order of docs/troubleshooting.md. */
+/** All disasters, in the order of docs/troubleshooting.md. */
 export const DISASTERS: readonly Disaster[] = [...LOST_MANAGERS, ...CERTIFICATES];
 
 /** Makes a scenario of a disaster: the documented steps must bring the cluster back, with only the expected losses. */
@@ -31,7 +31,7 @@ function survived(disaster: Disaster): Scenario {
       const lost = await lostOf(world, kept);
       assert.deepEqual(lost, disaster.lost ?? []);
       if (!lost.includes("services")) await serves(world);
-      // The swarm is one like any other.
+      // The recovered swarm can grow like any other.
       const grown = { ...next, workers: workers(3) };
       await world.up(grown);
       await settled(world);

@@ -31,7 +31,7 @@ export const DOCS: readonly Scenario[] = [
   EXISTING_SWARM,
 ];
 
-/** Gives a droplet the image that the README runs: it has busybox, and reaches no registry. */
+/** Gives a droplet a stand-in for the README's image, made from busybox, because droplets reach no registry. */
 async function makeWebServer(world: World, hostname: string): Promise<void> {
   const change = `--change 'CMD ["sh", "-c", "echo Welcome >index.html && httpd -f -p 80"]' --change 'STOPSIGNAL SIGKILL'`;
   const command = `docker commit ${change} "$(docker create lab/workload:1)" nginx:alpine`;

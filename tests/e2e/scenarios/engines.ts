@@ -14,10 +14,10 @@ import { managers, workers } from "./configs";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;
 
-/** The engines of manager 0, 1 and 2, and of the workers. */
+/** The engine series of nodes 0, 1 and 2 of each pool. */
 const SERIES = ["20.10", "26.1", "28.5"];
 
-/** One cluster, on all the engines that people have. */
+/** One cluster with a mix of old and new engines. */
 export const ENGINES: readonly Scenario[] = [
   lastOfItsCluster({
     name: `engines: the cluster formed, its first manager replaced, scaled, its Docker API on, on ${SERIES.join(", ")}, mixed`,
@@ -33,7 +33,7 @@ export const ENGINES: readonly Scenario[] = [
         managers: managers(3, { nodes: nodes(3) }),
         workers: workers(workerCount, { nodes: nodes(workerCount) }),
       });
-      // Nodes that are there keep their images.
+      // Existing nodes would keep their images.
       await world.destroy();
       const { log } = await world.up(pools(2));
       assert.match(log, /warning: it has Docker [\d.]+.*, and this manager/);

@@ -17,7 +17,7 @@ import { managers, workers } from "./configs";
 
 const DOMAIN = "example.org";
 
-/** The values that a reader puts in place of some words. */
+/** The values that a reader puts in place of the READMEs' placeholders. */
 const OWN = { "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" };
 
 /** The projects of `examples/`, as their READMEs say. */
@@ -102,7 +102,7 @@ export const EXAMPLES: readonly Scenario[] = [
         );
         assert.deepEqual(await images(world), second);
 
-        // An edit of a config, which a swarm cannot change.
+        // This edits a config, which a swarm cannot change in place.
         await app.shell(`pulumi config set --path variables.IMAGE ${registry}/web:2`);
         await app.shell("echo '<p>Edited.</p>' >stack/index.html && pulumi up");
         const pages = await Promise.all(world.nodes.map(({ publicAddress }) => pageOf(publicAddress)));
@@ -130,7 +130,7 @@ export const EXAMPLES: readonly Scenario[] = [
           ...OWN,
           "YOUR.DOMAIN": DOMAIN,
           "pulumi up": `pulumi up\nopenssl s_client -connect "$(pulumi stack output address):443" </dev/null | openssl x509 -out ${root}`,
-          // Names of the lab mean nothing on this machine.
+          // This machine cannot resolve the lab's domains.
           "curl ": `curl --cacert ${root} --connect-to "::$(pulumi stack output address):" `,
         });
         assert.match(said, /^[0-9a-f]{12}$/m);
@@ -139,7 +139,7 @@ export const EXAMPLES: readonly Scenario[] = [
         assert.equal(await project.shell(plain), `https://hello.${DOMAIN}/`);
 
         const ca = await readFile(root);
-        // Like a browser, the client asks only once.
+        // Like a browser, the client does not retry a request.
         const count = { asked: 0, answered: 0 };
         const requests = poll(200, async () => {
           count.asked++;
@@ -213,7 +213,7 @@ function page(of: https.RequestOptions & { readonly servername: string }): Promi
   });
 }
 
-/** Returns a node's page; an empty text if nothing answers. */
+/** Returns a node's page, or an empty string if nothing answers. */
 async function pageOf(address: string): Promise<string> {
   return fetch(`http://${address}/`).then(
     answer => answer.text(),
@@ -237,7 +237,7 @@ async function dropletsOf(world: World): Promise<Record<string, number[]>> {
   return ids;
 }
 
-/** Asks the database as somebody who is on its node. */
+/** Runs a query in the database's container on its node. */
 async function query(world: World, hostname: unknown, sql: string): Promise<string> {
   const container = "$(docker ps --quiet --filter name=database_postgres)";
   const command = `docker exec ${container} psql -U postgres -At -v ON_ERROR_STOP=1 -c "${sql}"`;

@@ -56,7 +56,7 @@ export const EXISTING_SWARM: Scenario = {
     assert.deepEqual(await look(), before);
     assert.equal(owner.output("clusterId"), before.cluster);
     await owner.unchanged(config);
-    // One that is taken off the list leaves, as those of a cluster that was made here.
+    // A host that is taken off the list leaves the swarm, like a node of a cluster that the program made.
     await owner.up({ ...config, hosts: hosts.slice(0, 2) });
     assert.deepEqual(
       (await look()).nodes,
@@ -65,7 +65,7 @@ export const EXISTING_SWARM: Scenario = {
     await owner.destroy();
     assert.equal((await look()).nodes.length, 2);
 
-    // A host is new to the managers of a second swarm, whatever it was told to remember of the first.
+    // The hosts can form a second swarm, whatever they still have from the first one.
     await existing.runOnAll("docker swarm leave --force");
     await owner.up(config);
     assert.notEqual(owner.output("clusterId"), before.cluster);
@@ -85,7 +85,7 @@ async function programOf(world: World): Promise<string> {
   return file;
 }
 
-/** Droplets, `docker swarm init` on the first, and `docker swarm join` on the others. */
+/** Creates droplets, and runs `docker swarm init` on the first and `docker swarm join` on the others. */
 async function makeByHand(world: World): Promise<Existing> {
   const pair = generatePrivateKey("ed25519");
   const privateKey = pair.toString("openssh");

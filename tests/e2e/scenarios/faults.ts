@@ -6,7 +6,7 @@ import type { OutputNode, World } from "../world";
 import { BASE, managers, workers } from "./configs";
 import { faulty } from "./faulty";
 
-/** "A cluster that can be changed": what breaks is mended by the next `up`. */
+/** Scenarios in which something breaks, and the next `up` mends it. */
 export const FAULTS: readonly Scenario[] = [
   faulty(
     "the first manager's droplet deleted behind Pulumi's back, then up --refresh",
@@ -97,7 +97,7 @@ export const FAULTS: readonly Scenario[] = [
   faulty("a node whose SSH never answers: a bounded wait, then an error that names the node", async world => {
     const firewall = { sshFrom: ["192.0.2.1/32"], publish: ["80/tcp", "443/tcp"] };
     const log = await world.upFails({ ...BASE, firewall, workers: workers(3), timeouts: { ssh: 30 } });
-    // The provider dials as often as fits into these seconds, and ten times more.
+    // The provider dials as often as fits into `timeouts.ssh`, and makes ten more attempts.
     assert.match(log, /swarm-worker-2-scripts[^]*after 14 failed attempts/);
     assert.match(log, /nobody answers SSH at [\d.]+:22, .* firewall\.sshFrom lets in 192\.0\.2\.1\/32/);
     await world.up(BASE);

@@ -4,7 +4,7 @@ import { settled, wellFormed } from "../swarm";
 import type { World } from "../world";
 import { BASE } from "./configs";
 
-/** Brings the base cluster up under load, lets `act` break and mend it, and asserts what holds for every scenario. */
+/** Makes a scenario in which `act` breaks and mends a cluster under load, followed by the checks that all such scenarios share. */
 export function faulty(
   name: string,
   act: (world: World) => Promise<Readonly<Record<string, unknown>> | undefined>,
@@ -22,7 +22,7 @@ export function faulty(
       const clusterId = world.output("clusterId");
       const load = await underLoad(world, options.elections);
       const config = (await act(world)) ?? from;
-      // If the leader broke, the others find a new one, and nodes report to it again: the engine's time, not ours.
+      // If the leader broke, the engines need time to elect another one and report to it. `up` has no part in that.
       await settled(world);
       await wellFormed(world, clusterId);
       await load.check();

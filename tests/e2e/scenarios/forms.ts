@@ -5,7 +5,7 @@ import type { Scenario } from "../scenario";
 import { findSecrets } from "../secrets";
 import { wellFormed } from "../swarm";
 
-/** "A real Swarm from one command." */
+/** Scenarios of a cluster's life, from the first `up` to `destroy`. */
 export const FORMS: readonly Scenario[] = [
   {
     name: "a cluster forms: every node Ready in its role, with its labels",
@@ -31,7 +31,7 @@ export const FORMS: readonly Scenario[] = [
     async run(world) {
       const { changes } = await world.driver.refresh();
       assert.deepEqual({ ...changes, same: 0 }, { create: 0, update: 0, replace: 0, delete: 0, same: 0 });
-      // It takes the contents of folders and files from the state.
+      // A refresh takes the copied files and folders from the state, which must not make the next `up` change anything.
       await world.unchanged();
     },
   },

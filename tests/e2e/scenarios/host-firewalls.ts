@@ -21,7 +21,7 @@ const FIREWALLS = [
   },
 ];
 
-/** The first boot of each worker. Others hold apt's locks then. */
+/** The script for each worker's first boot. It retries, because other processes hold apt's locks at that time. */
 const CLOUD_INIT = `#!/bin/bash -e
 turn_on() { until apt-get update && apt-get install --yes "$1"; do sleep 1; done; }
 case $HOSTNAME in
@@ -29,7 +29,7 @@ ${FIREWALLS.map(({ program, on }, i) => `*-worker-${i}-*) turn_on ${program}; ${
 esac
 `;
 
-/** A node whose own firewall keeps members out is named, with what closes it. */
+/** `up` names a node whose own firewall keeps members out, and that firewall. */
 export const HOST_FIREWALLS: readonly Scenario[] = [
   lastOfItsCluster({
     name: "stock: new nodes with ufw and firewalld on are named, with their closed ports; opened, the next up goes on",

@@ -8,7 +8,7 @@ import { managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
 
-/** DigitalOcean's projects, in which an account's things are sorted. */
+/** The scenario about DigitalOcean's projects, which group an account's resources. */
 export const PROJECT_OF_DROPLETS: Scenario = {
   name: "droplets are put into a project with the reserved IP, move to another one, and go from it when they are deleted",
   async run(world) {
@@ -46,7 +46,7 @@ async function create(world: World, name: string): Promise<string> {
   return (await ask<{ project: { id: string } }>(world, "POST", "projects", body)).project.id;
 }
 
-/** Returns a project's resources, by DigitalOcean's names. */
+/** Returns the URNs of a project's resources. */
 async function inside(world: World, project: string): Promise<string[]> {
   const path = `projects/${project}/resources?per_page=200`;
   const { resources } = await ask<{ resources: { urn: string }[] }>(world, "GET", path);

@@ -52,7 +52,7 @@ export const HOSTS: readonly Scenario[] = [
 ];
 
 async function features(world: World): Promise<void> {
-  // A node that is there would keep what it has.
+  // An existing node would keep its features.
   await world.destroy();
   const config = { ...SMALL, workers: workers(1, FEATURES) };
   await world.up(config);
@@ -74,7 +74,7 @@ async function features(world: World): Promise<void> {
   await world.unchanged(SMALL);
 }
 
-/** Returns a droplet as the account's API has it, with the features that are asked for. */
+/** Returns the id of a node's droplet, and those of `FEATURES` that the API lists for it. */
 async function apiOf(world: World, node: OutputNode): Promise<{ id: number; features: string[] }> {
   const { droplets } = await ask<{ droplets: { id: number; name: string; features: string[] }[] }>(
     world,
@@ -154,7 +154,7 @@ async function rotated(world: World): Promise<void> {
   }
 }
 
-/** The file is as if the image had it: it is there before the engine starts. */
+/** A cloud-config that writes daemon.json before the engine starts, as if the image had it. */
 const CLOUD_INIT = `#cloud-config
 write_files:
   - path: /etc/docker/daemon.json

@@ -76,7 +76,7 @@ async function followsTag(world: World, registry: string): Promise<void> {
 
 const onWorker = (world: World, script: string) => must(world, world.node("worker-0"), `set -e; ${script}`);
 
-/** Returns the worker's images after a cleanup that finds the unused ones so many days old. */
+/** Returns the worker's images after a cleanup for which the unused ones have been unused for `days` days. */
 async function imagesAfter(world: World, days: number): Promise<string[]> {
   const listed = await onWorker(
     world,

@@ -45,15 +45,15 @@ import { VOLUMES } from "./volumes";
 import { WALKS } from "./walks";
 import { WORSE_OFF } from "./worse-off";
 
-/** Some scenarios at a time, for several labs to share them. */
+/** Splits scenarios into groups of `size`, so that several labs can share them. */
 const inParts = (scenarios: readonly Scenario[], size: number) =>
   Array.from({ length: Math.ceil(scenarios.length / size) }, (_, i) =>
     scenarios.slice(i * size, (i + 1) * size),
   );
 
 /**
- * Scenarios that run in this order: each starts from whatever cluster the one before left. The groups that take longest come
- * first, so that no lab is left alone with one at the end; but the first of all begins with nothing.
+ * The groups of scenarios. Those of a group run in order, each from the cluster that the previous one left. The longest groups
+ * come first, so that no lab is still busy with one at the end. `FORMS` is the very first, as it must start with no cluster.
  */
 export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,

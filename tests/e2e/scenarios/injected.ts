@@ -6,7 +6,7 @@ import { noOverlay } from "../faults/overlay";
 import type { Scenario } from "../scenario";
 import { struck } from "./struck";
 
-/** They strike the first manager, which leads the swarm and does the work of `up`, or say whom else. */
+/** The faults. Unless they name another target, they strike the first manager, which leads the swarm and does the work of `up`. */
 export const INJECTED: readonly Fault[] = [
   {
     name: "the leader's engine is killed (SIGKILL) while a node joins",
@@ -29,7 +29,7 @@ export const INJECTED: readonly Fault[] = [
     name: "the leader is powered off",
     meanwhile: "a worker joins",
     inject: powerOff,
-    // The worker joins through another manager; its labels are the first one's to give.
+    // The worker joins through another manager, but only the first manager sets its labels.
     ends: /after \d+ failed attempts: dial tcp [\d.]+:22/,
   },
   {
@@ -102,5 +102,5 @@ export const INJECTED: readonly Fault[] = [
   },
 ];
 
-/** "A cluster that can be changed", whatever else happens at that time. Any of them can follow any other. */
+/** Scenarios that change a cluster during a fault. They can run in any order. */
 export const STRUCK: readonly Scenario[] = INJECTED.map(struck);

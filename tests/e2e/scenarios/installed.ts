@@ -9,7 +9,7 @@ import type { World } from "../world";
 
 const ROOT = path.resolve(__dirname, "../../..");
 
-/** The ways to install the package. The one from git has the last commit. */
+/** The ways to install the package. An installation from git has the last commit, without uncommitted edits. */
 const SOURCES: Readonly<Record<string, (world: World) => Promise<string>>> = {
   "the packed file": async ({ dir }) => {
     await mkdir(dir, { recursive: true });
@@ -21,7 +21,7 @@ const IN_JAVASCRIPT = `const { SwarmCluster } = require("@pulumi/digitalocean-sw
 const args = { region: "fra1", managers: { count: 1 }, firewall: { sshFrom: ["198.18.0.0/15"] } };
 exports.clusterId = new SwarmCluster("swarm", args).clusterId;`;
 
-/** "Installed anywhere": empty projects outside the clone. */
+/** Scenarios that install the package into empty projects outside the clone. */
 export const INSTALLED: readonly Scenario[] = [
   ...Object.entries(SOURCES).map(([source, find]): Scenario => ({
     name: `installed: the template makes a cluster with the package from ${source}`,

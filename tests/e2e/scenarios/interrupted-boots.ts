@@ -20,7 +20,7 @@ const STRIKES = {
     inside(world, hostname, "pkill --signal KILL --full /usr/local/sbin/digitalocean-swarm-prepare"),
 } as const;
 
-/** Bash that succeeds when a first boot has come so far. */
+/** Bash commands, each of which succeeds once a first boot has reached that step. */
 const STEP = {
   cloudInit: "test -e /var/lib/cloud/instance/user-data.txt",
   files: "test -e /usr/local/sbin/digitalocean-swarm-daemon",
@@ -39,7 +39,7 @@ const STEP = {
   ),
 } as Readonly<Record<string, string>>;
 
-/** `up` is green only if every host is whole, and a host whose first boot was interrupted becomes so by itself. */
+/** `up` succeeds only if every host is fully prepared. A host whose first boot was interrupted finishes that by itself. */
 export const INTERRUPTED_BOOTS: readonly Scenario[] = [
   scenario("an image with an engine", {
     "power cut": ["cloudInit", "files", "own", "settings", "guard", "engine", "joins"],

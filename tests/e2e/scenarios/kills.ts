@@ -13,7 +13,7 @@ import { faulty } from "./faulty";
 
 const GROWN = { ...BASE, workers: workers(3) };
 
-/** "A cluster that can be changed": whenever `up` is killed, the next one goes on. */
+/** Scenarios in which `up` is killed at some moment, and the next one goes on. */
 export const KILLS: readonly Scenario[] = [
   faulty("up killed during droplet creation, then up again; the lost droplet is named", async world => {
     const known = world.nodes.length;
@@ -44,14 +44,14 @@ export const KILLS: readonly Scenario[] = [
   faulty("up killed during promote, then up again", async world => {
     const grown = { managers: managers(5), workers: workers(2) };
     await killedWhen(world, grown, said => said.includes("swarm-manager-reconcile"));
-    // The state itself is written at once, what a backend of files keeps beside it is not.
+    // The file backend writes the state atomically, but not the attributes beside it: a kill may leave that file empty.
     assert.ok(world.driver instanceof CliDriver);
     await truncate(`${world.driver.stateFile}.attrs`);
     return goesOn(world, grown);
   }),
 ];
 
-/** Ends `up` with SIGKILL at a moment. */
+/** Runs `up`, and kills it with SIGKILL as soon as `moment` returns true. */
 async function killedWhen(
   world: World,
   config: Readonly<Record<string, unknown>>,

@@ -79,7 +79,7 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
       await ask(world, "POST", "domains", { name: "example.org" });
       await ask(world, "POST", "domains/example.org/records", { type: "A", name: "www", data: ip });
       await says(world, "two", "getent ahostsv4 www.example.org | awk '{ print $1; exit }'", ip);
-      // In a container, too, whose names go through the droplet's engine.
+      // The name also resolves in a container, whose DNS queries go through the droplet's engine.
       await says(
         world,
         "two",

@@ -25,7 +25,7 @@ const EVERYTHING = {
   },
 };
 
-/** "Nothing dials a host that is gone": `up --refresh` is all that it takes each time. */
+/** Scenarios in which hosts are lost. Nothing dials them, and `up --refresh` is enough to replace each. */
 export const LOST_HOSTS: readonly Scenario[] = [
   {
     name: "lost hosts, with all that has Commands: the new ones get the addresses of the lost ones, or fresh ones",
@@ -52,7 +52,7 @@ export const LOST_HOSTS: readonly Scenario[] = [
   },
 ];
 
-/** The other half: what is changed while a host is gone. */
+/** Scenarios that change the configuration while a host is gone. */
 export const LOST_WHILE_CHANGING: readonly Scenario[] = [
   {
     name: "a lost manager, and in the same up the Docker API is turned on, then off",

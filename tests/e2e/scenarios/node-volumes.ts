@@ -5,13 +5,13 @@ import { gone, settled } from "../swarm";
 import type { World } from "../world";
 
 const BOTH = "a pool's nodes have volumes:";
-/** One manager, and nodes that keep data. */
+/** Returns a configuration with one manager, and a pool whose node has a volume. */
 const cluster = (db: object) => ({
   managers: { count: 1 },
   workers: { db: { count: 1, volumes: { data: { size: 1 } }, ...db } },
 });
 
-/** "The data on a node's volume outlives its droplet." */
+/** The data on a node's volume outlives its droplet. */
 export const NODE_VOLUMES: readonly Scenario[] = [
   {
     name: `${BOTH} a replaced node gets its own back before it takes tasks, and goes on where it was`,
@@ -24,7 +24,7 @@ export const NODE_VOLUMES: readonly Scenario[] = [
       );
       let pages = await diary(world, 3);
 
-      // Nobody asks for it to be written to the disk: shutting down is to do that.
+      // There is no `sync` here: the shutdown must write the data to the disk.
       const old = await written(world, "by revision");
       const { changes } = await world.up(cluster({ revision: "r2" }));
       assert.equal(changes.delete, 0, "the volume, the node and its droplet are replaced, not removed");
@@ -33,14 +33,14 @@ export const NODE_VOLUMES: readonly Scenario[] = [
       pages = await diary(world, pages + 2);
       await world.unchanged(cluster({ revision: "r2" }));
 
-      // Larger: the file system follows with the next droplet.
+      // The volume gets larger, and its file system grows with the next droplet.
       const larger = { revision: "r3", volumes: { data: { size: 2 } } };
       await world.up(cluster(larger));
       const size = await inside(world, "stat --file-system --format '%b %S' /mnt/data");
       const [blocks = 0, bytes = 0] = size.split(" ").map(Number);
       assert.ok(blocks * bytes > 1.5 * 2 ** 30, `the file system has ${blocks} blocks of ${bytes} bytes`);
 
-      // A droplet that is gone has written what it was told to write.
+      // A deleted droplet does not shut down, so only data that was synced is sure to be kept.
       const lost = await written(world, "by hand", "sync");
       await world.lab.deleteDroplet(lost);
       await gone(world, lost);
@@ -97,7 +97,7 @@ async function kept(world: World, text: string): Promise<void> {
   assert.equal(await inside(world, "mountpoint --quiet /mnt/data && cat /mnt/data/note"), text);
 }
 
-/** Waits until the service has written so many lines in all its life, and returns how many there are. */
+/** Waits until the service's file has at least `lines` lines, and returns how many it has. */
 async function diary(world: World, lines: number): Promise<number> {
   let count = 0;
   await world.eventually(60, `${lines} lines in the diary`, async () => {

@@ -6,7 +6,7 @@ import { lastOfItsCluster, type Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import { managers, workers } from "./configs";
 
-/** The image that a command makes. */
+/** The scenario of the command `image`. */
 export const PREPARED_IMAGE: readonly Scenario[] = [
   lastOfItsCluster({
     name: "commands: image makes an image with an engine, and leaves nothing else; its droplets install nothing",
@@ -34,7 +34,7 @@ export const PREPARED_IMAGE: readonly Scenario[] = [
         assert.deepEqual((await world.lab.leftovers()).sort(), [...before, `snapshot ${name}`].sort()),
       );
 
-      // Nodes that are there keep their images.
+      // Existing nodes would keep their images.
       await world.destroy();
       const config = {
         managers: managers(1, { image: id }),

@@ -8,7 +8,7 @@ import { UserProject } from "../project";
 import { type Scenario, Skipped } from "../scenario";
 import type { OutputNode, World } from "../world";
 
-/** "A component that people build on": projects of people's own, outside the repository. */
+/** Scenarios with users' own projects, outside the repository. */
 export const PROJECTS: readonly Scenario[] = [
   ...["yaml", "python"].map((language): Scenario => ({
     name: `a project in ${{ yaml: "YAML", python: "Python" }[language]} adds the component and brings up a cluster with a page`,

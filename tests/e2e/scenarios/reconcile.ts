@@ -10,7 +10,7 @@ import { faulty } from "./faulty";
 const GROWN = { managers: managers(3), workers: workers(3) };
 const reconciled = (value: string) => ({ ...GROWN, swarm: { reconcile: value } });
 
-/** Takes a manager out of the managers, and waits until it is out. */
+/** Demotes a manager, and waits until it is no manager any more. */
 async function demoted(world: World, name: string): Promise<void> {
   const by = world.node(name === "manager-0" ? "manager-1" : "manager-0");
   const { nodeId } = world.node(name);
@@ -24,7 +24,7 @@ async function demoted(world: World, name: string): Promise<void> {
   });
 }
 
-/** "A green `up` tells the truth": what was done by hand is put back by another value of `swarm.reconcile`. */
+/** Scenarios in which another value of `swarm.reconcile` undoes changes by hand. */
 export const RECONCILE: readonly Scenario[] = [
   faulty(
     "a worker removed by hand with `docker node rm --force`: its host joins again with another `reconcile`",
@@ -100,7 +100,7 @@ export const RECONCILE: readonly Scenario[] = [
       const off = world.node("manager-2");
       await must(world, off, "systemctl stop docker.socket docker.service");
       const log = await world.upFails({ ...GROWN, swarm: { autolock: true }, timeouts: { boot: 60 } });
-      // Its state in the swarm follows some seconds after it is out of reach.
+      // The swarm shows a node as down only some seconds after it has become unreachable.
       assert.match(
         log,
         /manager-2: error: is (down in the swarm, not ready|not reachable by the other managers)/,

@@ -16,10 +16,10 @@ async function engines(world: World): Promise<string[]> {
   return [...new Set((await members(world)).map(({ version }) => version.replace(/[^\d.].*$/, "")))];
 }
 
-/** Has apt prefer one version of containerd.io. */
+/** The file that pins containerd.io to one version for apt. */
 const PIN = "/etc/apt/preferences.d/containerd";
 
-/** A containerd.io: the package's version, and that of the containerd in it. */
+/** The version of a containerd.io package, and that of the containerd in it. */
 interface Runtime {
   readonly version: string;
   readonly runs: string;
@@ -46,7 +46,7 @@ const LOCKS = [
   { file: "/run/unattended-upgrades.lock", says: "Lock file is already taken" },
   { file: "/var/lib/dpkg/lock-frontend", says: "Cache lock can not be acquired" },
 ];
-/** Holds them all, each until somebody has met it. */
+/** A Python program that holds all these locks, each until the update's log shows its message. */
 const HOLDER = `
 import fcntl, pathlib, time
 log = pathlib.Path("/var/log/digitalocean-swarm-update.log")
@@ -70,7 +70,7 @@ async function atWork(world: World): Promise<void> {
   );
 }
 
-/** "A new engine, a reboot, and nobody notices." */
+/** Scenarios in which running nodes get new engines, settings, updates and reboots. */
 export const ROLLOUTS: readonly Scenario[] = [
   lastOfItsCluster({
     name: "rollout: a new engine goes through a cluster under load, twice, and no request fails",
@@ -82,12 +82,12 @@ export const ROLLOUTS: readonly Scenario[] = [
         dockerVersion,
         dockerMirror: world.lab.dockerMirror,
       });
-      // Nodes that are there keep their images.
+      // Existing nodes would keep their images.
       await world.destroy();
       await world.up(config(oldest));
       const before = await wellFormed(world);
       const clusterId = world.output("clusterId");
-      // Each manager that leads is restarted.
+      // Every manager is restarted, and each restart of a leader costs an election.
       const load = await underLoad(world, 6);
       for (const version of [middle, newest]) {
         await world.up(config(version));
@@ -101,7 +101,7 @@ export const ROLLOUTS: readonly Scenario[] = [
       const older = await world.upFails(config(middle));
       assert.match(older, /manager-0: error: has Docker .*, and dockerVersion asks for/);
       assert.deepEqual(await engines(world), [newest]);
-      // Taking it back is a change, too, which finds nothing to do.
+      // Going back to the running version is a change, too, but the rollout finds nothing to do.
       await world.up(config(newest));
       assert.deepEqual(await engines(world), [newest]);
       await world.unchanged(config(newest));
@@ -166,14 +166,14 @@ export const ROLLOUTS: readonly Scenario[] = [
       const clusterId = world.output("clusterId");
       for (const node of world.nodes) assert.deepEqual(await runtimeOf(world, node), older);
       const load = await underLoad(world, 3, "global");
-      // worker-1 is in a batch of its own only now.
+      // worker-1 gets a batch of its own only through the smaller `parallel` of this `up`.
       const asking = ["manager-0", "manager-2", "worker-1"];
       // A reboot empties /run.
       for (const node of world.nodes) await must(world, node, `touch /run/since-boot; rm ${PIN}`);
       for (const name of asking) await must(world, world.node(name), "touch /run/reboot-required");
       // An image may have Docker's packages without the repository that they are from.
       await must(world, world.node("worker-0"), "rm /etc/apt/sources.list.d/docker.list");
-      // apt itself is content with old lists.
+      // By default, apt would ignore this failure and go on with its old lists.
       await world.lab.setFault({ method: "GET", path: "^/linux/debian/dists/", status: 503, times: 12 });
       const { log } = await world.up(after);
       assert.match(log, /manager-0: installing security updates, waiting: E: Failed to fetch .* 503/);

@@ -124,7 +124,7 @@ async function overOverlay(world: World, from: OutputNode, to: OutputNode): Prom
 async function encrypted(world: World): Promise<void> {
   await world.up(await secured(world));
   const [from, to] = [world.node("worker-0"), world.node("worker-1")];
-  // A key of nobody's, between documentation addresses: it only shows whether the kernel has ESP.
+  // This dummy key between documentation addresses only shows whether the kernel has ESP.
   const state = "src 192.0.2.1 dst 192.0.2.2 proto esp spi 0x1000";
   const add = `ip xfrm state add ${state} mode transport aead 'rfc4106(gcm(aes))' 0x$(printf '%040d' 0) 128`;
   const { code, stderr } = await world.inside(from, `${add} && ip xfrm state delete ${state}`);

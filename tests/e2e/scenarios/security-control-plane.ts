@@ -10,7 +10,7 @@ import { BASE, workers } from "./configs";
 
 const CERTIFICATES = "/var/lib/docker/swarm/certificates";
 
-/** "Control plane": certificates, the root CA, locked managers, and what a node holds. */
+/** Scenarios about the control plane: certificates, the root CA, locked managers, and the secrets on a node's disk. */
 export const CONTROL_PLANE: readonly Scenario[] = [
   {
     name: "security: autolock: a restarted manager is locked until it gets the unlock key, also after a rotation",
@@ -103,7 +103,7 @@ async function caRotation(world: World): Promise<void> {
   const old = { worker: world.output("workerToken"), manager: world.output("managerToken") };
   const oldRoot = await rootOf(world, world.node("manager-0"));
   const load = await underLoad(world);
-  // Certificates that are there stay as long as they were made for; the new root's are new.
+  // Existing certificates keep their lifetime. Only those that the new root CA issues get the shorter one.
   await world.up({ ...BASE, swarm: { certificateDays: 7 } });
   const config = { ...BASE, swarm: { caRotation: 1, certificateDays: 7 } };
   await world.up(config);
@@ -189,7 +189,7 @@ async function atRest(world: World): Promise<void> {
       },
     );
   }
-  // This proves that the search works: it finds the Raft logs on a manager.
+  // The search proves something only if there are Raft logs, and if it finds a planted secret.
   const logs = await world.inside(world.node("manager-0"), "cat /var/lib/docker/swarm/raft/*/* | wc -c");
   assert.ok(Number(logs.stdout) > 1000, "there are no Raft logs");
   const planted = await world.inside(

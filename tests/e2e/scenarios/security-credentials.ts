@@ -10,7 +10,7 @@ import { tryLogin } from "../security/login";
 import { settled, wellFormed } from "../swarm";
 import type { OutputNode, World } from "../world";
 
-/** Which credential opens what. */
+/** Scenarios about SSH keys, host keys and join tokens. */
 export const CREDENTIALS: readonly Scenario[] = [
   { name: "security: SSH lets in the stack's key and nothing else, and offers no password", run: logins },
   { name: "security: the right join tokens are of no use outside the cluster", run: joins },
@@ -116,7 +116,7 @@ async function hostKeys(world: World): Promise<void> {
     node,
     "mkdir /root/keys && mv /etc/ssh/ssh_host_* /root/keys/ && ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key && systemctl restart ssh",
   );
-  // Bounds the dials: a host key is asked for as often as a host that does not answer yet.
+  // The short timeout limits the dials: the provider retries a wrong host key as often as a host that does not answer yet.
   const asked = { ...config, swarm: { reconcile: "look" }, timeouts: { ssh: 5 } };
   const log = await world.upFails(asked);
   assert.match(log, /host key mismatch/);

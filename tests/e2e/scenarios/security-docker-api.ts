@@ -17,7 +17,7 @@ import type { World } from "../world";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;
 
-/** "Docker API over TLS": who has the exported certificate gets in, and nobody else. */
+/** Scenarios about the Docker API over TLS: only a client with the exported certificate gets in. */
 export const DOCKER_API: readonly Scenario[] = [
   {
     name: "security: the Docker API lets in who holds the exported certificate, until it is renewed or turned off",
@@ -36,10 +36,10 @@ async function dockerApi(world: World): Promise<void> {
   const clusterId = world.output("clusterId");
   // Each round restarts the leader at least once, which costs an election.
   const load = await underLoad(world, 9);
-  // Turned on, renewed and turned off in a living cluster: each time the managers' engines restart.
+  // The API is turned on, renewed and turned off in a running cluster. Each time the managers' engines restart.
   const { log } = await world.up(on);
   const first = exported(world);
-  // Of what is exported only the key is secret.
+  // The key is the only secret part of the output.
   assert.match(first.key, /PRIVATE KEY/);
   assert.doesNotMatch(log, /PRIVATE KEY/);
   assert.match(log, /dockerApi\s*: /);

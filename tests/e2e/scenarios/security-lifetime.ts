@@ -8,9 +8,9 @@ import { type Phase, type Sample, Timeline, watchFrom } from "../security/watch"
 import type { World } from "../world";
 import { managers } from "./configs";
 
-/** sshd opens the first as soon as it runs, a manager the second, every member the third. */
+/** The watched ports: those of sshd, of a manager, and of every member. */
 const PORTS = [22, 2377, 7946];
-/** The fewest samples of a port in a phase that count as having looked. */
+/** How many samples of a port each phase needs to count as watched. */
 const FEWEST: Readonly<Partial<Record<Phase, number>>> = { booting: 5, up: 20 };
 
 /** There is no moment without the firewall. */
@@ -33,7 +33,7 @@ async function lifetime(world: World): Promise<void> {
     world.pollers.push(looking);
     const watch = await watchFrom(world.lab, outsider.hostname, addresses, PORTS);
     let names = new Map<string, string>();
-    // A droplet without a firewall, made while the watch is on: the watch would have seen the others so.
+    // The bystander has no firewall and is made during the watch. It proves that the watch would notice an open droplet.
     await withHosts(world, { bystander: undefined }, async () => {
       await world.up(config);
       names = new Map([
@@ -65,7 +65,7 @@ function judge(
       const reached = tries.filter(
         ({ outcome, time }) =>
           outcome === "open" ||
-          // The lab plugs the network in a moment before it loads the firewall: no process runs there yet.
+          // The lab connects a new droplet a moment before it loads the firewall. No process runs there yet.
           (outcome === "refused" && timeline.phase(address, time) !== "new"),
       );
       const phases = countBy(tries.map(({ time }) => timeline.phase(address, time)));

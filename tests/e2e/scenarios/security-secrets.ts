@@ -24,7 +24,7 @@ async function audit(world: World): Promise<void> {
     "unlockKey",
     "workerToken",
   ]);
-  // Each of these changes what secrets are sent, and so is shown as a difference.
+  // Each of these edits changes the secrets that are sent, so the preview shows a difference for it.
   const changed = { ...base, dockerApi: { renewal: 1 }, swarm: { autolock: true, reconcile: "audit" } };
   logs["the preview"] = (await world.driver.preview(world.config(changed))).log;
   logs["the log of a join that failed"] = await failedJoin(world, base);

@@ -15,7 +15,7 @@ import {
 } from "../security/tcp";
 import type { World } from "../world";
 
-/** The ports that a swarm of Docker's defaults may have something on, and one that a container publishes. */
+/** The ports that a swarm with Docker's defaults may listen on, and those that the tasks publish. */
 const PORTS = [22, 80, 2375, 2376, 2377, 4789, 7946, 8080];
 
 /** Scenarios about the firewall. */
@@ -109,7 +109,7 @@ function everyPacket(world: World, place: Place): Datagram[] {
   ];
 }
 
-/** Members may send each other what the swarm needs. Their firewall lets out TCP, UDP and ICMP, and nothing else. */
+/** Returns a packet's intended fate. Members may use the swarm's UDP ports. Their firewall lets out only TCP, UDP and ICMP. */
 function intendedPacket(from: string, protocol: Datagram["protocol"]): DatagramOutcome {
   if (from !== "member" || protocol === "icmp") return "dropped";
   return protocol === "udp" ? "arrives" : "dropped at the sender";

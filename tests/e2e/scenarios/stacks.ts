@@ -21,7 +21,7 @@ const crashing = (more: object = {}) =>
     ...more,
   });
 
-/** A shop whose worker serves its config and its secret, with keys that `docker stack deploy` refuses. */
+/** Returns a compose file whose web service serves its config and its secret. It has keys that `docker stack deploy` refuses. */
 const shop = (page: string, web: object = {}, others: object = { db: sleeper() }) => ({
   name: "ignored",
   services: {
@@ -57,7 +57,7 @@ function withApp(name: string, run: (app: AppStack, world: World) => Promise<voi
   };
 }
 
-/** "From a compose file to a served page." */
+/** Scenarios of `SwarmStack`, from a compose file to a served page. */
 export const STACKS: readonly Scenario[] = [
   withApp(
     "it serves when `up` ends; an image, a config and a secret change, a service goes, and no secret shows",
@@ -135,7 +135,7 @@ export const STACKS: readonly Scenario[] = [
     const good = shop("first", {}, { db: sleeper(), renamed });
     await app.up(good);
     await app.upFails(shop("first", {}, { db: crashing() }), { rollback: false });
-    // The program is again as in the last `up` that succeeded, and the swarm is not.
+    // The program is the same as in the last successful `up`, but the swarm has changed since.
     await app.up(good);
     assert.match(await app.tasks("db", "CurrentState"), /^Running/);
     await app.destroy();
@@ -270,7 +270,7 @@ export const STACKS: readonly Scenario[] = [
         assert.equal((await members(world)).filter(one => one.reachability === "reachable").length, 3),
       );
 
-      // Now the manager dies on which the deployment runs. Its successor has no copy of the scripts.
+      // Now the manager that runs the deployment dies. Its successor has no copy of the scripts.
       await app.upFails(
         web("fourth"),
         {},

@@ -19,7 +19,7 @@ export const STOCK_CLUSTERS: readonly Scenario[] = [
         dockerVersion: "any",
         dockerMirror: world.lab.dockerMirror,
       };
-      // Nodes that are there keep their images.
+      // Existing nodes would keep their images.
       await world.destroy();
       await world.up(config);
       await wellFormed(world);

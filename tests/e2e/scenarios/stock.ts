@@ -19,17 +19,17 @@ import type { World } from "../world";
 interface Case {
   readonly image: string;
   readonly wanted: string;
-  /** The version that answers in the end; without it, any. */
+  /** The version of the engine that runs in the end. @default any */
   readonly got?: string;
-  /** The package that it is from. */
+  /** The package that the engine is from. */
   readonly from: "docker-ce" | "docker.io";
-  /** Packages that are held before. */
+  /** Packages that apt holds before the preparation. */
   readonly held?: readonly string[];
-  /** Whether Docker's repository is there before, with another key file: one that can be read, or one that is gone. */
+  /** Whether Docker's repository was added before, with another key file that is either readable or missing. */
   readonly repository?: "sound" | "without key";
 }
 
-/** "What users get is what was tested": the preparation script, on droplets as DigitalOcean's images make them. */
+/** Scenarios of the preparation script, on droplets like those of DigitalOcean's images. */
 export const STOCK: readonly Scenario[] = [
   everyEngine("Debian 12", "debian-12-x64"),
   everyEngine("Debian 13", "debian-13-x64"),
@@ -77,7 +77,7 @@ function everyEngine(release: string, image: string): Scenario {
     name: `stock: ${release} gets each engine that can be asked for, while agents hold the locks of apt and dpkg`,
     async run(world) {
       const { newest, middle, oldest } = await versions(world);
-      // Timing decides who gets a lock here. Below, a lock is held until the script has waited for it.
+      // Here timing decides who gets a lock. Other scenarios of this file hold a lock until the script has waited for it.
       await allPrepared(world, [
         { image, wanted: "any", got: newest, from: "docker-ce" },
         { image, wanted: newest, got: newest, from: "docker-ce", repository: "sound" },
@@ -89,10 +89,10 @@ function everyEngine(release: string, image: string): Scenario {
   };
 }
 
-/** A configuration file of the package's, which dpkg would ask about. */
+/** A command that writes one of the package's configuration files beforehand, which would make dpkg prompt. */
 const OWN_FILE = ["sh", "-c", "echo '# our own' >/etc/default/docker"];
 
-/** Adds Docker's repository as somebody else does. */
+/** Returns a command that adds Docker's repository as a user or an image might, with another key file. */
 function addRepository(mirror: string, kind: Case["repository"]): string {
   const key = "/etc/apt/keyrings/own.asc";
   const fetchKey = `python3 -c 'from urllib.request import urlretrieve as get; get("${mirror}/linux/debian/gpg", "${key}")'`;
@@ -134,8 +134,8 @@ async function allPrepared(world: World, cases: readonly Case[]): Promise<void> 
 }
 
 /**
- * Asserts that the engine runs containers, starts at the next boot, and is guarded; Docker's own is held and started as Docker
- * does.
+ * Asserts that the engine runs containers, starts at the next boot with Docker's usual command line, and is guarded. If it
+ * is from Docker's packages, apt must hold them.
  */
 async function works(world: World, name: string, from: string): Promise<void> {
   const run = async (command: string) => {
@@ -162,7 +162,7 @@ async function works(world: World, name: string, from: string): Promise<void> {
 
 async function repositoryDown(world: World): Promise<void> {
   const { newest } = await versions(world);
-  // The key twice, then the lists: apt asks four times, and the script again.
+  // The key fails twice, then the lists fail: apt tries four times, and the script repeats that.
   await world.lab.setFault({ method: "GET", path: "^/linux/debian/gpg$", status: 503, times: 2 });
   await world.lab.setFault({ method: "GET", path: "^/linux/debian/dists/", status: 503, times: 12 });
   const one: Case = { image: "debian-13-x64", wanted: "any", from: "docker-ce" };
@@ -211,7 +211,7 @@ async function refused(world: World): Promise<void> {
   assert.deepEqual(again, { code: 0, said: "ok" });
   assert.equal((await engineOf(world, "prepared")).version, all.middle);
   await works(world, "prepared", "docker-ce");
-  // Once more there is nothing to do, and whoever asks for another version gets it.
+  // A second run has nothing to do, and a run for another version installs that version.
   assert.deepEqual(await runByHand(world, all.middle), { code: 0, said: "ok" });
   assert.deepEqual(await runByHand(world, all.oldest), { code: 0, said: "ok" });
   assert.equal((await engineOf(world, "prepared")).version, all.oldest);

@@ -11,13 +11,13 @@ import { members, settled, wellFormed } from "../swarm";
 import type { OutputNode, World } from "../world";
 import { managers, workers } from "./configs";
 
-/** Short waits: what does not answer here never will. SSH is waited for while many droplets boot, too. */
+/** Returns a configuration with short timeouts, as waiting out a fault is futile. `ssh` is longer, for many droplets to boot. */
 const cluster = (workerCount: number) => ({
   managers: managers(3),
   workers: workers(workerCount),
   timeouts: { ssh: 120, join: 60, drain: 60 },
 });
-/** How long somebody looks at an `up` that does not go on, in ms, before ending it. */
+/** How long a user waits for a stalled `up` before killing it, in ms. */
 const PATIENCE = 30_000;
 
 /**
@@ -47,7 +47,7 @@ export function struck(fault: Fault): Scenario {
   };
 }
 
-/** Engines that were cut off from each other dial again after up to two minutes. */
+/** Waits until all nodes are Ready. Engines that were cut off from each other may take two minutes to dial again. */
 async function reunited(world: World): Promise<void> {
   await world.eventually(180, "the nodes to find each other again", async () => {
     const states = new Map((await members(world)).map(({ id, state }) => [id, state]));

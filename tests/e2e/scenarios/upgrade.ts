@@ -16,7 +16,7 @@ import type { World } from "../world";
 
 const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";
 
-/** Returns the process that is each node's engine, by the node's name. */
+/** Returns the PID of each node's engine, by the node's name. */
 async function engines(world: World): Promise<Record<string, string>> {
   const pids = world.nodes.map(async node => {
     const { stdout } = await world.inside(node, "systemctl show --property MainPID docker.service");
@@ -70,7 +70,7 @@ const TAKEOVERS = RELEASED.flatMap(commit =>
   })),
 );
 
-/** "An upgrade touches no running node": what runs again looks first, and finds nothing to do. */
+/** An upgrade touches no running node: scripts that run again check first, and find nothing to do. */
 export const UPGRADE: readonly Scenario[] = [
   ...TAKEOVERS,
   {

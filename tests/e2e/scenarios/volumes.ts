@@ -48,7 +48,7 @@ export const VOLUMES: readonly Scenario[] = [
       await world.eventually(60, "the second droplet's engine to run", () =>
         says(world, "second", "docker image inspect -f ok lab/workload:1", "ok"),
       );
-      // Pulled out while it is mounted: it is gone, and what has it open gets errors.
+      // The volume is detached while it is mounted: it disappears, and a process with an open file on it gets errors.
       const writer = "exec 3>/mnt/data_one/open; while sleep 0.2; do echo more >&3 || exit; done";
       await inside(world, "first", `systemd-run --unit writer bash -c '${writer}'`);
       await client.act(target, { type: "detach", droplet_id: first });
@@ -64,7 +64,7 @@ export const VOLUMES: readonly Scenario[] = [
       );
 
       await client.act(target, { type: "attach", droplet_id: second });
-      // Mounted once in its life: from now on it is its owner's to mount, by a unit that waits for the device, say.
+      // A volume is mounted automatically only once. From then on its owner mounts it, here with a unit that waits for the device.
       await says(world, "second", "findmnt -n /mnt/data_one; echo nothing", "nothing");
       const unit = `[Mount]\\nWhat=${DEVICE}\\nWhere=/srv/books\\n[Install]\\nWantedBy=multi-user.target\\n`;
       await inside(
@@ -77,8 +77,7 @@ export const VOLUMES: readonly Scenario[] = [
       await says(world, "second", container, "kept");
       await client.act(target, { type: "resize", size_gigabytes: 2 });
       await says(world, "second", `blockdev --getsize64 ${DEVICE}`, String(2 * 2 ** 30));
-      // The file system stays as it is until somebody makes it larger, which a droplet of the lab may not do while it is
-      // mounted.
+      // The file system keeps its size until somebody grows it. A droplet of the lab may not do that while it is mounted.
       const grow = `systemctl stop srv-books.mount && e2fsck -fp ${DEVICE} && resize2fs ${DEVICE}`;
       await inside(world, "second", `(${grow}) >/tmp/grow 2>&1; systemctl start srv-books.mount`);
       await says(world, "second", "df --output=size -BG /srv/books | tail -1", "2G");

@@ -8,7 +8,7 @@ import type { Scenario } from "../scenario";
 import { members, wellFormed } from "../swarm";
 import { BASE, managers, workers } from "./configs";
 
-/** Another walk: `npm run walk -- --seed N`. */
+/** The seed of the scenario's walk. `npm run walk -- --seed N` runs other walks. */
 const SEED = 3;
 const STEPS = 12;
 
@@ -39,7 +39,7 @@ const FOUND: readonly Scenario[] = [
         message: "the droplet has a pending event",
         times: 1,
       });
-      // The provider takes a refusal for a beginning, and waits for a minute.
+      // The provider mistakes the refusal for the start of the deletion, and waits for a minute.
       const log = await world.upFails({ ...BASE, workers: workers(1) });
       assert.match(log, /pending event|Error deleting droplet: timeout/);
       assert.match(await world.upFails(BASE), /by an update that was interrupted/);
@@ -57,7 +57,7 @@ const FOUND: readonly Scenario[] = [
           const format = "{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}} {{.Swarm.Error}}";
           assert.match(await must(world, worker, `docker info --format '${format}'`), expected);
         });
-      // The managers cannot dial the one that is to be a manager, so that its engine gives up, and tries again.
+      // The managers cannot dial the promoted worker, so its engine gives up and tries again.
       const heal = await drop(world, worker, DEAF);
       await world.onControl(`docker node promote ${worker.nodeId}`);
       await view(/^error false .*/);
@@ -83,7 +83,7 @@ const FOUND: readonly Scenario[] = [
   },
 ];
 
-/** Changes and faults in an order that nobody thought of; and what was found so. */
+/** A random walk, and the scenarios for the faults that walks have found. */
 export const WALKS: readonly Scenario[] = [
   {
     name: `a walk: ${STEPS} changes and faults at random, and each \`up\` keeps its promises`,

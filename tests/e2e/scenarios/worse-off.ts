@@ -8,7 +8,7 @@ import { managers, workers } from "./configs";
 
 const BEFORE = { managers: managers(1), workers: workers(2), timeouts: { drain: 20 } };
 
-/** "A node leaves only if no service is worse off." */
+/** A node leaves only if no service is worse off. */
 export const WORSE_OFF: readonly Scenario[] = [
   lastOfItsCluster({
     name: "a pool is replaced whose service has an image that the new nodes cannot fetch: the old ones stay",
@@ -24,7 +24,7 @@ export const WORSE_OFF: readonly Scenario[] = [
       );
       assert.match(log, /error: stays in the swarm, as another node that was to leave before it/);
       await serves(world);
-      // Its droplets are there, and the outputs are still those of the last `up` that succeeded.
+      // The new droplets exist, but the outputs are still those of the last `up` that succeeded.
       await tag(world, "r2");
       await world.up(replaced);
       await wellFormed(world);
@@ -78,7 +78,7 @@ export const WORSE_OFF: readonly Scenario[] = [
   }),
 ];
 
-/** Gives workers, of a revision if one is said, an image that no registry has. */
+/** Gives an image that no registry has to all workers, or to those of one revision. */
 async function tag(world: World, revision = ""): Promise<void> {
   for (const { hostname } of await world.lab.droplets())
     if (hostname.includes("worker") && hostname.includes(revision))
