@@ -10,7 +10,7 @@ export interface Vpc {
   readonly default: boolean;
 }
 
-/** Asks the account's API, as somebody else who uses it. */
+/** Sends a request to the account's API, as another user of the account would. */
 export function ask<T>(world: World, method: string, path: string, body?: object): Promise<T> {
   return new ApiClient(world.lab.endpoint, world.lab.token).call<T>(method, path, body);
 }

@@ -18,7 +18,7 @@ export class AppStack {
   public readonly driver: CliDriver;
   /** The value of the secret variable PASSWORD. */
   public password = "";
-  /** All that its `up`s have printed. */
+  /** The output of all its `up`s. */
   public log = "";
 
   public constructor(

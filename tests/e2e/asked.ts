@@ -4,7 +4,7 @@ import type { StackConfig } from "../../lab/drivers";
 import { members, type SeenNode } from "./swarm";
 import type { World } from "./world";
 
-/** A node as a configuration asks for it. Worked out here anew: the component must not be its own judge. */
+/** A node that a configuration asks for. It is computed without the component, which must not be its own judge. */
 interface AskedNode {
   readonly name: string;
   readonly role: "manager" | "worker";
@@ -52,8 +52,8 @@ export function askedNodes(config: StackConfig): AskedNode[] {
 }
 
 /**
- * Asserts, if a cluster stands, that it is what the last `up` that succeeded was asked for, as its managers see it:
- * every node with its role, availability and labels, Ready, its ID the one in the outputs, and no other node.
+ * Asserts that the managers see the cluster that the last successful `up` asked for, if there is one: every node is Ready,
+ * has its role, availability, labels and the ID in the outputs, and there is no other node.
  */
 export async function asAsked(world: World): Promise<void> {
   const config = world.askedFor;

@@ -15,7 +15,7 @@ export function pair(): { publicKey: string; privateKey: string; fingerprint: st
   };
 }
 
-/** Makes a droplet that others go through, with a key of its own. */
+/** Creates a bastion: a droplet with its own SSH key, through which the nodes are reached. */
 export async function makeBastion(
   world: World,
 ): Promise<{ readonly target: SshTarget & { hostKey: string }; readonly remove: () => Promise<void> }> {

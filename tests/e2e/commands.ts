@@ -15,7 +15,6 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** Options for running a command. */
 export interface CommandOptions {
   /** Changes to the stack's outputs, which the command gets. */
   readonly outputs?: Readonly<Record<string, unknown>>;
@@ -43,7 +42,7 @@ export async function swarm(
   }
 }
 
-/** Does something with a file that has the stack's configuration as the Pulumi CLI prints it, with other keys of the provider. */
+/** Calls `act` with a file of the stack's configuration, as the Pulumi CLI prints it. `changes` adds or replaces keys. */
 export async function withConfig<T>(
   world: World,
   changes: Readonly<Record<string, unknown>>,

@@ -6,12 +6,12 @@ import type { World } from "./world";
 /** The name that a reader puts in place of the cluster's stack. */
 export const THIS_CLUSTER = { "digitalocean-swarm/dev": "digitalocean-swarm/lab" };
 
-/** Does something with examples/app, which can refer to the cluster that is up. */
+/** Calls `act` with a copy of examples/app that can refer to the running cluster's stack. */
 export function withApp(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
   return UserProject.nodejs(world, "app", act, path.join(world.dir, "state"));
 }
 
-/** Starts examples/app on the cluster that is up, as its README says, and does something with it. */
+/** Starts examples/app on the running cluster, as its README says, and calls `act` with it. */
 export async function startingApp(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
   // The example's default image is busybox, like the lab's own.
   for (const node of world.nodes) await world.inside(node, "docker tag lab/workload:1 busybox:1.37");

@@ -8,19 +8,18 @@ import { World } from "./world";
 
 const ROOT = path.resolve(__dirname, "..", "..");
 
-/** Shows a line to whoever runs the tests. */
+/** Prints a line to stderr. */
 export const say = (line: string) => void process.stderr.write(`${line}\n`);
 
-/** Options of a world. */
 export interface WorldChoices {
   readonly driver?: Driver["kind"];
-  /** Whether the account has nothing, in place of what others have in it, too. */
+  /** Whether the account starts empty. Otherwise it has resources of other users. */
   readonly emptyAccount?: boolean;
-  /** Whether what the driver prints is shown. */
+  /** Whether to show the driver's output. */
   readonly verbose?: boolean;
 }
 
-/** Makes a world on a new lab, one of so many. Removes an existing lab of this name first. */
+/** Makes a world on a new lab, one of `labs` on this machine. Removes an existing lab of this name first. */
 async function makeWorld(name: string, labs: number, choices: WorldChoices): Promise<World> {
   await removeWorld(name);
   const lab = await labUp({ name }, say);
@@ -38,10 +37,10 @@ async function makeWorld(name: string, labs: number, choices: WorldChoices): Pro
 }
 
 /**
- * Makes worlds on labs of their own, does something with them, and removes them.
+ * Makes worlds on labs of their own, calls `act` with them, and removes them.
  *
- * @param name - The first lab's; the others are numbered: `NAME-2`.
- * @param choices - With `keep` the labs stay as they are, to look at.
+ * @param name - The name of the first lab. The others are numbered: `NAME-2`.
+ * @param choices - With `keep` the labs are left for inspection.
  */
 export async function withWorlds<Result>(
   name: string,
@@ -53,7 +52,7 @@ export async function withWorlds<Result>(
   const worlds: World[] = [];
   return withCleanup(
     async () => {
-      // One after the other: the first one builds what all need.
+      // The labs start one after the other, because the first one builds what all of them need.
       for (const one of names) worlds.push(await makeWorld(one, count, choices));
       return act(worlds);
     },
@@ -64,7 +63,7 @@ export async function withWorlds<Result>(
   );
 }
 
-/** Removes a lab, and what the driver keeps of it. */
+/** Removes a lab, and the driver's state for it. */
 async function removeWorld(name: string): Promise<void> {
   await labDown({ name }, () => undefined);
   await rm(stateOf(name), { recursive: true, force: true });

@@ -22,7 +22,7 @@ interface Kept {
   readonly driver: Driver["kind"];
   /** The ID of the tested code: see {@link idOf}. */
   readonly program: string;
-  /** How long it has taken so far, without the time between its parts. */
+  /** The run's duration so far, without the time during which it was interrupted. */
   readonly seconds: number;
   readonly outcomes: readonly Outcome[];
 }
@@ -40,10 +40,10 @@ export class Run {
   }
 
   /**
-   * Begins a run, or goes on with the one in the file if that has the same driver and tests the same.
+   * Begins a run, or resumes the one in the file if that has the same driver and tests the same code.
    *
-   * @param root - Where the repository is.
-   * @param folders - What is tested.
+   * @param root - The repository's folder.
+   * @param folders - The folders of the tested code.
    */
   public static async begin(
     driver: Driver["kind"],
@@ -62,12 +62,12 @@ export class Run {
     return this.outcomes.some(({ result }) => result === "failed");
   }
 
-  /** Returns whether an earlier part of the run has it. */
+  /** Returns whether the outcome of this name was kept before the run was interrupted. */
   public has(name: string): boolean {
     return this.before.outcomes.some(outcome => outcome.name === name);
   }
 
-  /** Adds an outcome. What failed is not kept, and so is run again. */
+  /** Adds an outcome. Failures are not written to the file, so a resumed run tries them again. */
   public add(outcome: Outcome): void {
     this.outcomes.push(outcome);
     if (this.file === undefined) return;
@@ -79,7 +79,7 @@ export class Run {
     renameSync(`${this.file}.new`, this.file);
   }
 
-  /** Has a line for each outcome, in the order of these names, and one for the whole run. */
+  /** Returns a table with a line for each outcome, in the order of these names, and one for the whole run. */
   public table(names: readonly string[]): string {
     const count = (which: Outcome["result"]) => this.outcomes.filter(({ result }) => result === which).length;
     const lines = names
@@ -98,9 +98,9 @@ export class Run {
 }
 
 /**
- * Names folders by what is in them: git's IDs, as `git rev-parse HEAD:components` shows them.
+ * Returns git's IDs of the folders' contents, as `git rev-parse HEAD:components` shows them.
  *
- * @throws If there are edits that are not committed: then no ID says what is tested.
+ * @throws If there are uncommitted edits: the IDs would not identify the tested code.
  */
 async function idOf(root: string, folders: readonly string[]): Promise<string> {
   const git = async (...args: readonly string[]) => (await execa("git", args, { cwd: root })).stdout;

@@ -5,8 +5,8 @@ import { inside } from "./prepared-droplet";
 import type { World } from "./world";
 
 /**
- * Makes a droplet with nothing of the program's, and waits until it has booted.
- * @param more - What is asked for besides its name; small, and in fra1, unless that says otherwise.
+ * Creates a droplet without the program's user data, and waits until it has booted.
+ * @param more - More fields of the request. By default the droplet is small, has Ubuntu, and is in fra1.
  * @returns its id.
  */
 export async function createDroplet(world: World, name: string, more: object): Promise<number> {
@@ -24,7 +24,7 @@ export async function createDroplet(world: World, name: string, more: object): P
   return made.id;
 }
 
-/** Asserts what a command says in a droplet. */
+/** Asserts that a command in a droplet prints the expected text. */
 export async function says(world: World, name: string, command: string, expected: string): Promise<void> {
   const { stdout, stderr } = await inside(world, name, command);
   assert.equal(stdout.trim(), expected, `${name}: ${command}: ${stderr}`);

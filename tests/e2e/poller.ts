@@ -11,9 +11,9 @@ export interface Outage {
   readonly reason: string;
 }
 
-/** Anything that is sampled beside a scenario, and says at the end what it missed. */
+/** A check that is repeated in the background of a scenario, and reports its failures at the end. */
 export interface Poller {
-  /** Ends it and returns every outage. */
+  /** Stops the polling, and returns every outage. */
   stop(): Promise<Outage[]>;
 }
 
@@ -48,8 +48,8 @@ export function poll(everyMs: number, sample: () => Promise<void>): Poller {
 }
 
 /**
- * Asks a service through any of some hosts, as a load balancer would: the one that answered last first, then the
- * others. Rejects when none answers.
+ * A client that tries a service's hosts in turn, as a load balancer would, starting with the one that answered last.
+ * A request fails only if no host answers.
  */
 export class BalancedClient {
   private good?: string;

@@ -19,14 +19,14 @@ export const MARKER = "/var/lib/digitalocean-swarm/prepared";
 export const LOG = "/var/log/digitalocean-swarm-prepare.log";
 const PREPARED_SECONDS = 300;
 
-/** Versions of the engine that the lab's repository like Docker's has: 28.5.2, 26.1.5, 20.10.24. */
+/** The engine versions in the lab's imitation of Docker's package repository: 28.5.2, 26.1.5, 20.10.24. */
 export interface Versions {
   readonly newest: string;
   readonly middle: string;
   readonly oldest: string;
 }
 
-/** @throws Skipped if stock droplets can have no packages, with the reason. */
+/** Returns the engine versions in the lab's repository. @throws Skipped if the lab cannot get packages for stock droplets. */
 export async function versions(world: World): Promise<Versions> {
   const why = await whyNoPackages(world.report);
   if (why !== undefined) throw new Skipped(`stock droplets need Debian's packages: ${why}`);
@@ -41,11 +41,11 @@ export async function versions(world: World): Promise<Versions> {
 /** A droplet with the program's own user data. */
 export interface Wanted {
   readonly name: string;
-  /** Slug, or the name of one of the lab's snapshots. */
+  /** A slug, or the name of one of the lab's snapshots. */
   readonly image: string;
   readonly dockerVersion: string;
   readonly dockerMirror?: string;
-  /** Commands before everything else, as arguments. */
+  /** Commands that run first at boot, each as a list of arguments. */
   readonly before?: readonly (readonly string[])[];
   /** The user's own packages. @default none */
   readonly packages?: readonly string[];
@@ -70,7 +70,7 @@ export async function createPrepared(world: World, wanted: Wanted): Promise<void
   await api(world, "droplets", { ...droplet, user_data: `#cloud-config\n${stringify(config)}` });
 }
 
-/** Returns the key of an image for `droplets`: snapshots have no slug, and are named by their ids. */
+/** Returns the `image` of a request for a droplet: the slug, or the id of a snapshot, which has no slug. */
 export async function imageKey(world: World, image: string): Promise<string> {
   if (!image.startsWith("lab-")) return image;
   const { images } = (await api(world, "images?private=true")) as { images: { id: number; name: string }[] };
@@ -110,7 +110,7 @@ export async function outcomeOf(world: World, name: string): Promise<string> {
   return said;
 }
 
-/** Returns the engine of a droplet: what answers, and the package that it is from. */
+/** Returns the version of a droplet's running engine, and the package that it is from. */
 export async function engineOf(world: World, name: string): Promise<{ version: string; from: string }> {
   const look =
     "docker version --format '{{.Server.Version}} {{.Client.Version}}' && dpkg-query --search $(command -v dockerd)";

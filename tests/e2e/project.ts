@@ -22,7 +22,7 @@ export class UserProject {
     private readonly backend: string = path.dirname(dir),
   ) {}
 
-  /** Does something with a project of `examples/`, to which the component is added as to one that is not in Node.js. */
+  /** Calls `act` with a project of `examples/` that gets the component by `pulumi package add`, as those outside Node.js do. */
   public static async example(
     world: World,
     name: string,
@@ -35,9 +35,9 @@ export class UserProject {
   }
 
   /**
-   * Adds the component to an empty project in a language that is compiled, and compiles what was made for it.
-   * @param files - What the project is, by names.
-   * @param commands - What compiles it, in the folder of what was made.
+   * Adds the component to an empty project in a compiled language, and compiles the generated SDK.
+   * @param files - The contents of the project's files, by name.
+   * @param commands - The commands that compile the SDK. They run in its folder.
    */
   public static async compiled(
     world: World,
@@ -64,8 +64,8 @@ export class UserProject {
   }
 
   /**
-   * Does something with a project of `examples/` in Node.js, in a folder that is like a clone.
-   * @param backend - Directory of the state: that of another project, whose stack it refers to. @default one of its own
+   * Calls `act` with a Node.js project of `examples/`, in a folder that is laid out like a clone of the repository.
+   * @param backend - The state directory of another project, whose stack this one refers to. @default one of its own
    */
   public static async nodejs(
     world: World,
@@ -74,7 +74,7 @@ export class UserProject {
     backend?: string,
   ): Promise<void> {
     const make = async ({ dir }: UserProject) => {
-      // All of them: one may use what is in another's folder.
+      // All examples are copied, because one may use the files of another.
       await cp(path.join(ROOT, "examples"), path.dirname(dir), { recursive: true, filter: isOurs });
       for (const file of ["package.json", "tsconfig.json"])
         await cp(path.join(ROOT, file), path.join(dir, "..", file));
@@ -84,7 +84,7 @@ export class UserProject {
     await UserProject.within(world, name, act, make, backend);
   }
 
-  /** Does something in an empty folder. */
+  /** Calls `act` with an empty folder as the project. */
   public static empty(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
     return UserProject.within(world, "mine", act, () => Promise.resolve());
   }
@@ -118,9 +118,9 @@ export class UserProject {
   };
 
   /**
-   * Does what the README says under a heading: a shell runs the lines of its console block.
-   * @param own - What a reader puts in the place of some words.
-   * @param readme - Its path from the project's folder.
+   * Runs the console block under a heading of the README in a shell.
+   * @param own - Placeholders in the commands, each with the value that a reader puts in its place.
+   * @param readme - The README's path, relative to the project's folder.
    * @returns what the commands wrote to stdout.
    */
   public async follow(
@@ -152,7 +152,7 @@ export class UserProject {
     );
   }
 
-  /** Runs commands in the project's folder, with the lab's token for whatever asks for one. */
+  /** Runs commands in the project's folder, with the lab's token on stdin for any that prompts for one. */
   public async shell(commands: string): Promise<string> {
     const { lab, report } = this.world;
     const run = execa("bash", ["-euo", "pipefail", "-c", commands], {
@@ -176,7 +176,7 @@ export class UserProject {
 
   /**
    * Runs `up` with the lab's endpoint, and these keys of the program.
-   * @returns the stack's outputs, secret ones in clear text, and the names of those.
+   * @returns the stack's outputs, with secret ones in clear text, and the names of the secret ones.
    */
   public async up(config: Readonly<Record<string, string>>): Promise<UserOutputs> {
     const stack = await this.stack();
@@ -220,7 +220,7 @@ export class UserProject {
   }
 }
 
-/** Returns whether a file is the example's own: what somebody who tried it has left there stays there. */
+/** Returns whether a file belongs to the example, and was not left behind by somebody who tried it. */
 function isOurs(file: string): boolean {
   return !["node_modules", "sdks", "venv"].includes(path.basename(file));
 }
@@ -229,6 +229,6 @@ function isOurs(file: string): boolean {
 export interface UserOutputs {
   readonly values: Readonly<Record<string, unknown>>;
   readonly secrets: readonly string[];
-  /** How many resources were created, updated and so on, by Pulumi's words for it. */
+  /** How many resources were created, updated and so on, by Pulumi's name of the operation. */
   readonly changes: Readonly<Partial<Record<string, number>>>;
 }

@@ -11,28 +11,28 @@ import type { World } from "./world";
 const ROOT = path.resolve(__dirname, "../..");
 /** The files that are copied, not linked: `pulumi config set` writes beside the project's file. */
 const OWN_FILES = ["Pulumi.yaml", "Pulumi.dev.yaml"];
-/** Protects the secrets in the reader's state. */
+/** The passphrase of the secrets in the reader's state. */
 const PASSPHRASE = "correct horse";
-/** For one block of commands, in ms. */
+/** The time limit for one block of commands, in ms. */
 const LONGEST = 20 * 60_000;
 
 /**
- * Somebody who follows the documentation in a new terminal, in a clone of this repository: with a home of their own, where
- * nothing is set, and a DigitalOcean that is the lab. Only with the Pulumi CLI, and as root.
+ * A user who follows the documentation in a new terminal, in a clone of this repository. The reader has a new home directory,
+ * and the lab stands in for DigitalOcean. This needs the Pulumi CLI and root.
  */
 export class Reader {
   private readonly terminal: Terminal;
 
   private constructor(
     private readonly world: World,
-    /** Has the clone, and the reader's home. */
+    /** The folder with the clone and the reader's home. */
     private readonly dir: string,
   ) {
     const { clone: cwd, environment: env, atHome: wrap } = this;
     this.terminal = new Terminal({ cwd, env, dir, wrap, report: world.report });
   }
 
-  /** Lets somebody follow pages. What they have left is removed. */
+  /** Calls `act` with a new reader, and destroys the reader's stack afterwards. */
   public static async begin(world: World, act: (reader: Reader) => Promise<void>): Promise<void> {
     const dir = path.join(world.dir, "reader");
     await rm(dir, { recursive: true, force: true });
@@ -48,14 +48,14 @@ export class Reader {
 
   /**
    * Pastes the commands of each `console run` of a page into the terminal.
-   * @param prepare - Sees to what they need and the lab has not.
+   * @param prepare - Is called before each block, to provide what its commands need and the lab lacks.
    */
   public async follow(page: string, prepare?: (commands: string) => void): Promise<void> {
     for (const { info, text, line } of fencesOf(await readFile(path.join(ROOT, page), "utf8"))) {
       if (info !== "run") continue;
       this.world.report(`\n${page}:${line}\n`);
       prepare?.(text);
-      // docs/commands.md says so of clones.
+      // In a clone the commands are run this way, as docs/commands.md says.
       const commands = text.replaceAll("npx digitalocean-swarm", "npm run --silent swarm --");
       try {
         await this.terminal.paste(
@@ -73,7 +73,7 @@ export class Reader {
     }
   }
 
-  /** Runs commands in the clone, beside the terminal. @returns what they print. */
+  /** Runs commands in the clone, outside the terminal. @returns their stdout. */
   public async run(commands: string): Promise<string> {
     const [unshare, ...args] = [...this.atHome, "bash", "-euo", "pipefail", "-c", commands];
     const { all = "", stdout } = await execa(unshare, args, {
@@ -92,7 +92,7 @@ export class Reader {
     return path.join(this.dir, "clone");
   }
 
-  /** Runs a command as somebody who lives there: OpenSSH and Pulumi take the home from the system's list of users. */
+  /** The command prefix that gives root the reader's home: OpenSSH and Pulumi take the home from /etc/passwd. */
   private get atHome(): readonly [string, ...string[]] {
     const script = 'mount --bind "$0" /etc/passwd && exec "$@"';
     return ["unshare", "--mount", "sh", "-c", script, path.join(this.dir, "passwd")];
@@ -110,7 +110,7 @@ export class Reader {
   }
 }
 
-/** Makes a home, and a clone of the repository. @param address - By which droplets see the reader. */
+/** Makes a home, and a clone of the repository. @param address - The reader's address, as droplets see it. */
 async function settle(dir: string, address: string): Promise<void> {
   const [home, clone, bin] = ["home", "clone", "bin"].map(name => path.join(dir, name)) as [
     string,
@@ -127,7 +127,7 @@ async function settle(dir: string, address: string): Promise<void> {
   for (const name of await readdir(ROOT))
     if (OWN_FILES.includes(name)) await cp(path.join(ROOT, name), path.join(clone, name));
     else if (!name.startsWith(".")) await symlink(path.join(ROOT, name), path.join(clone, name));
-  // Nobody on the internet knows the lab's addresses.
+  // This curl stands in for api.ipify.org, which cannot know the reader's address in the lab.
   const curl = path.join(bin, "curl");
   await writeFile(curl, `#!/bin/bash\n[[ $* == *api.ipify.org ]] && echo ${address}\n`);
   await chmod(curl, 0o755);

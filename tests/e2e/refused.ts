@@ -6,8 +6,8 @@ const MOST = 20;
 const PAUSE_MS = 500;
 
 /**
- * Runs a command again while the engine refuses it because another change to the swarm came first: it has done nothing
- * then.
+ * Runs a command, and repeats it while the engine refuses it because another change to the swarm came first. A refused
+ * command has changed nothing.
  */
 export async function unlessOvertaken(run: () => Promise<SshResult>): Promise<SshResult> {
   for (let attempt = 1; ; attempt++) {

@@ -48,7 +48,7 @@ async function main(): Promise<void> {
     .option("--verbose", "show what the driver prints")
     .parse()
     .opts<Options>();
-  // Half of a long run is the work of the CLI and the program. Go collects its garbage less often with GOGC.
+  // The CLI and the program take half of a long run's time. With GOGC, Go collects its garbage less often.
   if (!options.core) Object.assign(process.env, { SWARM_QUICK_START: "1", GOGC: "400" });
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
@@ -77,7 +77,7 @@ async function runAll(
   await Promise.all(
     worlds.map(async world => {
       for (let group = groups.shift(); group; group = groups.shift()) {
-        // The services of the group before would keep nodes from leaving.
+        // Services left by the previous group would keep nodes from leaving.
         if (world.askedFor)
           await world
             .onControl("docker service ls --quiet | xargs -r docker service rm")
@@ -154,7 +154,7 @@ async function runOne(scenario: Scenario, world: World): Promise<Outcome> {
   }
 }
 
-/** Runs a scenario in the account that it wants. What others have in an account that they share stays as it is. */
+/** Runs a scenario in the kind of account that it asks for. In a shared account, other users' resources must stay untouched. */
 async function inItsAccount({ account, run }: Scenario, world: World): Promise<void> {
   if (account === "new") {
     // Another scenario may have left its cluster there.
@@ -162,7 +162,7 @@ async function inItsAccount({ account, run }: Scenario, world: World): Promise<v
     await world.lab.emptyAccount();
   }
   await run(world);
-  // Every scenario also checks that a green `up` has told the truth.
+  // After every scenario, the swarm must be what the last successful `up` asked for.
   await asAsked(world);
   if (account === "new") await world.lab.emptyAccount();
   else assert.deepEqual(await world.lab.seedTouched(), [], "what others have in the account was touched");

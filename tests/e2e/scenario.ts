@@ -2,17 +2,17 @@ import * as assert from "node:assert/strict";
 
 import type { World } from "./world";
 
-/** One promise of the project, and how it is shown. */
+/** One promise of the project, and the test of it. */
 export interface Scenario {
-  /** A sentence; `--grep` looks in it. */
+  /** The promise as a sentence. `--grep` searches it. */
   readonly name: string;
-  /** Part of `npm test`, and run without the Pulumi CLI, too; `npm run e2e` runs the others with it. */
+  /** Whether it is part of `npm test`, and also runs without the Pulumi CLI. The others need `npm run e2e` and the CLI. */
   readonly core?: boolean;
   /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
   readonly account?: "new";
   /** Why a driver cannot run it, though it is a core one. @default all can */
   readonly skip?: Partial<Record<World["driver"]["kind"], string>>;
-  /** Throws when the promise is not kept. */
+  /** Throws if the promise is not kept. */
   readonly run: (world: World) => Promise<void>;
 }
 
@@ -23,7 +23,7 @@ export function lastOfItsCluster(scenario: Scenario): Scenario {
     async run(world) {
       await scenario.run(world);
       await world.destroy();
-      // Else the next one is blamed for it.
+      // Otherwise the next scenario would be blamed for the leftovers.
       await world.eventually(60, "nothing to be left in the account", async () =>
         assert.deepEqual(await world.lab.leftovers(), []),
       );
@@ -31,7 +31,7 @@ export function lastOfItsCluster(scenario: Scenario): Scenario {
   };
 }
 
-/** Thrown by a scenario that finds out that it cannot be run here, with the reason. */
+/** The error of a scenario that cannot run on this machine. Its message is the reason. */
 export class Skipped extends Error {
   public override readonly name = "Skipped";
 }

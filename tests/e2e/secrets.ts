@@ -8,7 +8,7 @@ type DockerApiOutput = pulumi.Unwrap<Outputs>;
 /** A secret's name, and the place that has it. */
 export type Finding = string;
 
-/** Commands that print the traces of all work on a node. cloud-init's own directory holds the user data. */
+/** Commands that print the places on a node that a secret could leak into, except cloud-init's own folders with the user data. */
 const LOOK = [
   "ps -ef ww",
   "tr '\\0' '\\n' </proc/self/environ; cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n'",
@@ -22,9 +22,9 @@ const USER_DATA = "find /var/lib/cloud /run/cloud-init -type f -exec cat {} + 2>
 /**
  * Looks for every secret value of the stack wherever it must not be: in the logs of the driver, the stored state, the
  * lab's log, and on each node in the process list, environments, the journal, logs, shell histories, temporary files and
- * the user data. The hosts' own keys are in the user data, and only there.
+ * the user data. Only the host keys may be in the user data.
  *
- * @param logs - What was shown to the user, by what it is.
+ * @param logs - The texts that the user was shown, each under a name for the findings.
  */
 export async function findSecrets(world: World, logs: Readonly<Record<string, string>>): Promise<Finding[]> {
   const hostKeys: Record<string, string> = {};
@@ -49,7 +49,7 @@ export async function findSecrets(world: World, logs: Readonly<Record<string, st
   return found;
 }
 
-/** Returns the secret outputs, by name: a part of each that gives it away. */
+/** Returns a recognisable part of each secret output, by name. */
 export function outputSecrets(world: World): Record<string, string> {
   const { unlockKey, dockerApi } = world.outputs;
   return Object.fromEntries(
@@ -69,7 +69,7 @@ function search(secrets: Readonly<Record<string, string>>, place: string, text: 
     .map(([name]) => `${name} in ${place}`);
 }
 
-/** Returns the part of a secret that gives it away: a line from the middle of a key, which may be stored with other breaks. */
+/** Returns the part of a secret to search for: its middle line, because a whole key may be stored with other line breaks. */
 function needle(secret: string): string {
   const lines = secret.trim().split("\n");
   const line = lines[Math.floor(lines.length / 2)] ?? "";

@@ -4,7 +4,7 @@ import { messageOf } from "../../lab/engine/errors";
 import { BalancedClient, poll } from "./poller";
 import type { World } from "./world";
 
-/** Image that every droplet of the lab has: busybox. */
+/** The image that every droplet of the lab has: busybox. */
 const IMAGE = "lab/workload:1";
 const PORT = 80;
 /**
@@ -13,7 +13,7 @@ const PORT = 80;
  */
 const ELECTION_SECONDS = 60;
 
-/** `global`: one task on every worker, which answers only some seconds after it was started. */
+/** The mode of the service. `global` has a task on every worker, and each task needs some seconds before it answers. */
 export type Mode = "replicated" | "global";
 
 const SERVER = "httpd -f -p 80 -h /etc";
@@ -24,8 +24,8 @@ const MODES: Readonly<Record<Mode, { readonly options: string; readonly command:
 };
 
 /**
- * Deploys a service that answers on the nodes' own port 80, and keeps asking it, and the managers for quorum, until
- * `check` is called. Ports are published by host: the routing mesh needs IPVS, which the lab's kernel may lack.
+ * Deploys a service that answers on the nodes' own port 80, and polls it and the managers' quorum until
+ * `check` is called. Ports are published in host mode: the routing mesh needs IPVS, which the lab's kernel may lack.
  *
  * @param elections - How many times the managers may be without a leader, if the leader is lost without notice.
  */
@@ -35,7 +35,7 @@ export async function underLoad(
   mode: Mode = "replicated",
 ): Promise<{ check(): Promise<void> }> {
   await webService(world, mode);
-  // Tasks of a service that had the name before may answer for a moment yet.
+  // Tasks of an earlier service of this name may still answer for a moment.
   if (mode === "global") await serves(world);
   const client = new BalancedClient(PORT, async () =>
     (await world.lab.droplets())
@@ -79,7 +79,7 @@ export async function serves(world: World): Promise<void> {
   );
 }
 
-/** Asks inside the droplets, not over SSH: what counts is whether any manager can still read the swarm's state. */
+/** Asserts that some manager can still read the swarm's state. It asks inside the droplets, so that SSH plays no part. */
 async function assertQuorum(world: World): Promise<void> {
   const reasons: string[] = [];
   for (const { hostname } of (await world.lab.droplets()).filter(droplet =>

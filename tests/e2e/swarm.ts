@@ -11,7 +11,7 @@ export interface SeenNode {
   readonly state: string;
   readonly availability: string;
   readonly reachability: string;
-  /** Of its engine. */
+  /** The version of its engine. */
   readonly version: string;
   readonly isLeader: boolean;
   readonly labels: Readonly<Record<string, string>>;
@@ -80,7 +80,7 @@ export async function settled(world: World): Promise<void> {
   });
 }
 
-/** Hostnames of droplets that the stack's outputs do not have: what a run that was killed may leave. */
+/** Returns the hostnames of droplets that are not in the stack's outputs. A killed run may leave such droplets. */
 export async function unknownDroplets(world: World): Promise<string[]> {
   const known = new Set(world.nodes.map(node => node.hostname));
   return (await world.lab.droplets()).map(({ hostname }) => hostname).filter(name => !known.has(name));

@@ -7,21 +7,20 @@ import { waitFor } from "../../lab/engine/wait";
 /** Prompts, each with the line that is typed when the terminal shows it. */
 export type Answers = readonly (readonly [shown: RegExp, answer: string])[];
 
-/** Options of a terminal. */
 export interface TerminalOptions {
   /** The folder in which its shell begins. */
   readonly cwd: string;
-  /** All that is set there. */
+  /** The shell's whole environment. */
   readonly env: Readonly<Record<string, string>>;
-  /** Has the shell's own files. */
+  /** The folder for the shell's own files. */
   readonly dir: string;
-  /** Stands before the command line of the terminal. */
+  /** The command prefix with which the terminal is started. */
   readonly wrap: readonly string[];
-  /** Is told all that is shown. */
+  /** Receives everything that the terminal shows. */
   readonly report: (text: string) => void;
 }
 
-/** Programs ask where the cursor is, and wait for some seconds if no terminal tells them. */
+/** The query for the cursor's position, and the reply. Programs wait for some seconds if the terminal does not reply. */
 const CURSOR = ["\u001b[6n", "\u001b[1;1R"] as const;
 /** The shell prints this when it has taken the commands. All later output is theirs. */
 const TAKEN = "\u001b[?2004l";
@@ -30,7 +29,7 @@ const TAKEN = "\u001b[?2004l";
 export class Terminal {
   private screen = "";
   private prompts = 1;
-  /** File of the commands that failed. */
+  /** The file that lists the commands that failed. */
   private readonly failed: string;
   private readonly shell: ChildProcess;
 
@@ -63,22 +62,22 @@ stty cols 120 rows 50
 
   /**
    * Pastes commands, and waits until all of them have ended.
-   * @param answers - For what they ask on the way.
-   * @throws Where one of them fails, or does not end in so many ms.
+   * @param answers - The replies to their prompts.
+   * @throws If one of them fails, or they do not end within `timeoutMs`.
    */
   public async paste(commands: string, answers: Answers, timeoutMs: number): Promise<void> {
     await this.prompt([], 10_000);
     rmSync(this.failed, { force: true });
     this.prompts++;
     this.screen = "";
-    // So terminals mark what is pasted, and the shell takes all of it before it runs the first line.
+    // This is a bracketed paste: the shell reads all of it before it runs the first line.
     this.write(`\u001b[200~${commands.trimEnd()}\u001b[201~\r`);
     await this.prompt(answers, timeoutMs);
     if (existsSync(this.failed))
       throw new Error(`failed: ${readFileSync(this.failed, "utf8").trim()}\n${this.screen}`);
   }
 
-  /** Closes it, which ends the shell and what it runs. */
+  /** Closes the terminal, which ends the shell and its commands. */
   public close(): void {
     this.shell.kill("SIGKILL");
   }

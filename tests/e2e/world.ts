@@ -28,7 +28,7 @@ export interface OutputNode {
   readonly privateAddress: string;
 }
 
-/** One stack on one lab, for a scenario to act on, with the means to get inside. */
+/** One stack on one lab, for a scenario to act on, with access to its nodes. */
 export class World {
   private last?: UpResult;
   /** The configuration of the last `up` that succeeded; nothing if there is no cluster. */
@@ -36,9 +36,9 @@ export class World {
   private log = "";
   /** The host through which nodes are reached, if there is one. */
   public bastion?: SshTarget;
-  /** Ended after each scenario. */
+  /** The pollers to stop after each scenario. */
   public readonly pollers: Poller[] = [];
-  /** The last one that was drawn of a cluster, in SVG. */
+  /** The latest picture of a cluster's topology, in SVG. */
   public picture = "";
 
   public constructor(
@@ -49,13 +49,13 @@ export class World {
     public readonly report: (text: string) => void,
     /** The folder of the driver's files. */
     public readonly dir: string,
-    /** How many labs share this machine: whatever is waited for may take so many times as long. */
+    /** How many labs share this machine. Time limits are multiplied by it. */
     public readonly labs: number,
   ) {}
 
   /**
    * Makes another stack on the same lab.
-   * @param program - File that is run, in place of the project's own.
+   * @param program - The file to run in place of the project's own program.
    */
   public async beside(stack: string, program?: string): Promise<World> {
     const dir = path.join(this.dir, stack);
@@ -63,7 +63,7 @@ export class World {
     return new World(driver, this.lab, this.base, this.report, dir, this.labs);
   }
 
-  /** Runs `up` on this stack with another edition of the program. */
+  /** Runs `up` on this stack with another version of the program. */
   public async upgrade(program: string, changes: Readonly<Record<string, unknown>>): Promise<UpResult> {
     const driver = await chooseDriver(this.dir, "lab", this.driver.kind, program);
     const config = this.config(changes);
@@ -91,7 +91,7 @@ export class World {
     return this.last;
   }
 
-  /** Runs an `up` that is to fail, and returns all it said. */
+  /** Runs an `up` that must fail, and returns its log. */
   public upFails(changes: Readonly<Record<string, unknown>> = {}, options: UpOptions = {}): Promise<string> {
     return failing("up", this.up(changes, options));
   }
@@ -102,7 +102,7 @@ export class World {
     return result;
   }
 
-  /** Runs a `destroy` that is to fail, and returns all it said. */
+  /** Runs a `destroy` that must fail, and returns its log. */
   public destroyFails(): Promise<string> {
     return failing("destroy", this.destroy());
   }
@@ -112,7 +112,7 @@ export class World {
     await this.lab.clearFaults();
     await this.driver.cancel();
     for (const { hostname } of await this.lab.droplets()) await this.lab.deleteDroplet(hostname);
-    // One that is still going when the state is refreshed is missing when it is to be deleted.
+    // A droplet that is still being deleted would survive the refresh in the state, and then be missing for `destroy`.
     await this.eventually(120, "the droplets to be gone", async () =>
       assert.deepEqual(await this.lab.droplets(), []),
     );
@@ -152,7 +152,7 @@ export class World {
     return found;
   }
 
-  /** Logs in to an address with the stack's own key. Only managers' host key is an output. */
+  /** Returns the SSH login for an address, with the stack's own key and the managers' host key. */
   public target(host = this.output("controlEndpoint")): SshTarget {
     return {
       host,
@@ -164,27 +164,27 @@ export class World {
     };
   }
 
-  /** Runs a command on the control endpoint, which must succeed. */
+  /** Runs a command on the control endpoint. The command must succeed. */
   public async onControl(command: string, stdin = ""): Promise<string> {
     return this.on(this.output("controlEndpoint"), command, stdin);
   }
 
-  /** Runs a command on a manager over SSH, which must succeed. */
+  /** Runs a command on a manager over SSH. The command must succeed. */
   public async on(address: string, command: string, stdin = ""): Promise<string> {
     const result = await unlessOvertaken(() => ssh(this.target(address), command, stdin));
     assert.equal(result.code, 0, `"${command}" on ${address}: ${result.stderr}`);
     return result.stdout.trim();
   }
 
-  /** Runs a command inside a droplet, past SSH and firewall. */
+  /** Runs a command inside a droplet, bypassing SSH and the firewall. */
   public async inside(node: OutputNode, command: string): Promise<SshResult> {
     return unlessOvertaken(() => this.lab.exec(node.hostname, ["bash", "-c", command]));
   }
 
   /**
    * Tries until `attempt` resolves.
-   * @param seconds - How long, on a machine with one lab.
-   * @throws WaitTimeout With the reason why the last one did not.
+   * @param seconds - The time limit on a machine with one lab.
+   * @throws WaitTimeout With the reason why the last attempt failed.
    */
   public async eventually(seconds: number, what: string, attempt: () => Promise<void>): Promise<void> {
     let reason = "";
@@ -200,7 +200,7 @@ export class World {
     });
   }
 
-  /** Returns an error with the end of what the driver said. */
+  /** Returns an error as text, followed by the errors and the last lines of the driver's log. */
   public explain(error: unknown): string {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const log = (error instanceof RunFailed ? error.log : this.log).split("\n");

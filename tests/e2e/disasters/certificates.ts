@@ -16,7 +16,7 @@ import {
   upWith,
 } from "./disaster";
 
-/** For so long the cluster is off: its certificates last 90 days. */
+/** How long the cluster is off: longer than the 90 days that its certificates last. */
 const MONTHS_IN_HOURS = 100 * 24;
 const CERTIFICATE = "/var/lib/docker/swarm/certificates/swarm-node.crt";
 
@@ -31,7 +31,7 @@ export const CERTIFICATES: readonly Disaster[] = [
       for (const node of world.nodes) await engineSays(world, node, /^error .*not valid after/);
     },
     unaware: {
-      // Another timeout is no reason to join again.
+      // Another timeout alone would not make any node join again.
       changes: { workers: workers(2, { labels: { tier: "api" } }), timeouts: { join: 60 } },
       says: /the certificate of .* ran out while it was off.* raise swarm\.generation by one/,
     },
@@ -48,7 +48,7 @@ export const CERTIFICATES: readonly Disaster[] = [
     },
     async back(world, config) {
       const locked = managersOf(world);
-      // To a day on which the certificates were valid.
+      // The clocks go back to a day on which the certificates were valid.
       const heal = await onAll(locked, node => shiftClock(world, node, -15 * 24));
       await unlock(world, locked, world.output("unlockKey"));
       await world.eventually(60, "the managers to have new certificates", async () => {

@@ -4,24 +4,24 @@ import type { UpOptions } from "../../../lab/drivers";
 import type { OutputNode, World } from "../world";
 import type { Kind } from "./kept";
 
-/** Keys of the program that a cluster is asked for with. */
+/** The program's configuration keys for a cluster. */
 export type Config = Readonly<Record<string, unknown>>;
 
 /** An event that stops a swarm, or nearly so, and the documented way back. */
 export interface Disaster {
   /** A noun phrase, by which the scenario is named. */
   readonly name: string;
-  /** The configuration beside three managers and two workers. */
+  /** Configuration in addition to three managers and two workers. */
   readonly config?: Config;
   /** Makes the cluster, if `up` alone does not. Returns its configuration from then on. */
   readonly make?: (world: World, config: Config) => Promise<Config>;
   /** Causes the disaster. */
   readonly strike: (world: World) => Promise<unknown>;
-  /** An `up` of somebody who does not know yet what has happened, and the error that names the way back. */
+  /** An `up` by a user who has not noticed the disaster, and its error, which names the way back. */
   readonly unaware?: { readonly changes?: Config; readonly options?: UpOptions; readonly says: RegExp };
   /**
-   * Goes that way. Gives what the cluster is asked for from then on.
-   * @param said - All that the `up` before it said.
+   * Takes the way back, and returns the cluster's configuration from then on.
+   * @param said - The log of the `unaware` run.
    */
   readonly back: (world: World, config: Config, said: string) => Promise<Config>;
   /** The kinds of object that are lost for good. @default none */
@@ -40,10 +40,10 @@ export async function upWith(
   return next;
 }
 
-/** All managers, in the order of their names. */
+/** Returns all managers, in the order of their names. */
 export const managersOf = (world: World) => world.nodes.filter(({ name }) => name.startsWith("manager-"));
 
-/** Pulls the plug of some nodes. */
+/** Cuts the power of some nodes, and waits until they are off. */
 export async function powerOff(world: World, nodes: readonly OutputNode[]): Promise<void> {
   for (const { hostname } of nodes) await world.lab.act(hostname, "power_off");
   await becomes(world, nodes, "off");
@@ -66,7 +66,7 @@ async function becomes(world: World, nodes: readonly OutputNode[], status: strin
   });
 }
 
-/** Waits until an engine says this of its swarm: `locked`, or a state and the beginning of its error. */
+/** Waits until an engine's swarm state, followed by its error if it has one, matches `expected`. */
 export async function engineSays(world: World, node: OutputNode, expected: RegExp): Promise<void> {
   await world.eventually(90, `the engine of ${node.name} to say ${String(expected)}`, async () => {
     const { stdout } = await world.inside(

@@ -1,7 +1,7 @@
 import { webService } from "../service";
 import type { World } from "../world";
 
-/** The kinds of object that people keep in a swarm, and how to tell two of a kind apart. */
+/** The kinds of object that people keep in a swarm, each with the command that prints the ID of the test's object. */
 const KINDS = {
   "cluster ID": "docker info --format '{{.Swarm.Cluster.ID}}'",
   services: "docker service ls --quiet --filter name=web",
@@ -12,10 +12,10 @@ const KINDS = {
 
 export type Kind = keyof typeof KINDS;
 
-/** IDs by kind; empty for what is not there. */
+/** IDs by kind. The ID of a missing object is empty. */
 export type Kept = Readonly<Record<Kind, string>>;
 
-/** Sees to it that one thing of each kind is in the swarm. */
+/** Makes sure that the swarm has one object of each kind, and returns their IDs. */
 export async function fill(world: World): Promise<Kept> {
   await webService(world);
   for (const [what, create] of [
@@ -33,11 +33,10 @@ async function look(world: World): Promise<Kept> {
   return Object.fromEntries(entries) as Kept;
 }
 
-/** Returns the kinds that are lost. */
+/** Returns the kinds whose object is gone, or has another ID than before. */
 export async function lostOf(world: World, before: Kept): Promise<Kind[]> {
   const now = await look(world);
   return ALL.filter(kind => now[kind] !== before[kind]);
 }
 
-/** Every kind. */
 export const ALL = Object.keys(KINDS) as readonly Kind[];

@@ -8,7 +8,7 @@ import { ALL } from "./kept";
 
 /** The error of an `up` that finds droplets gone, and makes new ones. */
 const NAMES_GENERATION = {
-  // New hosts are refused for good, and are not to be waited for.
+  // The new hosts can never join, so the wait is kept short.
   changes: { timeouts: { join: 15 } },
   options: { refresh: true },
   says: /raise swarm\.generation by one/,
@@ -44,7 +44,7 @@ export const LOST_MANAGERS: readonly Disaster[] = [
     async back(world, config) {
       const next = { ...config, swarm: { autolock: true, generation: 1 } };
       const { nodeId } = world.node("manager-0");
-      // The second try would delete the state that the engine has forgotten at the first one.
+      // It is tried twice: if the first try made the engine forget its state, the second one would delete it.
       for (let tries = 0; tries < 2; tries++) {
         assert.match(await world.upFails(next), /as swarm\.autolock is on/);
         const { stdout } = await world.inside(
@@ -71,7 +71,7 @@ export const LOST_MANAGERS: readonly Disaster[] = [
     config: { timeouts: { boot: 30 } },
     async strike(world) {
       await powerOff(world, managersOf(world).slice(1));
-      // Until the first one has noticed, the swarm goes on, and another generation leaves it as it is.
+      // Until the first manager notices the loss, the swarm seems to work, and a higher generation would change nothing.
       await world.eventually(60, "the quorum to be lost", async () => {
         assert.notEqual((await world.inside(world.node("manager-0"), "timeout 5 docker node ls")).code, 0);
       });

@@ -1,15 +1,15 @@
 import type { World } from "../world";
 import type { Heal } from "./fault";
 
-/** Delays every answer of DigitalOcean by this time, and every operation on a droplet or a reserved IP by more. */
+/** Delays every response of DigitalOcean's API by 2 s, and every action on a droplet or a reserved IP by 10 s. */
 export async function slowApi(world: World): Promise<Heal> {
   await world.lab.behave({ responseMs: 2000, actionMs: 10_000 });
   return () => world.lab.behaveAsUsual();
 }
 
-/** Makes two requests in a row fail, of every five to DigitalOcean. */
+/** Makes two consecutive requests of every five to DigitalOcean's API fail. */
 export async function flappingApi(world: World): Promise<Heal> {
-  // Each fault counts the requests that come when the one before it is used up. The first requests fail.
+  // A fault starts to count requests when the previous one is used up. The very first requests fail.
   for (let i = 0; i < 100; i++)
     await world.lab.setFault({
       method: "*",

@@ -12,7 +12,7 @@ export interface Fault {
   /** The output of `up` at which the fault strikes. @default it strikes before `up` */
   readonly at?: string;
   /**
-   * Breaks it, waits until that shows, and hands back what mends it.
+   * Causes the fault, waits until it shows, and returns the function that mends it.
    * @param first - The first manager, which leads the swarm.
    */
   readonly inject: (world: World, first: OutputNode) => Promise<Heal>;
@@ -29,10 +29,10 @@ export interface Fault {
   readonly elections?: number;
 }
 
-/** Takes a fault back. It is called once, whatever came of `up`. */
+/** Ends a fault. It is called once, whatever the outcome of `up`. */
 export type Heal = () => Promise<unknown>;
 
-/** Runs a script as root in a droplet, past SSH and firewall; it must succeed. */
+/** Runs a script as root in a droplet, bypassing SSH and the firewall. The script must succeed. */
 export async function must(world: World, node: OutputNode, script: string): Promise<string> {
   const { code, stdout, stderr } = await world.inside(node, script);
   assert.equal(code, 0, `${node.name}: ${stderr}`);
@@ -49,8 +49,8 @@ export async function onAll(
 }
 
 /**
- * Returns the first manager, where `up` does its work, once it leads the swarm. Nobody can choose who wins an election: while
- * another one leads, the first is made the only manager, and the others are promoted again.
+ * Makes the first manager, on which `up` does its work, the leader, and returns it. Nobody can choose the winner of an election,
+ * so if another manager leads, all others are demoted and then promoted again.
  */
 export async function leader(world: World): Promise<OutputNode> {
   const first = world.node("manager-0");

@@ -9,7 +9,7 @@ const program = (name: string) => readFileSync(path.join(__dirname, name), "utf8
 const SHIFT_CLOCK = program("shift-clock.py");
 const [FULL_DISK, EMPTY_DISK] = [program("full-disk.sh"), program("empty-disk.sh")];
 
-/** Sends a signal to a node's engine. What it started goes on. */
+/** Sends a signal to a node's engine, but not to the processes that it started. */
 export async function signal(world: World, node: OutputNode, name: "KILL" | "STOP" | "CONT"): Promise<void> {
   await must(world, node, `systemctl kill --kill-whom=main --signal=${name} docker`);
 }
@@ -20,7 +20,7 @@ export async function freeze(world: World, node: OutputNode): Promise<Heal> {
   return () => signal(world, node, "CONT");
 }
 
-/** Pulls the plug. */
+/** Cuts a node's power, and waits until it is off. */
 export async function powerOff(world: World, { hostname }: OutputNode): Promise<Heal> {
   const becomes = (status: string) =>
     world.eventually(60, `${hostname} to be ${status}`, async () => {
@@ -35,7 +35,7 @@ export async function powerOff(world: World, { hostname }: OutputNode): Promise<
   };
 }
 
-/** Sets the engine's clock so many hours ahead. */
+/** Sets the engine's clock ahead by `hours`, or back if that is negative. */
 export async function shiftClock(world: World, node: OutputNode, hours: number): Promise<Heal> {
   const shift = async (seconds: number) => {
     const run = `python3 - $(systemctl show --property MainPID --value docker) ${seconds}`;
@@ -47,7 +47,7 @@ export async function shiftClock(world: World, node: OutputNode, hours: number):
   return () => shift(0);
 }
 
-/** Leaves a manager with a restarted engine and a full disk. */
+/** Restarts a manager's engine on a full disk. */
 export async function fillDisk(world: World, node: OutputNode): Promise<Heal> {
   await must(world, node, FULL_DISK);
   await manages(world, node, "error false");
@@ -57,7 +57,7 @@ export async function fillDisk(world: World, node: OutputNode): Promise<Heal> {
   };
 }
 
-/** Waits until a node's engine is in this state, and a manager or none. */
+/** Waits until a node's engine reports this swarm state, followed by whether it is a manager: `active true`. */
 async function manages(world: World, node: OutputNode, state: string): Promise<void> {
   await world.eventually(120, `${node.name} to be ${state}`, async () => {
     const format = "{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}";
@@ -70,7 +70,7 @@ export async function freezeSsh(world: World, node: OutputNode, command: string)
   const server = await must(
     world,
     node,
-    // In one go: the command may take no longer than a moment.
+    // One script both waits and stops the connection, because the command may last only a moment.
     `until command=$(pgrep --oldest --full '^timeout .* ${command}') || ((SECONDS > 50)); do sleep 0.02; done
     server=$(ps -o ppid= "$command" | xargs) && kill -STOP "$server" && echo "$server"`,
   );

@@ -14,16 +14,16 @@ const SWARM = ["tcp", "udp"].flatMap(protocol =>
 const VXLAN = ["udp dport 4789"];
 const LOSS = ["iifname eth1 numgen random mod 100 < 20"];
 
-/** No other node reaches it, nor it them. People do, and so does whoever asks its services. */
+/** The node and the other nodes cannot reach each other. SSH and its services stay reachable. */
 export const CUT_OFF: Dropped = { arriving: SWARM, leaving: SWARM };
-/** The others cannot dial its manager; it can dial theirs. */
+/** The other nodes cannot dial the node's manager port, but it can dial theirs. */
 export const DEAF: Dropped = { arriving: ["tcp dport 2377"] };
-/** Nothing of its containers' overlay networks comes or goes. */
+/** The node neither sends nor receives the traffic of overlay networks. */
 export const NO_OVERLAY: Dropped = { arriving: VXLAN, leaving: VXLAN };
 /** One packet in five that comes from the VPC is lost. */
 export const LOSSY: Dropped = { arriving: LOSS };
 
-/** Drops packets in a droplet, in front of its own firewall and of the cloud's. */
+/** Drops packets in a droplet, before its own firewall and the cloud firewall see them. */
 export async function drop(world: World, node: OutputNode, dropped: Dropped): Promise<Heal> {
   const chain = (hook: string, lines: readonly string[] = []) =>
     `  chain ${hook} {\n    type filter hook ${hook} priority -350\n${lines.map(line => `    ${line} drop\n`).join("")}  }`;

@@ -7,7 +7,7 @@ import { drop, NO_OVERLAY } from "./network";
 const NETWORK = "between";
 const IMAGE = "lab/workload:1";
 
-/** Closes a node to what overlay networks carry. A container there reaches one on another node before and after, not meanwhile. */
+/** Blocks overlay traffic on `from`. Asserts that a container there reaches one on `to` before and after, but not meanwhile. */
 export async function noOverlay(world: World, from: OutputNode, to: OutputNode): Promise<Heal> {
   const run = `docker run --rm --network ${NETWORK}`;
   await world.onControl(`docker network create --driver overlay --attachable ${NETWORK} >/dev/null`);

@@ -1,6 +1,6 @@
 /**
- * Images that people pull from a registry, for machines that reach none: made from Debian packages, under the names that
- * the examples have, and loaded into the droplets' engines.
+ * Stand-ins for public images, for machines that reach no registry. They are built from Debian packages, named as in the
+ * examples, and loaded into the droplets' engines.
  */
 import { createReadStream } from "node:fs";
 import { access, mkdir, rename, rm } from "node:fs/promises";
@@ -23,9 +23,9 @@ const BUILD_MS = 10 * 60_000;
 /** The parts of an image. */
 interface Recipe {
   readonly packages: readonly string[];
-  /** Programs that Debian does not package: those of this machine, which must have them on its PATH. @default none */
+  /** Programs that Debian does not package. They are copied from this machine's PATH. @default none */
   readonly programs?: readonly string[];
-  /** Folder beside this file, with the files that go over those of the packages. @default none */
+  /** A folder beside this file, whose files are copied over those of the packages. @default none */
   readonly files?: string;
   readonly entrypoint: string;
   /** The command of a service that has none of its own. */
@@ -53,7 +53,7 @@ const IMAGES = {
 export type ImageName = keyof typeof IMAGES;
 
 /**
- * Has each droplet's engine take an image as soon as it runs, until the scenario ends.
+ * Loads an image into each droplet's engine as soon as that runs, until the scenario ends.
  * @param tag - The version that the example asks for.
  * @throws Skipped if the image cannot be built, because this machine reaches no Debian mirror, say.
  */
@@ -82,7 +82,7 @@ export function provideBusybox(world: World): void {
   });
 }
 
-/** Does something on each droplet as soon as it succeeds there, until the scenario ends. */
+/** Calls `act` for each active droplet, and again until it succeeds there. This goes on until the scenario ends. */
 export function onEachDroplet(world: World, act: (hostname: string) => Promise<void>): void {
   const done = new Set<string>();
   world.pollers.push(
@@ -96,7 +96,7 @@ export function onEachDroplet(world: World, act: (hostname: string) => Promise<v
   );
 }
 
-/** @throws If the droplet's engine does not run yet. */
+/** Loads an image archive into a droplet's engine. @throws If the engine does not run yet. */
 async function load(world: World, hostname: string, archive: string): Promise<void> {
   const { socket, container } = await world.lab.container(hostname);
   const args = ["--host", `unix://${socket}`, "exec", "--interactive", container];
@@ -106,7 +106,7 @@ async function load(world: World, hostname: string, archive: string): Promise<vo
   });
 }
 
-/** @returns the archive that `docker load` takes, which is made once for each recipe. */
+/** Returns the path of an image's archive for `docker load`. It is built once for each recipe. */
 async function build(world: World, name: ImageName, tag: string): Promise<string> {
   const { packages, programs = [], files, entrypoint, command }: Recipe = IMAGES[name];
   const directory = path.join(enginePaths().directory, "images");

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { SwarmCluster } from "../../../components";
 import { readConfig } from "../../../components/config";
 
-// Keys that are not known when the program runs, as those of another stack are.
+// The keys are Outputs, like those of another stack: they are not known yet when the program runs.
 const { name, args } = readConfig();
 const { publicKey = "", privateKey = "" } = args.ssh ?? {};
 const cluster = new SwarmCluster(name, {

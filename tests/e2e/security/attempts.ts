@@ -3,12 +3,12 @@ import * as assert from "node:assert/strict";
 /** Which of a node's addresses was tried. */
 export type AddressKind = "public" | "private" | "reserved IP";
 
-/** Somebody tried something. */
+/** An attempt to reach something, with its intended outcome and the one that was seen. */
 export interface Attempt {
   readonly from: string;
   readonly to: string;
   readonly at?: AddressKind;
-  /** Port and protocol, or credential. */
+  /** The port and protocol, or the credential, that was tried. */
   readonly what: string;
   readonly intended: string;
   readonly seen: string;
@@ -25,7 +25,7 @@ export function checkAttempts(attempts: readonly Attempt[]): void {
   );
 }
 
-/** Something that was tried at an address: a port or, of protocols without ports, the protocol itself. */
+/** The target of an attempt: a port at an address, or only a protocol if that has no ports. */
 interface Tried {
   readonly to: string;
   readonly at: AddressKind;

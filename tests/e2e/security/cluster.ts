@@ -7,7 +7,7 @@ import type { World } from "../world";
 import { operatorAddress } from "./hosts";
 import type { Place } from "./tcp";
 
-/** Returns the base cluster with a firewall that lets in nobody but this machine, and everyone to 80/tcp. */
+/** Returns the base configuration with a firewall that opens 80/tcp to everyone, and SSH and the Docker API to this machine. */
 export async function secured(world: World): Promise<typeof BASE & { readonly firewall: object }> {
   const operator = `${await operatorAddress(world.lab)}/32`;
   return { ...BASE, firewall: { sshFrom: [operator], dockerApiFrom: [operator], publish: ["80/tcp"] } };
@@ -25,8 +25,8 @@ export function places(world: World): Place[] {
 }
 
 /**
- * Has a task on every worker that publishes 80, which the firewall allows, and one that publishes 8080, which it does
- * not. The second is on an overlay network, as tasks of a stack are.
+ * Runs two tasks on every worker: one publishes port 80, which the firewall allows, and one 8080, which it does not.
+ * The second is on an overlay network, as the tasks of a stack are.
  */
 export async function deployTasks(world: World): Promise<void> {
   // If the leader's engine was just restarted, the other managers may still be looking for its successor.

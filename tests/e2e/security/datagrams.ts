@@ -7,10 +7,10 @@ import type { Place } from "./tcp";
 
 /** A packet that needs no connection. */
 export interface Datagram extends Place {
-  /** Droplet that the place is on. */
+  /** The hostname of the droplet that has the address. */
   readonly hostname: string;
   readonly protocol: "udp" | "esp" | "icmp";
-  /** Of udp. */
+  /** The port, for UDP only. */
   readonly port?: number;
 }
 
@@ -18,13 +18,14 @@ export interface Datagram extends Place {
 export type DatagramOutcome = "arrives" | "dropped" | "dropped at the sender" | "rejected" | "never came";
 
 const PROGRAM = readFileSync(path.join(__dirname, "datagrams.py"), "utf8");
-/** Packets are told apart by source port, SPI or identifier from here up: nothing else on the nodes uses these. */
+/** The first of the marks that tell packets apart, as source port, SPI or ICMP identifier. Nothing else on the nodes uses them. */
 const FIRST_MARK = 41_000;
 let nextMark = FIRST_MARK;
 
 /**
- * Sends packets from inside a droplet, with `prefix` from a part of it, and counts on their targets what came in front of the cloud firewall and behind
- * it: silence alone would not tell a packet that was dropped from one that was taken, or got lost on the way.
+ * Sends packets from a droplet, and counts them on their targets before and after the cloud firewall: silence alone would not
+ * tell a dropped packet from one that was accepted or got lost on the way.
+ * @param prefix - A command that the sender runs under, such as `nsenter` into a container.
  */
 export async function sendFrom(
   lab: Lab,
@@ -61,7 +62,7 @@ export async function sendFrom(
   }
 }
 
-/** Rules that count and do nothing else, right before and right after the cloud firewall's (-150). */
+/** Returns rules that only count packets, right before and right after those of the cloud firewall (priority -150). */
 function countingRules(datagrams: readonly (Datagram & { readonly mark: number })[]): string {
   const chain = (name: string, priority: number) => [
     `chain ${name} {`,

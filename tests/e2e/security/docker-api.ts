@@ -14,7 +14,7 @@ export interface Identity {
 /** An engine's answer: its node's ID, or why it turned the caller away. */
 export type Answer = { readonly nodeId: string } | { readonly turnedAway: string };
 
-/** Asks an engine who it is, over TLS on 2376, and believes only a server whom `ca` vouches for. */
+/** Asks an engine for its node ID, over TLS on 2376. It trusts only a server certificate that `ca` has signed. */
 export function askEngine(host: string, ca: string, identity?: Identity): Promise<Answer> {
   return new Promise(resolve => {
     const away = (error: Error) => resolve({ turnedAway: error.message });
@@ -48,9 +48,9 @@ export function askEngine(host: string, ca: string, identity?: Identity): Promis
 }
 
 /**
- * Makes an authority of the same name as another one, and a client's pair that it signed: the machine's `openssl` makes them.
- * @param dir - Is made, and gets the files.
- * @param like - The other authority's certificate.
+ * Makes a CA with the same name as another one, and a client certificate that it signed. It uses this machine's `openssl`.
+ * @param dir - The folder for the files. It is created if needed.
+ * @param like - The other CA's certificate.
  */
 export async function foreignAuthority(
   dir: string,

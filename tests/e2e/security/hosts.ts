@@ -18,7 +18,6 @@ interface Status {
   }[];
 }
 
-/** Returns the lab's status. */
 export async function labStatus(lab: Lab): Promise<Status> {
   return (await (await fetch(`${lab.endpoint}/lab/status`)).json()) as Status;
 }
@@ -44,9 +43,9 @@ export interface TestHost {
 }
 
 /**
- * Makes droplets for the time of `act`: nobody's, without tag, firewall or keys.
+ * Creates droplets that are in no cluster and have no tag, firewall or keys, calls `act` with them, and deletes them.
  *
- * @param vpcs - By hostname, the VPC that each is in; `undefined` for the region's default one.
+ * @param vpcs - The VPC of each droplet, by hostname; `undefined` for the region's default one.
  */
 export async function withHosts(
   world: World,

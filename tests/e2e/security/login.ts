@@ -3,13 +3,13 @@ import { type AnyAuthMethod, Client } from "ssh2";
 /** The result of a login. */
 export interface Login {
   readonly letIn: boolean;
-  /** Methods that the server offered to somebody who showed nothing. */
+  /** The authentication methods that the server offered to a client without credentials. */
   readonly offered: readonly string[];
 }
 
 /**
- * Tries to log in with one credential, after having asked with none what is offered.
- * @throws If it fails otherwise than by being turned away.
+ * Asks the server which authentication methods it offers, and then tries to log in with one credential.
+ * @throws If the login fails for any reason but authentication.
  */
 export function tryLogin(host: string, credential?: AnyAuthMethod): Promise<Login> {
   return new Promise((resolve, reject) => {
@@ -33,7 +33,7 @@ export function tryLogin(host: string, credential?: AnyAuthMethod): Promise<Logi
       authHandler: (left, _partial, next) => {
         // The first time there is nothing to choose from yet.
         if (Array.isArray(left)) offered = left;
-        // `false` ends it, which the types do not know.
+        // `false` ends the authentication, but ssh2's types do not allow it.
         (next as (method: unknown) => void)(methods.shift() ?? false);
       },
     });

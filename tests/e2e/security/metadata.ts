@@ -2,7 +2,7 @@ import type { OutputNode, World } from "../world";
 
 const ASK = "wget -q -T 3 -O - http://169.254.169.254/metadata/v1/hostname";
 
-/** Asks the metadata service from somewhere on a node. It is open if it tells that very node's name. */
+/** Queries the metadata service from a node's host, container or task. Returns `open` if it replies with that node's hostname. */
 export async function askMetadata(
   world: World,
   node: OutputNode,

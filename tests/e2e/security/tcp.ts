@@ -7,14 +7,14 @@ import type { Lab } from "../../../lab/lab";
 import type { AddressKind } from "./attempts";
 
 /**
- * How a TCP port reacted: a connection, a reset (the packet was let in, and nothing listens), silence, or the address
- * is nobody's.
+ * The reaction of a TCP port: a connection, a reset (the packet was let in, but nothing listens), silence, or no host at
+ * that address.
  */
 export type TcpOutcome = "open" | "refused" | "dropped" | "unreachable";
 
 /** An address of a node. */
 export interface Place {
-  /** `manager-0`. */
+  /** The node's name, such as `manager-0`. */
   readonly to: string;
   readonly at: AddressKind;
   readonly address: string;
@@ -34,7 +34,7 @@ export function everyPort(places: readonly Place[], ports: readonly number[]): T
   return places.flatMap(place => ports.map(port => ({ ...place, port })));
 }
 
-/** Tries all targets from inside a droplet, with `prefix` from a part of it, at once. */
+/** Tries all targets at once from a droplet. `prefix` is a command to run under, such as `nsenter` into a container. */
 export async function tryFrom(
   lab: Lab,
   hostname: string,

@@ -49,14 +49,14 @@ export async function watchFrom(
  */
 export type Phase = "new" | "booting" | "up" | "deleting" | "gone";
 
-/** Keeps book of which droplet had which address, in which phase. */
+/** A record of which droplet had which address, and when it was in which phase. */
 export class Timeline {
   private readonly changes = new Map<string, { time: number; phase: Phase; hostname: string }[]>();
   private readonly answered = new Set<string>();
 
   public constructor(private readonly lab: Lab) {}
 
-  /** Looks ten times a second until stopped. */
+  /** Polls the lab's status ten times a second until stopped. */
   public start(): Poller {
     return poll(EVERY * 1000, async () => {
       const { droplets } = await labStatus(this.lab);
@@ -80,7 +80,7 @@ export class Timeline {
     return [...this.changes.keys()];
   }
 
-  /** Returns the phase at a moment. */
+  /** Returns the phase that the droplet at an address was in at that time. */
   public phase(address: string, time: number): Phase {
     return this.changes.get(address)?.findLast(change => change.time <= time)?.phase ?? "gone";
   }
