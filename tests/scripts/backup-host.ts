@@ -4,7 +4,7 @@ import type { Inputs } from "../../components/swarm/script";
 import { FakeHost, type Outcome, where } from "./fake-host";
 import { FakeStorage } from "./fake-storage";
 
-/** A fake of age. It says whom it encrypts to, and decrypts for nobody else. */
+/** A fake of age. It writes the recipient into the file, and decrypts only for that recipient. */
 const AGE = `#!/bin/bash
 case $1 in
   --recipient) { echo "for $2"; cat; } >"$4" ;;
@@ -15,7 +15,7 @@ case $1 in
     tail -n +2 "$4" ;;
 esac
 `;
-/** A program that notes in which state the engine is while its files are read or copied. */
+/** Returns a wrapper of a tool that records the state of the engine's process while its files are read or copied. */
 const noting = (tool: string) => `#!/bin/bash
 echo "${tool}: $(grep State "/proc/$(<"$FAKE/engine-pid")/status")" >>"$FAKE/calls"
 exec ${where(tool)} "$@"
@@ -28,7 +28,7 @@ while [[ $1 != --key ]]; do shift; done
 { echo "key $(tr '\\n' ' ' <"$2")"; echo "join $(tail -c +8)"; } >>"$FAKE/calls"
 printf 'HTTP/2 200 \\r\\n\\r\\ngrpc-status: %s\\r\\n' "$(cat "$FAKE/grpc-status" 2>/dev/null || echo 0)"
 `;
-/** The file of the engine's key, which has lines that only the engine knows. */
+/** The file of the engine's key. It has PEM headers that only the engine understands. */
 export const KEY_FILE = "root/swarm/certificates/swarm-node.key";
 export const KEY =
   "-----BEGIN PRIVATE KEY-----\nkek-version: 0\nraft-dek: x==\n\nMIGH\n-----END PRIVATE KEY-----\n";
@@ -49,7 +49,7 @@ export async function backupHost(): Promise<{ host: FakeHost; storage: FakeStora
   return { host, storage };
 }
 
-/** Makes a manager beside others, whose engine is a process that can stand still. */
+/** Makes one of a swarm's managers. Its engine is a real process, which SIGSTOP can stop. */
 export async function manager(
   others: Readonly<Record<string, "reachable" | "unreachable">>,
   leader = "a-leader",

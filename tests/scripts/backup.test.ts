@@ -50,7 +50,7 @@ test("nothing is left of backups that are turned off, and a second run does noth
   expect(systemctl(here)).toHaveLength(calls);
 });
 
-test("a schedule that systemd does not know is refused, with its argument", async () => {
+test("a schedule that systemd does not accept is refused, and the error names the argument", async () => {
   const here = host().write("fail-systemd-analyze", "");
   const { code, stderr } = await run(here);
   expect(code).toBe(1);
@@ -59,7 +59,7 @@ test("a schedule that systemd does not know is refused, with its argument", asyn
 });
 
 describe("a host without age", () => {
-  test("gets it as a package, also when another program holds apt's lock at first", async () => {
+  test("installs it with apt, even if another program holds apt's lock at first", async () => {
     const here = host().uninstall("age");
     here.write("troubles/1", "E: Could not get lock /var/lib/apt/lists/lock\n").install("apt-get", "apt-get");
     const { code, stderr } = await run(here);
@@ -75,7 +75,7 @@ describe("a host without age", () => {
     ).toMatch(/ install .* age$/);
   });
 
-  test("says why it cannot have it", async () => {
+  test("says why it could not be installed", async () => {
     const here = host().uninstall("age").install("apt-get");
     here.write("fail-apt-get", "E: Unable to locate package age\n");
     const { code, stderr } = await run(here);

@@ -41,7 +41,7 @@ test("a later generation is refused while the control address leads to a swarm t
 });
 
 describe("a later generation is refused while another manager is only off", () => {
-  // To a broadcast address nobody can connect, and no packet is sent.
+  // Nobody can connect to a broadcast address, and no packet is sent.
   const OTHERS = "manager-1 127.255.255.255:2377";
   test.each([
     ["a host that is in no swarm", () => new FakeHost()],
@@ -87,10 +87,10 @@ describe("a later generation, on a worker of a lost swarm", () => {
 });
 
 describe("a later generation, on a manager", () => {
-  test("whose swarm has no leader goes on as its only manager, and the cluster is kept", async () => {
+  test("whose swarm has no leader continues as its only manager, and keeps the cluster ID", async () => {
     const host = stranded();
     const peer = await listen();
-    // Another one without a quorum listens all the same.
+    // Another manager still listens, though it has no quorum.
     const { code, stdout, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` }, 1);
     expect(code).toBe(0);
     expect(clusterIn(stdout)).toBe("the-cluster");
@@ -101,7 +101,7 @@ describe("a later generation, on a manager", () => {
     expect(host.read("membership")).toBe("2\n");
   });
 
-  test("that is cut off from the others stays as it is while these have a quorum", async () => {
+  test("that is cut off from the others stays as it is while they have a quorum", async () => {
     const host = stranded();
     const others = [await listen(), await listen()];
     const manager = { Role: "manager", Reachability: "reachable" } as const;
@@ -133,16 +133,19 @@ describe("a later generation, on a manager", () => {
   test.each([
     ["pending", () => stranded().is({ state: "pending" })],
     ["error", () => broken("the logs are damaged")],
-  ] as const)("whose engine does not find its swarm (%s) goes on, too", async (_, make) => {
-    const host = make();
-    const { code, stdout, stderr } = await bootstrap(host, {}, 1);
-    expect(code).toBe(0);
-    expect(clusterIn(stdout)).toBe("the-cluster");
-    expect(stderr).toMatch(/waited 1 s for the engine to find its swarm again\n/);
-    expect(host.engine.changes).toEqual([FORCED]);
-  });
+  ] as const)(
+    "whose engine does not find its swarm (%s) also continues as the only manager",
+    async (_, make) => {
+      const host = make();
+      const { code, stdout, stderr } = await bootstrap(host, {}, 1);
+      expect(code).toBe(0);
+      expect(clusterIn(stdout)).toBe("the-cluster");
+      expect(stderr).toMatch(/waited 1 s for the engine to find its swarm again\n/);
+      expect(host.engine.changes).toEqual([FORCED]);
+    },
+  );
 
-  test("whose certificate ran out goes on after a run that was cut when the engine had forgotten its swarm", async () => {
+  test("whose certificate expired continues after a run that was interrupted once the engine had forgotten its swarm", async () => {
     const host = broken(EXPIRED);
     host.is({ state: "inactive", error: "" }).write(`${STATE}.forgotten`, "{}");
     const { code, stdout } = await bootstrap(host);
@@ -150,7 +153,7 @@ describe("a later generation, on a manager", () => {
     expect(host.engine.changes).toEqual([FORCED]);
   });
 
-  test("whose certificate ran out stays as it is while another manager serves the swarm", async () => {
+  test("whose certificate expired stays as it is while another manager serves the swarm", async () => {
     const host = broken(EXPIRED);
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
@@ -171,15 +174,18 @@ describe("a later generation, on a manager", () => {
     ["-----BEGIN ENCRYPTED PRIVATE KEY-----\nkek-version: 12\n", 1],
     ["-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n", 1],
     ["-----BEGIN PRIVATE KEY-----\nkek-version: 9\n", 0],
-  ])("is not made the only one while the unlock key encrypts its own: %j", async (key, expected) => {
-    const host = stranded().write("root/swarm/certificates/swarm-node.key", key);
-    const { code, stderr } = await bootstrap(host, {}, 1);
-    expect(code).toBe(expected);
-    expect(host.engine.changes).toEqual(expected === 0 ? [FORCED] : []);
-    expect(stderr.includes("only manager, as swarm.autolock is on.")).toBe(expected === 1);
-  });
+  ])(
+    "does not become the only manager while the unlock key encrypts its TLS key: %j",
+    async (key, expected) => {
+      const host = stranded().write("root/swarm/certificates/swarm-node.key", key);
+      const { code, stderr } = await bootstrap(host, {}, 1);
+      expect(code).toBe(expected);
+      expect(host.engine.changes).toEqual(expected === 0 ? [FORCED] : []);
+      expect(stderr.includes("only manager, as swarm.autolock is on.")).toBe(expected === 1);
+    },
+  );
 
-  test("that cannot be made the only one says why, and nothing is noted", async () => {
+  test("that cannot become the only manager says why, and does not note the generation", async () => {
     const host = stranded();
     host.engine.when(/--force-new-cluster/, () => refuse("the logs are damaged"));
     const { code, stdout, stderr } = await bootstrap(host, {}, 1);
@@ -198,7 +204,7 @@ describe("a later generation, on a manager", () => {
 });
 
 describe("the first generation", () => {
-  test("on a manager without a leader fails with the way out, and leaves the swarm as it is", async () => {
+  test("fails with advice on a manager without a leader, and leaves the swarm as it is", async () => {
     const host = stranded();
     const { code, stdout, stderr } = await bootstrap(host, { GENERATION: 0 }, 1);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });

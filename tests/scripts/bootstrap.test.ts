@@ -30,11 +30,11 @@ test("an inactive engine is initialised once, and the swarm is reported as one l
   expect(host.engine.changes).toHaveLength(4);
 });
 
-test("a swarm is initialised anew if an earlier run was cut in the middle", async () => {
+test("a swarm is initialised again if an earlier run was interrupted during `swarm init`", async () => {
   const host = new FakeHost();
   host.engine.when(/^docker swarm init/, times => times === 1 && refuse("the power is gone"));
   expect((await host.run("bootstrap", BOOTSTRAP)).code).not.toBe(0);
-  // This is the engine's state after such a cut.
+  // This is the engine's state after such an interruption.
   host.manager("half-a-swarm");
   expect(await host.run("bootstrap", BOOTSTRAP)).toMatchObject({
     code: 0,
@@ -59,7 +59,7 @@ test.each([
 describe("the rotations that the swarm was initialised with", () => {
   const report = (host: FakeHost, variables = REPORT) => host.run("report-swarm", variables);
 
-  test("come with the join tokens; one that the engine does not give is an error", async () => {
+  test("come with the join tokens; a token that the engine does not give is an error", async () => {
     const host = new FakeHost().manager();
     host.engine.swarm.JoinTokens.Worker = "";
     const { code, stdout, stderr } = await report(host);
@@ -75,7 +75,7 @@ describe("the rotations that the swarm was initialised with", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("are noted by the next run if a run was cut before it noted them", async () => {
+  test("are noted by the next run if a run was interrupted before it noted them", async () => {
     const host = new FakeHost().manager();
     expect((await host.run("bootstrap", BOOTSTRAP)).code).toBe(0);
     expect(host.engine.swarm.Spec.Labels).toEqual(LABELS);
@@ -90,7 +90,7 @@ describe("the rotations that the swarm was initialised with", () => {
   });
 });
 
-test("the script needs python3 of 3.9 or later, and says so before anything is done", async () => {
+test("the script needs Python 3.9 or later, and says so before it changes anything", async () => {
   const said =
     "web-0: error: a manager needs python3, 3.9 or newer, which this host (the-host) does not have: install it, then run the update again\n";
   const host = new FakeHost().uninstall("python3");
@@ -104,7 +104,7 @@ test("the script needs python3 of 3.9 or later, and says so before anything is d
   expect([...host.engine.changes, ...old.engine.changes]).toEqual([]);
 });
 
-test("an address for containers' traffic is passed on", async () => {
+test("the data path address is passed to `swarm init`", async () => {
   const host = new FakeHost();
   await host.run("bootstrap", { ...BOOTSTRAP, DATA_PATH: "203.0.113.1" });
   expect(inits(host)[0]).toMatch(/ --data-path-addr 203\.0\.113\.1$/);
@@ -123,7 +123,7 @@ describe("no swarm is initialised", () => {
     expect((await host.manager().run("bootstrap", BOOTSTRAP)).code).toBe(0);
   });
 
-  test("while the engine looks for its swarm, which it then reports", async () => {
+  test("while the engine looks for its swarm: the script then reports that swarm", async () => {
     const host = new FakeHost().manager().is({ state: "pending" });
     host.engine.when(/^docker info/, times => times === 2 && host.is({ state: "active" }));
     const { code, stdout } = await host.run("bootstrap", BOOTSTRAP);
@@ -132,7 +132,7 @@ describe("no swarm is initialised", () => {
     expect(inits(host)).toEqual([]);
   });
 
-  test("while its swarm has no leader, which it waits for", async () => {
+  test("while the host's swarm has no leader: the script waits for one", async () => {
     const host = new FakeHost().manager().is({ hasLeader: false });
     const { code, stdout, stderr } = await host.run("bootstrap", BOOTSTRAP, { bounds: { WAIT_SECONDS: 1 } });
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
@@ -143,7 +143,7 @@ describe("no swarm is initialised", () => {
   });
 });
 
-test("a `swarm init` that fails says why and fails", async () => {
+test("if `swarm init` fails, the script fails with its message", async () => {
   const host = new FakeHost();
   host.engine.when(/^docker swarm init/, () => refuse("no such address"));
   const { code, stdout, stderr } = await host.run("bootstrap", BOOTSTRAP);

@@ -13,7 +13,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-/** Merges what is wanted into what is there. */
+/** Merges the wanted settings into a daemon.json with the text `there`. */
 async function merge(wanted: object, there: string) {
   const wantedFile = path.join(directory, "wanted.json");
   writeFileSync(wantedFile, JSON.stringify({ defaults: DEFAULTS, wanted }));
@@ -29,7 +29,7 @@ async function merge(wanted: object, there: string) {
 test.each([
   ['{"log-driver": "journald"}', { "log-driver": "journald" }],
   ['{"log-opts": {"max-size": "1g"}}', { "log-opts": { "max-size": "1g" } }],
-])("the image's own logs keep the defaults away: %s", async (there, kept) => {
+])("the defaults do not apply if the image has its own log settings: %s", async (there, kept) => {
   const { stdout, result } = await merge({}, there);
   expect([stdout, result()]).toEqual(["", kept]);
 });

@@ -27,10 +27,10 @@ export function manager(unit = UNIT): FakeHost {
   return host.install("systemctl", "systemctl").install("journalctl").write("unit", unit);
 }
 
-/** The wanted state of the host's API, and its certificates. */
+/** Whether the host is to serve the API, its certificates, and the unlock key. */
 type Wanted = Partial<Record<keyof typeof PEM | "UNLOCK_KEY", string>> & { readonly WANTED?: "on" | "off" };
 
-/** Runs the script as the provider does; the API's port is one of this test's. */
+/** Runs the script as the provider does, but with the test's own port for the API. */
 export function serve(
   host: FakeHost,
   { WANTED = "on", UNLOCK_KEY = "", ...pem }: Wanted = {},

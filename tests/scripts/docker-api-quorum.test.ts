@@ -3,7 +3,7 @@ import { refuse } from "./engine-objects";
 import type { FakeEngine } from "./fake-engine";
 
 type Others = Readonly<Record<string, "reachable" | "unreachable">>;
-/** A manager beside these others, by node ID. */
+/** Makes a manager whose swarm has these other managers, by node ID. */
 const among = (others: Others) =>
   Object.entries(others).reduce(
     (host, [id, Reachability]) => host.node(id, { Role: "manager", Hostname: `host-of-${id}`, Reachability }),
@@ -16,7 +16,7 @@ const oneDead = { a: "reachable", b: "unreachable" } as const;
 test.each<[string, Others]>([
   ["one of two", { a: "reachable" }],
   ["one of five, of which one is dead", { ...healthy, c: "reachable", d: "unreachable" }],
-])("%s is restarted: the others have a quorum, or never had one", async (_, others) => {
+])("%s is restarted: the others have a quorum without it, or never could have one", async (_, others) => {
   const host = among(others);
   const { code, stderr } = await serve(host);
   expect(code).toBe(0);
@@ -40,7 +40,7 @@ test.each<[string, Others, string]>([
     { ...oneDead, c: "unreachable", d: "reachable" },
     "5 managers would answer; these do not: host-of-b (b), host-of-c (c)",
   ],
-])("%s is not restarted, the dead are named, and nothing is written", async (_, others, said) => {
+])("%s is not restarted, the dead managers are named, and nothing is written", async (_, others, said) => {
   const host = among(others);
   const { code, stderr } = await serve(host);
   expect(code).toBe(1);
@@ -60,10 +60,13 @@ test("a node whose promotion has not ended does not count", async () => {
 test.each([
   ["ready", /warning: the swarm shows two nodes with the hostname host-of-a\. Docker may have mixed up/],
   ["down", /^[^\n]* serves the Docker API on \d+\n$/],
-])("after the restart, a manager has the hostname of a node that is %s", async (State, said) => {
-  const host = among(healthy).node("worker", { Hostname: "host-of-a", State });
-  expect(await serve(host)).toMatchObject({ code: 0, stderr: expect.stringMatching(said) as string });
-});
+])(
+  "after the restart, a hostname that a manager shares gets a warning only if the other node is ready: %s",
+  async (State, said) => {
+    const host = among(healthy).node("worker", { Hostname: "host-of-a", State });
+    expect(await serve(host)).toMatchObject({ code: 0, stderr: expect.stringMatching(said) as string });
+  },
+);
 
 test("a manager that comes back in time is waited for", async () => {
   const host = among(oneDead);

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { DROP_IN, dropIn, manager, port, restarts, serve, UNIT } from "./docker-api-host";
 import type { FakeHost } from "./fake-host";
 
-test("the API is served beside what the unit serves, with files that only root reads", async () => {
+test("the API is added to the unit's own sockets, and only root can read its files", async () => {
   const host = manager();
   expect(await serve(host)).toEqual({
     code: 0,
@@ -36,7 +36,7 @@ test("a second run restarts the engine only if a certificate or the key has chan
   expect(dropIn(host).match(/tcp:/g)).toHaveLength(1);
 });
 
-test("if docker.service has another command line by now, it is served with that", async () => {
+test("if the command line of docker.service has changed, the API is served with the new one", async () => {
   const host = manager();
   await serve(host);
   host.write("unit", UNIT.replace("$DOCKER_OPTS", "--debug"));
@@ -45,14 +45,14 @@ test("if docker.service has another command line by now, it is served with that"
   expect(dropIn(host)).toContain("dockerd -H fd:// --debug -H tcp://0.0.0.0:");
 });
 
-describe("a run that was cut before the engine had started again", () => {
+describe("a run that was interrupted before the engine had restarted", () => {
   const cut = async (host: FakeHost, wanted: Parameters<typeof serve>[1]) => {
     expect((await serve(host.write("cut", ""), wanted)).code).not.toBe(0);
     rmSync(host.path("cut"));
     return restarts(host);
   };
 
-  test.each([undefined, { CERTIFICATE: "renewed" }])("with %j is made up for by the next", async wanted => {
+  test.each([undefined, { CERTIFICATE: "renewed" }])("with %j is completed by the next run", async wanted => {
     const host = manager();
     if (wanted) await serve(host);
     const before = await cut(host, wanted);
@@ -62,7 +62,7 @@ describe("a run that was cut before the engine had started again", () => {
     expect(restarts(host)).toBe(before + 1);
   });
 
-  test("is made up for also if the next one wants what was served before", async () => {
+  test("is repaired even if the next run wants the earlier certificate", async () => {
     const host = manager();
     await serve(host);
     await cut(host, { CERTIFICATE: "renewed" });
@@ -70,7 +70,7 @@ describe("a run that was cut before the engine had started again", () => {
     expect(host.read("api/cert.pem")).toBe("the certificate\n");
   });
 
-  test("and was to turn it off is made up for by the next", async () => {
+  test("and was to turn the API off is completed by the next run", async () => {
     const host = manager();
     await serve(host);
     const before = await cut(host, { WANTED: "off" });
@@ -83,7 +83,7 @@ describe("a run that was cut before the engine had started again", () => {
   });
 });
 
-test("an engine that does not start with it is started without, and the reason is told", async () => {
+test("an engine that does not start with the API is started without it, and the error gives the reason", async () => {
   const host = manager().write("out-journalctl", "bad certificate\n");
   host.write("refused", host.path(DROP_IN));
   const { code, stderr } = await serve(host);
@@ -132,7 +132,7 @@ test.each<[string, () => FakeHost, RegExp]>([
   expect(dropIn(host)).toBe("");
 });
 
-test("the script waits for the managers to reach each other, and goes on without one that is ill", async () => {
+test("the script waits for the managers to reach each other, and continues if one stays unreachable", async () => {
   const host = manager().node("ill", { Role: "manager", Reachability: "unreachable" });
   host.engine.when(/^docker node inspect/, times => {
     // The quorum is there, and is lost afterwards.

@@ -28,7 +28,7 @@ export interface SwarmSpec {
   EncryptionConfig: { AutoLockManagers: boolean };
 }
 
-/** An answer that is an error: with this status, or none at all. */
+/** An error that the engine answers with. Status 0 closes the connection without an answer. */
 export class Refusal extends Error {
   public constructor(
     message: string,
@@ -38,14 +38,14 @@ export class Refusal extends Error {
   }
 }
 export const refuse = (message: string, status?: number) => new Refusal(message, status);
-/** The engine closes the connection. */
+/** The refusal with which the engine closes the connection. */
 export const CUT = refuse("", 0);
 /** The engine's answer if the leader is lost. */
 export const NO_LEADER = refuse("rpc error: The swarm does not have a leader.", 503);
 
 export const OUT_OF_SEQUENCE = refuse("rpc error: code = Unknown desc = update out of sequence");
 
-/** Returns the fields of a spec that change, with their new values if these are words. */
+/** Returns the fields of a spec that change, with their new values if these are strings. */
 export function differences(before: object, after: object): string[] {
   const old = new Map(Object.entries(before));
   return Object.entries(after)
@@ -53,7 +53,7 @@ export function differences(before: object, after: object): string[] {
     .map(([key, value]) => (typeof value === "string" ? `${key}=${value}` : key));
 }
 
-/** A swarm as it is initialised. */
+/** Returns a swarm that has just been initialised. */
 export const newSwarm = () => ({
   ID: "",
   Version: { Index: 1 },
@@ -78,9 +78,9 @@ export interface NodeState {
   readonly Message?: string;
   /** The node's address, also as a manager. It is on the loopback, so its ports answer. */
   readonly Address?: string;
-  /** Of a member of the managers' raft. */
+  /** The reachability of a member of the managers' Raft cluster. */
   readonly Reachability?: string;
-  /** Of its engine. */
+  /** The version of its engine. */
   readonly version?: string;
   readonly CreatedAt?: string;
   readonly labels?: Readonly<Record<string, string>>;
@@ -107,7 +107,7 @@ export function nodeOf(ID: string, state: NodeState, TLSInfo: object): EngineNod
     ...(Reachability ? { ManagerStatus: { Reachability, Addr: Address && `${Address}:2377` } } : {}),
   };
 }
-/** A task that the scheduler finds no node for. */
+/** The status of a task that the scheduler finds no node for. */
 export const NO_PLACE = {
   State: "pending",
   Err: "no suitable node (scheduling constraints not satisfied on 2 nodes)",

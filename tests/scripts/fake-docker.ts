@@ -1,7 +1,7 @@
 import { refuse } from "./engine-objects";
 import type { FakeEngine } from "./fake-engine";
 
-/** Something that the fake does not know. */
+/** A call that the fake does not implement. */
 export class UnknownCall extends Error {}
 
 /** Returns the output of `docker`. Throws the refusal if it fails. */
@@ -85,7 +85,7 @@ function init(engine: FakeEngine, line: string): string {
 
 const managers = (engine: FakeEngine) =>
   [...engine.nodes.values()].filter(({ Spec }) => Spec.Role === "manager");
-/** `docker node ls` shows the leader as such; the fake's first manager is it. */
+/** Returns the manager status for `docker node ls`. The fake shows every reachable manager as the leader. */
 const role = (reachability: string) => (reachability === "reachable" ? "Leader" : "Unreachable");
 const lines = (words: readonly string[]) => words.map(word => `${word}\n`).join("");
 const capital = (word: string) => word.charAt(0).toUpperCase() + word.slice(1);

@@ -16,12 +16,12 @@ import { remove, updateNode, updateSwarm } from "./fake-changes";
 import { docker, UnknownCall } from "./fake-docker";
 import { isLocked } from "./machine";
 
-/** Runs when a request comes. If it returns a refusal, that is the answer. `times` counts from 1. */
+/** An action that runs before a request is answered. If it returns a refusal, that is the answer. `times` counts from 1. */
 type Rule = (times: number) => unknown;
 
 /**
- * The engine of a host, and the swarm that it knows, on a unix socket. Like the real one it refuses what was made of an
- * object that has changed since.
+ * The engine of a host, and the swarm that it knows, on a Unix socket. Like the real one, it refuses an update that is based on
+ * an outdated version of an object.
  */
 export class FakeEngine {
   public down = false;
@@ -41,23 +41,23 @@ export class FakeEngine {
   public readonly joins: string[] = [];
   public readonly swarm = newSwarm();
   public readonly nodes = new Map<string, EngineNode>();
-  /** By service: how many tasks run, and how many are wanted. */
+  /** The numbers of running and of desired tasks, by service. */
   public services: Record<string, [number, number]> = {};
   /** The services that are tied to a node that takes no tasks. */
   public readonly placeless = new Set<string>();
-  /** By service; the others are replicated. */
+  /** The modes, by service. Other services are replicated. */
   public readonly modes: Record<string, "Global" | "ReplicatedJob"> = {};
-  /** By service. */
+  /** The mounts, by service. */
   public readonly mounts: Record<string, readonly object[]> = {};
   /** The tasks of each service, if a test sets them. */
   public readonly serviceTasks: Record<string, readonly object[]> = {};
-  /** By node: states of its tasks, each with its service if that matters. */
+  /** The states of tasks, by node. A state may be followed by the task's service: `running web`. */
   public tasks: Record<string, string[]> = {};
   /** All requests: `GET /swarm`, `docker info --format ...`. */
   public readonly asked: string[] = [];
-  /** All changes. One that was made under the membership lock has the word `locked`. */
+  /** All changes. One that was made under the membership lock begins with `locked`. */
   public readonly changes: string[] = [];
-  /** Requests that the fake does not know. With one of them, a test proves nothing. */
+  /** Requests that the fake does not implement. A test that causes one proves nothing. */
   public readonly unknown: string[] = [];
   private readonly rules: { readonly when: RegExp; readonly rule: Rule; times: number }[] = [];
   private readonly server: Server;
@@ -87,7 +87,7 @@ export class FakeEngine {
     this.server.close();
   }
 
-  /** Runs an action before each such request is answered. */
+  /** Runs an action before each matching request is answered. */
   public when(when: RegExp, rule: Rule): this {
     this.rules.push({ when, rule, times: 0 });
     return this;
@@ -98,7 +98,7 @@ export class FakeEngine {
     return this;
   }
 
-  /** Returns how often something was asked. */
+  /** Returns the number of matching requests. */
   public count(what: RegExp): number {
     return this.asked.filter(one => what.test(one)).length;
   }

@@ -19,18 +19,18 @@ import { nodeOf, type NodeState } from "./engine-objects";
 import { FakeEngine } from "./fake-engine";
 import { gossip, routesText } from "./machine";
 
-/** All that a host has for the scripts, besides docker, curl and hostname, which are fakes. */
+/** The real programs that the scripts find on a host. docker, curl, systemctl and hostname are fakes. */
 const TOOLS =
   "awk base64 bash cat chmod cp cut date dirname env flock grep gzip head install ln ls mkdir mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq";
 
 /** The scripts, as they are copied to hosts. */
 export const SCRIPTS = path.join(__dirname, "../../components/scripts");
 /**
- * Bash reads this before a script. Time passes by the script's own waiting alone, a second with each sleep. So how often it tries
- * within its limits does not depend on the machine.
+ * The clock that Bash reads before a script. Time passes only when the script sleeps, one second for each sleep. So the number
+ * of tries within a time limit does not depend on the machine.
  */
 export const CLOCK = "unset SECONDS; SECONDS=0; sleep() { SECONDS=$((SECONDS + 1)); }\n";
-/** The same in Python; and the host has a name. */
+/** The same clock for Python. It also sets the hostname. */
 const PYTHON_CLOCK = `
 import os, runpy, sys, time
 time.now = 0
@@ -39,7 +39,7 @@ time.sleep = lambda _: setattr(time, "now", time.now + 1)
 os.uname = lambda: type("Uname", (), {"nodename": "the-host"})
 sys.argv = sys.argv[1:]
 runpy.run_path(sys.argv[0], run_name="__main__")`;
-/** For what hangs, in seconds of the real clock. */
+/** The time limit for a script that hangs, in seconds of the real clock. */
 const HANGS = 300;
 
 export interface Outcome {
@@ -59,7 +59,7 @@ afterEach(() => {
   for (const host of hosts.splice(0)) host.remove();
 });
 
-/** A host with nothing but these fakes. Removed after each test. */
+/** A host with only these tools and fakes. It is removed after each test. */
 export class FakeHost {
   public readonly directory = mkdtempSync(path.join(tmpdir(), "fake-host-"));
   public readonly bin = path.join(this.directory, "bin");
@@ -84,7 +84,7 @@ export class FakeHost {
     this.install("hostname").write("out-hostname", "the-host\n").routes({});
   }
 
-  /** Gives it a folder's scripts, in place of those that it has. */
+  /** Replaces the host's scripts with those of a folder. */
   public copyScripts(folder: string): this {
     const target = this.path(PLACE);
     rmSync(target, { force: true });
@@ -93,7 +93,7 @@ export class FakeHost {
     return this;
   }
 
-  /** Returns a file of the host's. */
+  /** Returns the path of a file on the host. */
   public path(file: string): string {
     return path.join(this.directory, file);
   }
@@ -138,7 +138,7 @@ export class FakeHost {
     return this;
   }
 
-  /** Gives it routes: ranges by the devices that lead to them. */
+  /** Sets the host's routes: a range for each device. */
   public routes(routes: Readonly<Record<string, string>>): this {
     return this.write("routes", routesText({ eth0: "0.0.0.0/0", ...routes }));
   }
@@ -159,7 +159,7 @@ export class FakeHost {
       .sort();
   }
 
-  /** Programs that were called, with their arguments. */
+  /** Returns the calls of programs, with their arguments. */
   public calls(): string[] {
     return this.read("calls").split("\n").filter(Boolean);
   }

@@ -4,14 +4,14 @@ import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 
 /**
- * A bucket on loopback, with object lock: it refuses an upload without its checksum. It lists two keys at a time, and asks nobody
- * for a signature: that is tested by itself.
+ * A bucket on loopback, with object lock: it refuses an upload without its checksum. It lists two keys at a time. It checks no
+ * signatures, because storage.test.ts tests them.
  */
 export class FakeStorage {
   public readonly objects = new Map<string, Buffer>();
   /** Method and path of every request. */
   public readonly asked: string[] = [];
-  /** If set, it is the answer to every request. */
+  /** The message with which every request is refused, if it is set. */
   public refusal?: string;
   private readonly server = createServer((request, response) => {
     void this.answer(request).then(([status, body]) => response.writeHead(status).end(body));

@@ -1,4 +1,4 @@
-/** Hosts on which a later generation of the swarm is begun, and how. */
+/** Hosts and helpers for the tests that start a later generation of the swarm. */
 import { BOOTSTRAP, LABELS } from "./bootstrap-input";
 import { FakeHost } from "./fake-host";
 
@@ -13,7 +13,7 @@ export const bootstrap = (host: FakeHost, more: Partial<typeof BOOTSTRAP> = {}, 
     { bounds: { WAIT_SECONDS }, node: "manager-0" },
   );
 export const clusterIn = (stdout: string) => (JSON.parse(stdout) as { clusterId: string }).clusterId;
-/** Returns the changes, each in few words. */
+/** Returns the first two words of each change. */
 export const steps = (host: FakeHost) =>
   host.engine.changes.map(change => change.split(" ").slice(0, 2).join(" "));
 
@@ -37,5 +37,5 @@ export function broken(error: string): FakeHost {
 }
 export const EXPIRED =
   "error while loading TLS certificate: certificate (1 - me) not valid after Thu, 01 Jan 2026";
-/** A worker of a swarm whose managers are gone. */
+/** Makes a worker of a swarm whose managers are gone. */
 export const worker = () => new FakeHost().is({ state: "active", manager: false, nodeId: "a-worker" });

@@ -5,8 +5,8 @@ import execa from "execa";
 import { SCRIPTS } from "./fake-host";
 
 /**
- * A host in a network namespace, with a container behind a bridge that has a name of its own. `ask` tells what becomes of
- * connections from there, and of one from the host itself: a port that nobody has refuses them, unless the guard drops them.
+ * A host in a network namespace, with a container behind a bridge that has a custom name. `ask` prints what happens to
+ * connections from the container, and to one from the host: a closed port refuses them, unless the guard drops them.
  */
 const HOST = `
 set -euo pipefail
@@ -47,7 +47,7 @@ test("the guard keeps containers from the swarm's ports, whatever their network 
   ]);
 });
 
-test("the guard has a rule for the metadata address, and for UDP on both protocols", async () => {
+test("the guard has a rule for the metadata address, and one for the UDP ports of the data path and of gossip", async () => {
   const rules = (await run(`${guard}; nft list table inet digitalocean-swarm`)).map(line => line.trim());
   expect(rules).toContain("ip daddr 169.254.169.254 drop");
   expect(rules).toContain("ct direction original udp dport { 7789, 7946 } drop");

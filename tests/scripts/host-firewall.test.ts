@@ -11,7 +11,7 @@ const PORTS = "2377 7946 4789";
 const temporary = mkdtempSync(path.join(tmpdir(), "host-firewall-"));
 afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 
-/** Asks in a network namespace of its own, where `rules` were run; `programs` are fakes on the PATH. */
+/** Returns the firewall that the script finds in a new network namespace after `rules` ran. `programs` are fakes on PATH. */
 async function ask(rules: string, programs: Readonly<Record<string, string>> = {}): Promise<string> {
   const bin = mkdtempSync(path.join(temporary, "bin-"));
   for (const [name, text] of Object.entries(programs)) {

@@ -22,7 +22,7 @@ describe("a host's own view of its membership", () => {
     ["a manager that the managers know", manager, "me:manager"],
     ["a worker of which a predecessor is known, too", worker, "old:worker me:worker"],
     ["a first manager, by its own account", manager, "manager"],
-  ])("stands: %s", async (_, make, KNOWN) => {
+  ])("is kept: %s", async (_, make, KNOWN) => {
     const host = make();
     expect(await join(host, { KNOWN })).toEqual({ code: 0, stdout: "me\n", stderr: "" });
     expect(host.engine.changes).toEqual([]);
@@ -61,7 +61,7 @@ describe("a host's own view of its membership", () => {
   });
 });
 
-describe("a host whose certificate ran out", () => {
+describe("a host whose certificate expired", () => {
   const expired = () =>
     new FakeHost().is({ state: "error", error: "certificate (1 - me) not valid after Thu, 01 Jan 2026" });
 
@@ -73,24 +73,27 @@ describe("a host whose certificate ran out", () => {
     expect(left(host)).toBe(1);
   });
 
-  test.each(["", "manager"])("stays as it is if they were not, and says what to do: %j", async KNOWN => {
-    const host = expired();
-    const { code, stderr } = await join(host, { KNOWN });
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/error: its certificate ran out while it was off\. .* raise swarm\.generation/);
-    expect(host.engine.changes).toEqual([]);
-  });
+  test.each(["", "manager"])(
+    "stays as it is if the managers were not asked, and says what to do: %j",
+    async KNOWN => {
+      const host = expired();
+      const { code, stderr } = await join(host, { KNOWN });
+      expect(code).toBe(1);
+      expect(stderr).toMatch(/error: its certificate ran out while it was off\. .* raise swarm\.generation/);
+      expect(host.engine.changes).toEqual([]);
+    },
+  );
 });
 
 describe("a host whose engine looks for its swarm", () => {
-  test("is judged by what it finds", async () => {
+  test("stays if the engine finds it, and the managers know the node", async () => {
     const host = pending();
     host.engine.when(/^docker info/, times => times === 2 && host.is({ state: "active" }));
     expect(await join(host, { KNOWN: "me:worker" })).toMatchObject({ code: 0, stdout: "me\n" });
     expect(left(host)).toBe(0);
   });
 
-  test("and does not find it leaves, if the managers do not know it as a manager", async () => {
+  test("leaves if the engine does not find it, and the managers do not know the host as a manager", async () => {
     for (const KNOWN of ["nothing", "me:worker"]) {
       const host = pending();
       const { code, stderr } = await join(host, { KNOWN, JOIN_SECONDS: 15 }, 1);
@@ -102,7 +105,7 @@ describe("a host whose engine looks for its swarm", () => {
     }
   });
 
-  test("and does not find it stays if it is a known manager, or the first one: it has the swarm's state", async () => {
+  test("stays if the engine does not find it, but the host is a known manager or the first one: it has the swarm's state", async () => {
     for (const KNOWN of ["me:manager", "manager"]) {
       const host = pending();
       const { code, stderr } = await join(host, { KNOWN }, 1);
@@ -140,19 +143,19 @@ describe("the note of the last check", () => {
     expect(left(host)).toBe(1);
   });
 
-  test("is written before the join: a host that joined in a run that was cut is believed by the next run", async () => {
+  test("is written before the join, so the next run trusts a host that joined in an interrupted run", async () => {
     const host = worker();
-    // The host leaves, and the join is cut.
+    // The host leaves, and the join is interrupted.
     host.engine.when(/join$/, times => times === 1 && host.kill());
     expect((await join(host, { KNOWN: "nothing", JOIN_SECONDS: 15 })).code).not.toBe(0);
     expect(host.read("membership")).toBe("0 again\n");
-    // The engine ended it by itself.
+    // The engine finished the join by itself.
     host.is({ state: "active", nodeId: "later" });
     expect(await join(host, { KNOWN: "nothing" })).toEqual({ code: 0, stdout: "later\n", stderr: "" });
     expect(left(host)).toBe(1);
   });
 
-  test("is not written by a run that was cut before the host had left", async () => {
+  test("is not written by a run that was interrupted before the host had left", async () => {
     const host = worker();
     host.engine.when(/^docker swarm leave/, times => {
       if (times > 1) return undefined;

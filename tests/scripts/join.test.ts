@@ -16,11 +16,11 @@ const join = (host: FakeHost, more: Partial<typeof JOIN> = {}) =>
   host.run("join", { ...JOIN, MANAGERS: one, ...more });
 
 describe("an inactive host", () => {
-  test("passes a dead first peer by, and reports its node ID", async () => {
+  test("skips a dead first peer, and reports its node ID", async () => {
     const host = new FakeHost();
     const outcome = await join(host, { MANAGERS: `${await nobody()} ${one}` });
     expect(outcome).toEqual({ code: 0, stdout: "joined-node\n", stderr: `web-0: joining through ${one}\n` });
-    // `docker info` costs the engine more than all else that a join asks of it.
+    // `docker info` costs the engine more than all other requests of a join together.
     expect(host.calls().filter(call => call.startsWith("docker info"))).toHaveLength(1);
   });
 
@@ -105,13 +105,13 @@ describe("an inactive host", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("is a member if its engine calls its swarm an error, without a reason", async () => {
+  test("counts as a member if its swarm state is `error` without a message", async () => {
     const host = new FakeHost().is({ state: "error", nodeId: "a-node" });
     expect(await join(host)).toMatchObject({ code: 0, stdout: "a-node\n" });
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("is taken out of a join that failed, and tries again", async () => {
+  test("leaves after a join that failed, and tries again", async () => {
     const host = new FakeHost().is({ state: "error", error: "certificate has expired" });
     host.write("root/swarm/docker-state.json", `{"LocalAddr":"10.0.0.2","JoinInProgress":true}`);
     const { code, stderr } = await join(host);
@@ -132,7 +132,7 @@ describe("a member", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("without a node ID yet is waited for, and not for ever", async () => {
+  test("without a node ID is waited for, up to the time limit", async () => {
     const host = new FakeHost().is({ state: "active" });
     const { code, stderr } = await join(host, { JOIN_SECONDS: 1 });
     expect(code).toBe(1);

@@ -78,7 +78,7 @@ describe("labels and availability", () => {
     expect(host.engine.changes).toHaveLength(2);
   });
 
-  test("another writer's conflict is tried again", async () => {
+  test("an update that conflicts with another writer's is tried again", async () => {
     const host = new FakeHost().manager().node("w", { Availability: "drain" });
     const node = host.engine.node("w");
     host.engine.when(/^POST/, times => {
@@ -97,7 +97,7 @@ describe("labels and availability", () => {
   });
 });
 
-describe("while labels are given", () => {
+describe("while labels are set", () => {
   const run = (host: FakeHost) =>
     host.run("reconcile-pool", variables("worker", roster({ nodeId: "w", labels: { tier: "web" } })));
 
@@ -122,7 +122,7 @@ describe("while labels are given", () => {
     );
   });
 
-  test("changes of others that do not end are a fault", async () => {
+  test("endless conflicts with other writers are a fault", async () => {
     const host = new FakeHost().manager().node("w");
     host.engine.when(/^POST/, () => host.engine.node("w").Version.Index++);
     const { code, stderr } = await run(host);
@@ -130,7 +130,7 @@ describe("while labels are given", () => {
     expect(stderr).toMatch(/web-0: error: other changes of the nodes did not end\n$/);
   });
 
-  test("no answer is no success", async () => {
+  test("an update that gets no answer is a fault", async () => {
     const host = new FakeHost().manager().node("w");
     host.engine.when(/^POST/, () => CUT);
     const { code, stderr } = await run(host);
@@ -146,7 +146,7 @@ describe("many nodes", () => {
   const twenty = () => many.reduce((host, { nodeId }) => host.node(nodeId), new FakeHost().manager());
   const run = (host: FakeHost) => host.run("reconcile-pool", variables("worker", roster(...many)));
 
-  test("are seen in one look, and changed by one process", async () => {
+  test("are listed with one request, and changed by one process", async () => {
     const host = twenty();
     expect((await run(host)).code).toBe(0);
     expect(host.engine.count(/^GET \/nodes/)).toBe(1);
@@ -155,7 +155,7 @@ describe("many nodes", () => {
     for (const { nodeId } of many) expect(host.labels(nodeId)).toContain("tier=web");
   });
 
-  test("of which one cannot be changed are a fault that names it, and the next run does what is left", async () => {
+  test("fail with the name of one that cannot be changed, and the next run does what is left", async () => {
     const host = twenty();
     host.engine.when(/^POST \/nodes\/w3\//, () => refuse("no room for labels"));
     const { code, stderr } = await run(host);
@@ -176,11 +176,11 @@ test("an availability that was set by hand stays until the program asks for anot
     expect(await host.run("reconcile-pool", input)).toMatchObject({ code: 0, stdout: "" });
     return host.engine.node("n").Spec.Availability;
   }
-  // The program's wish is noted also if the node has that availability already.
+  // The program's availability is noted even if the node has it already.
   expect(await after("drain", "drain")).toBe("drain");
   expect(await after("active", "drain")).toBe("active");
   expect(await after("drain", "pause")).toBe("pause");
-  // Each value of `reconcile` undoes it once, and so does taking the value out.
+  // Each new value of `reconcile` undoes a change by hand once, and so does removing the value.
   expect(await after("drain", "pause", "1")).toBe("pause");
   expect(await after("drain", "pause", "1")).toBe("drain");
   expect(await after("drain", "pause", "2")).toBe("pause");

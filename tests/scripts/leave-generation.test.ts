@@ -1,6 +1,6 @@
 import { FakeHost } from "./fake-host";
 
-/** A node of the swarm's first generation, whose host goes. */
+/** The input for a node of the swarm's first generation, whose host is being deleted. */
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 1 };
 const SAID = "web-0: swarm the-cluster was given up for another: there is nothing to leave\n";
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
@@ -15,13 +15,13 @@ describe("if the control host is of a later generation, a node that leaves", () 
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("has nothing to leave if the control host began with its backup, and so is that node", async () => {
+  test("has nothing to leave if the control host was restored from its backup, and so has its node ID", async () => {
     const host = later().is({ nodeId: "gone" });
     expect(await host.run("leave", VARIABLES)).toMatchObject({ code: 0, stdout: "" });
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("leaves as ever if its swarm was kept, and has no leader for a moment", async () => {
+  test("leaves as usual if its swarm was kept, and has no leader for a moment", async () => {
     const host = later().is({ hasLeader: false });
     host.engine.when(/^GET \/swarm/, times => times === 2 && host.is({ hasLeader: true }));
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);

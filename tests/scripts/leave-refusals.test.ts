@@ -13,7 +13,7 @@ describe("refusals", () => {
     return stderr;
   };
 
-  test("the control endpoint that was taken out by hand lets its host go", async () => {
+  test("the control endpoint's host can be deleted if it is no longer a manager", async () => {
     const host = new FakeHost().manager("the-cluster", "gone").is({ manager: false });
     expect(await host.run("leave", VARIABLES)).toEqual({
       code: 0,
@@ -30,13 +30,13 @@ describe("refusals", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("an availability that is refused keeps the engine's words", async () => {
+  test("if the availability is refused, the error has the engine's message", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(/^POST/, () => refuse("some reason"));
     expect(await refused(host)).toBe("web-0: error: could not be set to pause: some reason\n");
   });
 
-  test("conflicts that do not end are given up", async () => {
+  test("the script gives up if conflicts do not end", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(/^POST/, () => host.engine.node("gone").Version.Index++);
     expect(await refused(host)).toMatch(
@@ -52,7 +52,7 @@ describe("refusals", () => {
     );
   });
 
-  test("a manager that a new cluster was forced without is removed as it is", async () => {
+  test("a manager that `--force-new-cluster` left out is removed without a demotion", async () => {
     const host = new FakeHost()
       .manager()
       .node("gone", { Role: "manager", State: "down", Availability: "drain" });
@@ -63,7 +63,7 @@ describe("refusals", () => {
     expect(host.engine.changes).toEqual(["locked remove gone by force"]);
   });
 
-  test("a manager that never leaves the managers is not removed", async () => {
+  test("a demoted node that stays a manager is not removed", async () => {
     const host = new FakeHost().manager().node("gone", MANAGER).is({ demotesAtOnce: false });
     expect(await refused(host)).toMatch(
       /waited 120 s for it to leave the managers\nweb-0: error: is still a manager 120 s after it was demoted/,
@@ -76,7 +76,7 @@ describe("refusals", () => {
     expect(host.engine.changes).toEqual(["locked update gone Availability=pause Labels"]);
   });
 
-  test("a removal that is refused keeps the engine's words", async () => {
+  test("if the removal is refused, the error has the engine's message", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(/^DELETE/, () => refuse("some reason"));
     expect(await refused(host)).toMatch(/error: could not be removed: some reason/);

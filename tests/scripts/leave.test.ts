@@ -35,7 +35,7 @@ describe("a node that leaves", () => {
     expect(host.engine.count(/^GET \/nodes$/)).toBeGreaterThanOrEqual(3);
   });
 
-  test("whose tasks do not stop goes all the same, in time", async () => {
+  test("is removed after the time limit if its tasks do not stop", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.tasks = { gone: ["shutdown", "starting"] };
     expect(await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 })).toMatchObject({
@@ -46,7 +46,7 @@ describe("a node that leaves", () => {
     expect(host.hasNode("gone")).toBe(false);
   });
 
-  test("waits until its services run as much as before, and for no other", async () => {
+  test("waits until its services run as many tasks as before, and waits for no other service", async () => {
     const host = new FakeHost().manager().node("gone");
     const { engine } = host;
     engine.tasks = { gone: ["running web", "running more"] };
@@ -81,7 +81,7 @@ describe("a node that leaves", () => {
     expect(engine.count(/^GET \/services/)).toBeGreaterThan(looks);
   });
 
-  /** Makes a service that has one task, on the node, and cannot have it elsewhere. */
+  /** Makes a host with a service whose only running task is on the leaving node, and cannot move to another one. */
   function tied(Err: string) {
     const host = new FakeHost().manager().node("gone");
     const { engine } = host;
@@ -110,7 +110,7 @@ describe("a node that leaves", () => {
     expect(host.engine.changes).toEqual([...DRAINED, "locked update gone Availability=active Labels"]);
   });
 
-  test("stays also if an earlier run was cut when it had drained the node", async () => {
+  test("stays even if an earlier run was interrupted after it had drained the node", async () => {
     const host = tied("No such image: web:2");
     host.engine.when(/^GET \/tasks/, times => {
       if (times === 3) host.kill();
@@ -123,7 +123,7 @@ describe("a node that leaves", () => {
     expect(host.engine.node("gone").Spec.Availability).toBe("active");
   });
 
-  test("stays if another one that was to leave before it could not be spared", async () => {
+  test("stays if another node that was to leave before it had to stay", async () => {
     const host = new FakeHost().manager().node("gone").write("lock.stays", "");
     const later = new Date(Date.now() + 3_600_000);
     utimesSync(host.path("lock.stays"), later, later);
@@ -153,7 +153,7 @@ describe("a node that leaves", () => {
     ]);
   });
 
-  test("waits for the nodes to report to the leader, if it was a manager, and not for ever", async () => {
+  test("waits for the nodes to report to the leader if it was a manager, up to a time limit", async () => {
     const host = new FakeHost().manager().node("gone", MANAGER).node("other", { State: "unknown" });
     expect(await host.run("leave", VARIABLES)).toMatchObject({
       code: 0,
@@ -172,7 +172,7 @@ describe("a node that leaves", () => {
   });
 
   test.each(["", "gone"])(
-    "is left alone if its ID has another node's name, also on the control host: %j",
+    "is left alone if the node with its ID has another name, even on the control host: %j",
     async control => {
       const labels = { "digitalocean-swarm.node": "db-3" };
       const host = new FakeHost()

@@ -14,7 +14,7 @@ const member = (name: string, address: string, state: NodeState = {}): NodeState
 const joined = (address: string): NodeState => ({ Hostname: "swarm-node-1-new", Address: address });
 const DEAD = { State: "down", Reachability: "unreachable" } as const;
 
-/** Two managers of which the second was replaced, and what of it is left. */
+/** Makes two managers, of which the second was replaced, and the node that its predecessor left behind. */
 const replaced = (predecessor: NodeState, address = "127.0.0.12") =>
   new FakeHost()
     .manager()
@@ -72,7 +72,7 @@ test("a predecessor whose state is not clear yet is waited for, and removed when
   expect(await reconcile(host)).toMatchObject({ code: 0, stderr: `${REMOVED}node-1: promoted\n` });
 });
 
-test("a predecessor whose state does not become clear is left alone, and that is said", async () => {
+test("a predecessor whose state does not become clear is left alone, with a message", async () => {
   const host = dying();
   const { code, stderr } = await reconcile(host);
   expect(code).toBe(0);
@@ -82,7 +82,7 @@ test("a predecessor whose state does not become clear is left alone, and that is
   expect(host.hasNode("old")).toBe(true);
 });
 
-test("all predecessors go, each under the lock", async () => {
+test("all predecessors are removed, each under the lock", async () => {
   const host = replaced(member("node-1", "127.0.0.11", DEAD)).node(
     "older",
     member("node-0", "127.0.0.9", DEAD),
@@ -95,7 +95,7 @@ test("all predecessors go, each under the lock", async () => {
 });
 
 test.each(["node-1", "node-7", "node-7-r2"])(
-  "a worker that was %s goes when its host is lost",
+  "a worker that was %s is removed when its host is lost",
   async name => {
     const host = replaced(member(name, "", { State: "down", Role: "worker", Reachability: "" }));
     const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "m1" })), {
@@ -127,7 +127,7 @@ describe("nothing is promoted", () => {
 });
 
 test.each([/^GET \/nodes$/, /^GET \/nodes\/old/, /^POST \/nodes\/old/, /^DELETE/])(
-  "a moment in which %s is not answered is waited out",
+  "the request %s is tried again if the swarm has no leader for a moment",
   async what => {
     const host = replaced(member("node-1", "127.0.0.12"));
     host.engine.when(what, times => (times === 1 ? NO_LEADER : undefined));

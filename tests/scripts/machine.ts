@@ -50,13 +50,13 @@ async function listenForGossip(): Promise<string> {
   return String(port);
 }
 
-/** Routes as Linux has them in /proc/net/route: ranges by the devices that lead to them. */
+/** Returns the text of /proc/net/route for these routes: a range for each device. */
 export function routesText(routes: Readonly<Record<string, string>>): string {
   const hex = (address: number) => address.toString(16).toUpperCase().padStart(8, "0");
   const of = (bytes: number[]) => hex(bytes.reduce((sum, byte) => sum * 256 + byte, 0));
   const lines = Object.entries(routes).map(([device, range]) => {
     const [address = "", prefix] = range.split("/");
-    // The last byte first.
+    // Linux writes the last byte first.
     const bytes = address.split(".").reverse().map(Number);
     const mask = [0, 1, 2, 3].map(i => 256 - 2 ** (8 - Math.min(8, Math.max(0, Number(prefix) - 8 * i))));
     return `${device}\t${of(bytes)}\t00000000\t0001\t0\t0\t0\t${of(mask.reverse())}\t0\t0\t0`;

@@ -44,7 +44,7 @@ test("a first manager that is about to join again is waited for, as long as a jo
   });
 });
 
-test("a moment in which the nodes are not listed is waited out", async () => {
+test("the script tries again if the swarm does not list its nodes for a moment", async () => {
   const host = swarm();
   host.engine.when(/^GET \/nodes/, times => (times === 1 ? NO_LEADER : undefined));
   const { code, stdout } = await host.run("members", VARIABLES);

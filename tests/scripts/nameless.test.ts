@@ -6,7 +6,7 @@ const named = (name: string) => ({
   "digitalocean-swarm.node": name,
   "digitalocean-swarm.availability": "active",
 });
-/** A droplet of the pool `node`, as it was made for `node-0`. */
+/** The hostname of the droplet that was made for `node-0` of the pool `node`. */
 const OWN = "swarm-node-0-aaaaaaa";
 const FIRST: NodeState = {
   Role: "manager",
@@ -52,7 +52,7 @@ test.each<[string, NodeState]>([
   expect(host.engine.changes).toEqual([]);
 });
 
-test("hosts that were not made by this program are told by their whole hostnames", async () => {
+test("hosts that this program did not make are matched by their whole hostnames", async () => {
   const host = new FakeHost()
     .manager()
     .node("m0", { ...FIRST, Hostname: "rack-0" })
@@ -79,7 +79,7 @@ describe("a droplet that is being replaced, and never got a name", () => {
     },
   );
 
-  test("is a manager no more before it is removed", async () => {
+  test("is demoted before it is removed", async () => {
     const host = cluster({ left: { ...FIRST, ...replaced.left, labels: {} } });
     expect((await reconcile(host)).code).toBe(0);
     expect(host.engine.changes).toEqual([
@@ -90,8 +90,8 @@ describe("a droplet that is being replaced, and never got a name", () => {
   });
 });
 
-describe("a node that a failed join left", () => {
-  test("is waited for until the swarm has given it up", async () => {
+describe("a node that a failed join left behind", () => {
+  test("is waited for until the swarm shows it as down", async () => {
     const host = cluster({ left: { Hostname: OWN } });
     host.engine.when(/^GET \/nodes\/left/, times => {
       if (times === 2) host.engine.node("left").Status.State = "down";
@@ -100,7 +100,7 @@ describe("a node that a failed join left", () => {
     expect(host.engine.changes).toEqual(GOES);
   });
 
-  test("is left alone if it lives, and that is said", async () => {
+  test("is left alone if it is up, with a message", async () => {
     const host = cluster({ left: { Hostname: OWN } });
     const { code, stderr } = await reconcile(host);
     expect(code).toBe(0);
@@ -110,7 +110,7 @@ describe("a node that a failed join left", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("that somebody else removes meanwhile is no fault", async () => {
+  test("may be removed by somebody else meanwhile", async () => {
     const host = cluster({ left: { ...LEFT, Hostname: OWN } });
     host.engine.when(/^DELETE/, () => host.engine.nodes.delete("left"));
     expect((await reconcile(host)).code).toBe(0);
@@ -121,7 +121,7 @@ describe("a node that a failed join left", () => {
 describe("a node that was given a certificate, and has not reported", () => {
   const UNHEARD: NodeState = { Hostname: "", State: "unknown" };
 
-  test("is removed when it has had the time", async () => {
+  test("is removed after the time limit", async () => {
     const host = cluster({ left: UNHEARD });
     expect(await reconcile(host)).toEqual({
       code: 0,
@@ -149,7 +149,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
-  test("cannot be judged if the swarm does not answer: it stays", async () => {
+  test("stays if the swarm does not answer", async () => {
     const host = cluster({ left: UNHEARD });
     host.engine.when(/^GET \/nodes$/, times => (times > 3 ? NO_LEADER : undefined));
     expect((await reconcile(host)).code).toBe(1);

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { FakeHost } from "./fake-host";
 import { roster, variables } from "./pool-input";
 
-/** On this address nothing answers but what a test opens. */
+/** An address at which only the ports that a test opens answer. */
 const NEW = "127.0.0.77";
 const KNOWN = { "digitalocean-swarm.node": "node-1", "digitalocean-swarm.availability": "active" };
 const open: (Server | Socket)[] = [];
@@ -18,7 +18,7 @@ async function tcp(port = 0): Promise<number> {
   await new Promise<void>(resolve => server.listen(port, NEW, resolve));
   return (server.address() as AddressInfo).port;
 }
-/** Answers the question of a cluster; `deaf` takes it, and says nothing. */
+/** Opens a UDP port that answers the cluster's port check, and returns it. With `deaf` the port is open, but silent. */
 async function udp(port = 0, deaf = false): Promise<number> {
   const socket = createSocket("udp4");
   open.push(socket);
@@ -30,7 +30,7 @@ async function udp(port = 0, deaf = false): Promise<number> {
   return socket.address().port;
 }
 
-/** Makes three nodes, of which `me` is the manager that looks, and `known` has its name already: both cannot be reached. */
+/** Reconciles three nodes: `new`, the manager `me` that checks, and `known`, which has a name. The last two are unreachable. */
 function look(host: FakeHost, gossip: number, dataPath: number) {
   host.manager("the-cluster", "me").node("me", { Address: "127.0.0.78" });
   host.node("known", { Address: "127.0.0.79", labels: KNOWN }).node("new", { Address: NEW });
@@ -42,7 +42,7 @@ function look(host: FakeHost, gossip: number, dataPath: number) {
   );
 }
 
-test("a new node passes if its ports answer; the manager itself and nodes with a name are not asked", async () => {
+test("a new node passes if its ports answer; the manager itself and nodes with a name are not checked", async () => {
   const gossip = await tcp();
   await udp(gossip);
   expect(await look(new FakeHost(), gossip, await udp())).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -72,7 +72,7 @@ describe("a closed port is a fault that names node and port", () => {
   });
 });
 
-test("if containers' traffic has its own plane, its port is not asked", async () => {
+test("if the data path does not use the advertised address, its port is not checked", async () => {
   const gossip = await tcp();
   await udp(gossip);
   expect(await look(new FakeHost(), gossip, 0)).toMatchObject({ code: 0 });

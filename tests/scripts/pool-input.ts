@@ -2,7 +2,7 @@ import type { Availability } from "../../components";
 import { rosterOf } from "../../components/swarm/roster";
 import type { Inputs } from "../../components/swarm/script";
 
-/** Returns the roster of reconcile-pool.py for so many nodes, which are named in their order. */
+/** Returns the roster of reconcile-pool.py for these nodes, which are named `node-0`, `node-1` and so on. */
 export const roster = (
   ...nodes: { nodeId: string; labels?: Record<string, string>; availability?: Availability }[]
 ) =>
@@ -15,7 +15,7 @@ export const roster = (
     })),
   );
 
-/** Returns the script's other values. */
+/** Returns the input of reconcile-pool.py. */
 export const variables = (role: "manager" | "worker", nodes = roster()): Inputs["reconcile-pool"] => ({
   CLUSTER: "the-cluster",
   ROLE: role,

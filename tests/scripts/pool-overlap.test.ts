@@ -19,7 +19,7 @@ async function say(pools: string, routes: Readonly<Record<string, string>>): Pro
 }
 
 describe("address pools", () => {
-  test("that nothing leads to pass, the default route and Docker's bridges aside", async () => {
+  test("pass if they overlap no route but the default one and those of Docker's bridges", async () => {
     const routes = {
       "eth0:1": "203.0.112.0/20",
       eth1: "10.114.0.0/20",
@@ -33,13 +33,13 @@ describe("address pools", () => {
   test.each([
     ["10.96.0.0/11", "10.114.0.0/20"],
     ["0.0.0.0/0", "10.114.0.0/20"],
-  ])("%s beside the VPC %s are refused with both ranges and the way out", async (pool, vpc) => {
+  ])("such as %s that overlap the VPC %s are refused with both ranges and advice", async (pool, vpc) => {
     expect(await say(`172.20.0.0/14 ${pool}`, { eth1: vpc })).toBe(
       `m0: error: the address pool ${pool} overlaps ${vpc}, which this host reaches by eth1: containers could not reach it. Give swarm.addressPools other ranges\n`,
     );
   });
 
-  test("pass if all private addresses lead to peered VPCs, but for those of a VPC itself", async () => {
+  test("may overlap the routes of all private ranges to peered VPCs, but not the host's own VPC", async () => {
     const routes = {
       eth1: "10.114.0.0/20",
       "eth1:1": "10.0.0.0/8",
@@ -51,9 +51,9 @@ describe("address pools", () => {
   });
 });
 
-test("ranges overlap exactly if the program says so", () => {
+test("the script and the TypeScript code agree on which ranges overlap", () => {
   const dotted = (address: number) => [24, 16, 8, 0].map(shift => (address >>> shift) & 255).join(".");
-  // Close to each other, so that many do.
+  // The ranges are close to each other, so that many overlap.
   const range = fc
     .tuple(fc.integer({ min: 0, max: 0xffff }), fc.integer({ min: 1, max: 32 }))
     .map(([low, prefix]) => {

@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 
 import { SCRIPTS } from "./fake-host";
 
-/** Runs both ends of the check for real, on loopback: a raw socket takes root. */
+/** Runs both ends of the real check, on loopback. Its raw socket needs root. */
 function check(word: string, port: string): { status: number | null; stdout: string } {
   const ask = `
 from shared.newcomers import answers_udp
@@ -23,17 +23,17 @@ print("open" if "${word}" == "the-cluster" or ask("${word}") else "closed")`;
 const asRoot = process.getuid?.() === 0 ? test : test.skip;
 
 describe("a UDP port of a new node", () => {
-  asRoot("is open if the host answers, whoever has the port", async () => {
+  asRoot("is open if the host answers, whether or not a process has bound the port", async () => {
     const taken = createSocket("udp4");
     await new Promise<void>(resolve => taken.bind(0, "127.0.0.1", resolve));
     expect(check("the-cluster", String(taken.address().port))).toEqual({ status: 0, stdout: "open\n" });
     const { port } = taken.address();
     await new Promise<void>(resolve => taken.close(() => resolve()));
-    // Nobody has it now.
+    // No process has bound the port now.
     expect(check("the-cluster", String(port))).toEqual({ status: 0, stdout: "open\n" });
   });
 
-  asRoot("answers to its own cluster alone", () => {
+  asRoot("answers only its own cluster", () => {
     expect(check("another-cluster", "47890").stdout).toBe("closed\n");
   });
 });

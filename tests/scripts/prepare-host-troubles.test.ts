@@ -1,8 +1,8 @@
 import { FakeHost, SCRIPTS } from "./fake-host";
 import { calls, prepare, stockHost } from "./prepared-host";
 
-// These are the words of apt 2.0 to 3.0, dpkg 1.19 to 1.22, debconf, unattended-upgrades 2.9 to 2.13, and curl.
-describe("a passing trouble is waited for", () => {
+// These are messages of apt 2.0 to 3.0, dpkg 1.19 to 1.22, debconf, unattended-upgrades 2.9 to 2.13, and curl.
+describe("a temporary error is waited out", () => {
   test.each([
     "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 119 (python3)\nE: Unable to lock directory /var/lib/apt/lists/",
     "E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 7 (apt-get)",
@@ -51,7 +51,7 @@ describe("a passing trouble is waited for", () => {
       expect(host.read("marker")).toMatch(/^while adding Docker's package repository: .*curl: \(\d+\)/);
   });
 
-  test("and the present step is noted for the first Command", async () => {
+  test("and the current step is noted for the first Command", async () => {
     const host = stockHost();
     host.write(
       "bin/curl",
@@ -100,7 +100,7 @@ describe("a failure's reason is left in the marker", () => {
     expect(host.read("marker")).toMatch(/has no docker-ce 28\.5\.1 for ubuntu noble; it has none/);
   });
 
-  test("an earlier outcome does not stay", async () => {
+  test("it replaces an earlier outcome", async () => {
     const host = stockHost().write("marker", "ok\n").write("fail-apt-get", "no\n");
     await prepare(host, "any");
     expect(host.read("marker")).toMatch(/^while /);

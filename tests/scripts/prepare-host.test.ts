@@ -40,14 +40,14 @@ describe("an engine that is there", () => {
     expect(host.calls()).toContain("dpkg-query --show --showformat \\$\\{db:Status-Status\\} docker.io");
   });
 
-  test("of another version is replaced, and restarted if the other one still runs", async () => {
+  test("is replaced if it has another version, and restarted if the old version still runs", async () => {
     const host = withEngine(stockHost(), "28.5.10");
     expect((await prepare(host, "28.5.1")).code).toBe(0);
     expect(calls(host)).toEqual([...REPOSITORY, "apt update", pinned("28.5.1"), HOLD, ...START, RESTART]);
     expect(host.read("marker")).toBe("ok\n");
   });
 
-  test("that is held is let go first, and what else is held stays so", async () => {
+  test("is unheld in apt before it is replaced, and other held packages stay held", async () => {
     const host = withEngine(stockHost(), "27.0.0").write("held", "containerd.io\ndocker-ce\nlinux-image\n");
     expect((await prepare(host, "28.5.1")).code).toBe(0);
     expect(host.read("held")).toBe("linux-image\ndocker-ce\ndocker-ce-cli\ncontainerd.io\n");
@@ -59,7 +59,7 @@ describe("an engine that is there", () => {
     expect(host.read("marker")).toBe("ok\n");
   });
 
-  test("and not from a package, is in the way of the one that was asked for", async () => {
+  test("and is not from a package fails the preparation if it hides the installed one", async () => {
     const host = withEngine(stockHost(), "27.0.0");
     // It comes before /usr/bin on the PATH, so that an installation does not change it.
     host.write("bin/apt-get", "#!/bin/bash\nexit 0\n");
@@ -116,7 +116,7 @@ describe("a program of the user's", () => {
     return prepare(host, "any", { EXTRA: path.join(host.bin, "extra") });
   };
 
-  test("runs before everything else, and what it says is root's alone to read", async () => {
+  test("runs before everything else, and only root can read its output", async () => {
     const host = stockHost();
     const { code, stdout, stderr } = await extra(host, "cat $FAKE/calls; cat $FAKE/progress; echo said");
     expect([code, stdout, stderr]).toEqual([0, "", ""]);
@@ -127,7 +127,7 @@ describe("a program of the user's", () => {
     expect(host.read("marker")).toBe("ok\n");
   });
 
-  test("runs until it has succeeded once, also if it reboots the host", async () => {
+  test("runs until it has succeeded once, even if it reboots the host", async () => {
     const host = withEngine(stockHost(), "27.0.0");
     const reboots = "echo ran >>$FAKE/ran; kill -TERM $PPID; echo over >>$FAKE/ran";
     expect((await extra(host, reboots)).code).not.toBe(0);
@@ -137,7 +137,7 @@ describe("a program of the user's", () => {
     expect([host.read("ran"), host.read("marker")]).toEqual(["ran\nover\n", "ok\n"]);
   });
 
-  test("that fails is the reason, but its words, which may be secret, stay on the host", async () => {
+  test("is named as the reason if it fails, but its output, which may be secret, stays on the host", async () => {
     const host = stockHost();
     const { code } = await extra(host, "echo SECRET; exit 7");
     expect(code).not.toBe(0);
@@ -158,7 +158,7 @@ describe("a part of cloud-init that failed", () => {
         `{\n "v1": {\n  "errors": [\n   "('package_update_upgrade_install', ProcessExecutionError('x'))",\n   "('scripts_vendor', RuntimeError('y'))"\n  ]\n }\n}\n`,
       );
 
-  test("is done again, but for the image's own scripts", async () => {
+  test("runs again, except for the image's own scripts", async () => {
     const host = failed();
     expect((await prepare(host, "any")).code).toBe(0);
     expect(calls(host)).toEqual(["apt update", AGAIN, ...START]);
@@ -203,7 +203,7 @@ describe("daemon.json", () => {
     expect(calls(host).filter(call => call === RESTART)).toHaveLength(1);
   });
 
-  test("is what an engine is restarted for, also if the first run failed in between", async () => {
+  test("causes a restart of the engine, even if the first run failed between the change and the restart", async () => {
     const host = withEngine(stockHost(), "27.0.0").write(file, "{}").write("fail-systemctl", "no\n");
     expect((await prepare(host, "any")).code).not.toBe(0);
     rmSync(path.join(host.directory, "fail-systemctl"));
@@ -211,7 +211,7 @@ describe("daemon.json", () => {
     expect(calls(host).at(-1)).toBe(RESTART);
   });
 
-  test("that cannot be read is the reason of a failure", async () => {
+  test("that cannot be parsed is named as the reason of the failure", async () => {
     const host = withEngine(stockHost(), "27.0.0").write(file, "{");
     expect((await prepare(host, "any")).code).not.toBe(0);
     expect(host.read("marker")).toMatch(
@@ -220,7 +220,7 @@ describe("daemon.json", () => {
     expect(host.read(file)).toBe("{");
   });
 
-  test("that the engine does not take is named by the engine's own words", async () => {
+  test("that the engine refuses is reported with the engine's own message", async () => {
     const host = withEngine(stockHost(), "27.0.0");
     host.write(
       "bin/systemctl",
@@ -234,7 +234,7 @@ describe("daemon.json", () => {
   });
 });
 
-describe("Docker's repository that a host has already keeps no engine away", () => {
+describe("the engine is installed on a host that already has Docker's repository", () => {
   const REPOSITORY = `${MIRROR}/linux/ubuntu`;
   const line = (address: string, option = "", release = "noble") =>
     `deb ${option}${address} ${release} stable\n`;
@@ -260,42 +260,42 @@ describe("Docker's repository that a host has already keeps no engine away", () 
     await prepare(host, "any");
     expect(host.read("marker")).toBe("ok\n");
     expect(host.read("etc/apt/sources.list.d/docker.list")).toContain(REPOSITORY);
-    // The others stay.
+    // The other repositories stay.
     expect(host.read("etc/apt/sources.list")).toBe(line(OTHER));
     expect(host.read("etc/apt/sources.list.d/own.sources").trim()).toBe(paragraph(OTHER).trim());
   });
 });
 
 describe("a stock host gets", () => {
-  test("its package lists once, if it has what fetches the repository's key", async () => {
+  test("its package lists only once, if it has the tools that fetch the repository's key", async () => {
     const host = stockHost().write("out-dpkg-query", "installed");
     expect((await prepare(host, "28.5.1")).code).toBe(0);
     expect(calls(host).filter(call => call.startsWith("apt "))).toEqual(["apt update", pinned("28.5.1")]);
   });
 
-  test("a version of before 23.0, whose package is called otherwise", async () => {
+  test("a version before 23.0, whose package version has another form", async () => {
     const host = stockHost();
     await prepare(host, "20.10.24");
     expect(host.read("marker")).toBe("ok\n");
   });
 
   test.each(["28.5.1", "distribution"])(
-    "what %s needs and its package only recommends, AppArmor among it where the kernel has that",
+    "the packages that %s needs but only recommends, including AppArmor if the kernel has it",
     async wanted => {
       const host = stockHost().write("sys/module/apparmor/parameters/enabled", "Y\n");
       expect((await prepare(host, wanted)).code).toBe(0);
-      // An engine looks for it when it starts, which it does as soon as it is installed.
+      // An engine looks for AppArmor when it starts, which it does as soon as it is installed.
       expect(calls(host)[1]).toBe("apt install ca-certificates curl procps xz-utils apparmor");
     },
   );
 
-  test("the programs that later steps need, also if the engine fits", async () => {
+  test("the programs that later steps need, even if the engine fits", async () => {
     const host = withEngine(stockHost(), "28.5.1").uninstall("curl").uninstall("iptables").uninstall("nft");
     expect((await prepare(host, "any")).code).toBe(0);
     expect(calls(host).slice(0, 2)).toEqual(["apt update", "apt install curl iptables nftables"]);
   });
 
-  test("a guard that keeps containers from what is for hosts, before the engine starts", async () => {
+  test("a guard that keeps containers from the host's own ports, before the engine starts", async () => {
     const host = stockHost();
     await prepare(host, "any");
     const unit = host.read("etc/systemd/system/digitalocean-swarm-guard.service");

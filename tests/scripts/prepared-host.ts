@@ -8,7 +8,7 @@ const read = (script: string) => readFileSync(path.join(SCRIPTS, script), "utf8"
 export const WANTED = { labels: ["zone=a"] };
 export const MIRROR = "https://mirror.example";
 
-/** A script whose /etc and /sys are in the fake's directory. */
+/** Returns a script with its /etc and /sys moved into the fake host's directory. */
 export const confined = (text: string, host: FakeHost) =>
   text.replaceAll(/\/(etc|sys)\//g, `${host.directory}/$1/`);
 
@@ -76,7 +76,7 @@ export function prepare(host: FakeHost, version: string, env: Record<string, str
 
 const CHANGES_NOTHING =
   /^(dpkg|dpkg-query|dockerd|docker version|apt-cache|apt-config|apt-mark showhold|systemctl reset-failed)\b/;
-/** Returns the calls that changed something, in short. */
+/** Returns the calls that changed something, without apt's usual options. */
 export function calls(host: FakeHost): string[] {
   return host
     .calls()

@@ -8,7 +8,7 @@ const files = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" }).filter
   file.endsWith(".py"),
 );
 
-/** Fails on syntax that Debian 11's Python does not know. */
+/** A program that fails on syntax that Debian 11's Python does not know. */
 const PARSE = `
 import ast, sys
 for file in sys.argv[1:]:

@@ -17,7 +17,7 @@ describe("managers", () => {
     );
   });
 
-  test("a promotion that is refused fails with the engine's words, and is not tried again", async () => {
+  test("a promotion that is refused fails with the engine's message, and is not tried again", async () => {
     const host = new FakeHost().manager().node("m1");
     host.engine.when(/^POST \/nodes/, () => refuse("certificate renewal failed"));
     const { code, stderr } = await host.run("reconcile-pool", variables("manager", one));
@@ -49,7 +49,7 @@ describe("an ID that is another node's", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("is refused when both give it at once", async () => {
+  test("is refused if two nodes of the roster have it", async () => {
     const host = new FakeHost().manager().node("a");
     const { code, stderr } = await host.run(
       "reconcile-pool",
@@ -74,7 +74,7 @@ describe("an ID that is another node's", () => {
   });
 });
 
-test("an ID leads nowhere else, whatever a host gives for it", async () => {
+test("a node ID is escaped in the URL, whatever a host reports as its ID", async () => {
   const ROSTER = [{ id: "../swarm", name: "node-0", availability: "active", labels: {} }] as const;
   const host = new FakeHost().manager();
   const { code, stderr } = await host.run("reconcile-pool", { ...variables("worker"), ROSTER });
@@ -85,7 +85,7 @@ test("an ID leads nowhere else, whatever a host gives for it", async () => {
 describe("refusals", () => {
   const run = (host: FakeHost) => host.run("reconcile-pool", variables("worker"));
 
-  test("an unknown node ID is a node that was removed, or a host in another swarm", async () => {
+  test("an unknown node ID is reported as a node that was removed", async () => {
     const host = new FakeHost().manager();
     const { code, stderr } = await host.run(
       "reconcile-pool",
@@ -98,7 +98,7 @@ describe("refusals", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("a node that does not become ready, with its state and reason", async () => {
+  test("a node that does not become ready is reported with its state and the reason", async () => {
     const host = new FakeHost().manager().node("w", { State: "down", Message: "heartbeat failure" });
     const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "w" })));
     expect(code).toBe(1);
@@ -134,7 +134,7 @@ describe("refusals", () => {
     expect([code, stderr]).toEqual([1, expect.stringContaining(said)]);
   });
 
-  test("a swarm without a leader, which may get one while it is waited for", async () => {
+  test("a swarm without a leader is an error, unless it gets one during the wait", async () => {
     const host = new FakeHost().manager().is({ hasLeader: false });
     const { code, stderr } = await run(host);
     expect(code).toBe(1);
@@ -145,7 +145,7 @@ describe("refusals", () => {
     expect((await run(host)).code).toBe(0);
   });
 
-  test("a manager that finds no leader, though the others answer it: they do not reach it", async () => {
+  test("a manager that reaches the others but finds no leader says that they do not reach it", async () => {
     const others = [await listen(), await listen()];
     const host = new FakeHost().manager().is({ hasLeader: false }).node("control-node", MANAGER);
     others.forEach(({ address }, i) => {
@@ -160,12 +160,12 @@ describe("refusals", () => {
     expect(stderr).toContain(
       `web-0: error: this host (the-host) finds no leader, though the managers at ${others.map(({ address }) => address).join(" ")} answer it: they do not reach it. Open its port ${port}/tcp to them`,
     );
-    // One of two others is no majority: nobody leads.
+    // One of two others is not a majority, so there is no leader.
     await others[0]?.close();
     expect((await run(host)).stderr).toContain("error: the swarm has no leader: more than half");
   });
 
-  test("a disk that is full, and a log that is broken, in the engine's own words", async () => {
+  test("a full disk is reported with advice, and a broken Raft log with the engine's own message", async () => {
     const full = new FakeHost().is({ state: "error", error: "can't start: no space left on device" });
     expect(await run(full)).toMatchObject({
       code: 1,
@@ -178,7 +178,7 @@ describe("refusals", () => {
   });
 
   test.each([{ down: true }, { state: "pending", manager: false } as const])(
-    "an engine that is down, or looks for its swarm, which may come back while it is waited for: %j",
+    "an engine that is down or looks for its swarm is an error, unless it comes back during the wait: %j",
     async trouble => {
       const host = new FakeHost().manager().is(trouble);
       const { code, stderr } = await run(host);

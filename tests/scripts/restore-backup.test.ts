@@ -44,7 +44,7 @@ const bootstrap = (host: FakeHost, storage: FakeStorage, more: Partial<ReturnTyp
 const steps = (host: FakeHost) =>
   host.engine.changes.map(change => change.split(/[ {]/).slice(0, 2).join(" "));
 
-test("a host in no swarm becomes the only manager of the newest backup's, and is another node by name", async () => {
+test("a host in no swarm restores the newest backup as the only manager, and drops the old node's name", async () => {
   const { host, storage } = await fresh();
   storage.objects.set("prod/19990101T000000Z.tar.gz.age", Buffer.from("an older one"));
   storage.objects.set("prod/19990102T000000Z.tar.gz.age", Buffer.from("an older one"));
@@ -60,7 +60,7 @@ test("a host in no swarm becomes the only manager of the newest backup's, and is
   expect([...host.engine.nodes.keys()]).toEqual(["kept-node"]);
   expect(host.labels("kept-node")).toEqual(["by-hand=yes"]);
   expect(host.read("root/swarm/raft/log")).toBe("the log");
-  // The managers' raft is told where this one is, with the certificate of the node that it was.
+  // The script tells Raft this manager's address, with the certificate of the node that took the backup.
   expect(host.calls().filter(call => /^(key|join) /.test(call))).toEqual([
     "key -----BEGIN PRIVATE KEY----- MIGH -----END PRIVATE KEY----- ",
     "join 10.110.0.10:2377",
@@ -104,7 +104,7 @@ test("the backup that the program names is fetched", async () => {
   expect(stderr).toMatch(/refused GET \/the-bucket\/elsewhere\/x, or did not answer: 404/);
 });
 
-test("a run that was interrupted when the swarm was there goes on", async () => {
+test("a run that was interrupted after the swarm was restored continues", async () => {
   const { host, storage } = await fresh();
   host
     .is({ state: "active", manager: true, nodeId: "kept-node" }, "kept-cluster")
@@ -116,7 +116,7 @@ test("a run that was interrupted when the swarm was there goes on", async () => 
   expect(existsSync(host.path(MARK))).toBe(false);
 });
 
-test("nobody joins a manager that others would look for at another address", async () => {
+test("the restore fails until Raft has the manager's new address, so that no node joins before", async () => {
   const { host, storage } = await fresh();
   host.write("grpc-status", "9");
   const { code, stderr } = await bootstrap(host, storage);

@@ -70,7 +70,7 @@ describe("the next nodes", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("get an engine that refuses old clients only after a warning names them", async () => {
+  test("get an engine that refuses old clients only after a warning names the services that use Docker's socket", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0"));
     host.engine.services = { ingress: [1, 1], web: [1, 1] };
     host.engine.mounts.ingress = [{ Source: "/var/run/docker.sock", Target: "/var/run/docker.sock" }];
@@ -90,7 +90,7 @@ describe("the next nodes", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("are managers only while all others are reachable", async () => {
+  test("may be managers only while all other managers are reachable", async () => {
     const manager = { Role: "manager", Reachability: "reachable" } as const;
     const host = new FakeHost()
       .manager()
@@ -162,7 +162,7 @@ describe("nodes that were changed", () => {
     expect(availability(host, "w0")).toBe("drain");
   });
 
-  test("run the tasks that had no other place again, before the next are drained", async () => {
+  test("first run the tasks that had no other place, before the next nodes are drained", async () => {
     const host = new FakeHost().manager().node("w0", changed()).node("w1", named("web-1"));
     host.engine.services = { web: [1, 2] };
     host.engine.placeless.add("web");
@@ -178,7 +178,7 @@ describe("nodes that were changed", () => {
     ]);
   });
 
-  test("run global services again before the next are drained", async () => {
+  test("run global services again before the next nodes are drained", async () => {
     const kept = JSON.stringify({
       availability: "active",
       given: "active",
@@ -202,7 +202,7 @@ describe("nodes that were changed", () => {
   });
 });
 
-test("a node that was given tasks since an earlier run drained it is drained again, and gets back what it had last", async () => {
+test("a node that became active after an earlier run drained it is drained again, and gets its latest availability back", async () => {
   const host = new FakeHost().manager().node("w0", named("web-0"));
   await roll(host);
   const { Spec } = host.engine.node("w0");
@@ -218,7 +218,7 @@ describe("another maintenance, or other settings of the engine", () => {
     ["maintenance", "MAINTENANCE"],
     ["daemon", "DAEMON"],
   ])(
-    "is for every node until the swarm has it in its labels, and noted at the end: %s",
+    "applies to every node until the swarm's labels have it, and is noted at the end: %s",
     async (name, key) => {
       const host = new FakeHost().manager().node("w0", named("web-0", { version: "28.5.1" }));
       const spring = { [key]: "spring", VERSION: "any" };
@@ -231,7 +231,7 @@ describe("another maintenance, or other settings of the engine", () => {
     },
   );
 
-  test("is for every node also with the last one's word, when another has begun and is not over", async () => {
+  test("applies to every node again if the last value comes back while another one is half rolled out", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0")).node("w1", named("web-1"));
     const word = (MAINTENANCE: string, NAMES: string) => roll(host, { MAINTENANCE, VERSION: "any", NAMES });
     await word("spring", "");
@@ -243,7 +243,7 @@ describe("another maintenance, or other settings of the engine", () => {
     expect(host.engine.swarm.Spec.Labels).toEqual({ "digitalocean-swarm.maintenance": "spring" });
   });
 
-  test("is for every node again when none was asked for meanwhile: nodes may have come that had none", async () => {
+  test("applies to every node again if it was turned off meanwhile: new nodes may not have had it", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0", { version: "28.5.1" }));
     const spring = { MAINTENANCE: "spring", VERSION: "any" };
     for (const changes of [spring, { VERSION: "any" }]) await roll(host, { ...changes, NAMES: "" });

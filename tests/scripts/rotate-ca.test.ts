@@ -8,7 +8,7 @@ describe("a rotation of the root CA", () => {
     expect(stdout === "").toBe(code !== 0);
     return { code, stderr };
   };
-  /** Lets every node have its certificate at a later look. */
+  /** Lets the rotation end at the fourth time that the script reads the swarm. */
   function ends(host: FakeHost): FakeHost {
     let looks = 0;
     host.engine.when(/^GET \/swarm$/, () => {
@@ -18,14 +18,14 @@ describe("a rotation of the root CA", () => {
     return host;
   }
 
-  test("goes on with one that an earlier run began", async () => {
+  test("continues one that an earlier run began", async () => {
     const host = ends(seen({ "root-ca": 1 }));
     host.engine.swarm.RootRotationInProgress = true;
     expect(await rotate(host)).toMatchObject({ code: 0, stderr: "web-0: the swarm has a new root CA\n" });
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("goes on with one that was begun by hand, and keeps its number", async () => {
+  test("continues one that was begun by hand, and notes the new number", async () => {
     const host = ends(seen({ "root-ca": 1 }));
     host.engine.swarm.RootRotationInProgress = true;
     expect(await rotate(host, 2)).toMatchObject({ code: 0 });
@@ -48,7 +48,7 @@ describe("a rotation of the root CA", () => {
     );
   });
 
-  test("does not wait for the dead as long as for the living", async () => {
+  test("waits less long for nodes that are down than for those that are up", async () => {
     const host = seen().node("a", { Hostname: "web-0" }).node("b", { Hostname: "web-1", State: "down" });
     host.engine.swarm.TLSInfo = { CertIssuerPublicKey: "new" };
     host.engine.node("a").Description.TLSInfo = { CertIssuerPublicKey: "new" };

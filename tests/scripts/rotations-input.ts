@@ -3,7 +3,7 @@ import { FakeHost, type Outcome } from "./fake-host";
 
 export const CLUSTER = "the-cluster";
 export const LABEL = "digitalocean-swarm";
-/** A new swarm's. */
+/** The rotations of a new swarm. */
 const NONE = { "worker-token": 0, "manager-token": 0, "unlock-key": 0, "root-ca": 0 };
 /** Makes a manager of a swarm that has seen these rotations. */
 export function seen(rotations: Readonly<Record<string, number>> = {}): FakeHost {

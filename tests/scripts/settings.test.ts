@@ -7,7 +7,7 @@ describe("the swarm's settings", () => {
     host.run("reconcile-pool", { ...variables(role), ...settings });
   const ca = (URL: string) => ({ Protocol: "cfssl", URL });
 
-  test("that are so already are left alone, and so are external CAs that nobody asked for", async () => {
+  test("that already match are left alone, and so are external CAs that the program did not ask for", async () => {
     const host = new FakeHost().manager();
     host.engine.swarm.Spec.CAConfig.ExternalCAs = [ca("https://by-hand/sign")];
     expect((await reconcile(host, {})).code).toBe(0);
@@ -35,7 +35,7 @@ describe("the swarm's settings", () => {
     });
   });
 
-  test("of a swarm that was there before are its own if the program says nothing of them", async () => {
+  test("of an existing swarm stay as they are if the program does not set them", async () => {
     const host = new FakeHost().manager();
     const { swarm } = host.engine;
     swarm.Spec.CAConfig.NodeCertExpiry = 1;
@@ -63,13 +63,13 @@ describe("the swarm's settings", () => {
     expect(host.engine.swarm.Version.Index).toBe(8);
   });
 
-  test("go with the managers, not with the workers", async () => {
+  test("are applied with the managers' pool, not with a pool of workers", async () => {
     const host = new FakeHost().manager();
     expect((await reconcile(host, { CERT_HOURS: 24 }, "worker")).code).toBe(0);
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("that are refused are a fault with the engine's words", async () => {
+  test("that are refused are a fault with the engine's message", async () => {
     const host = new FakeHost().manager();
     host.engine.when(/^POST \/swarm/, () => refuse("invalid expiry"));
     const { code, stderr } = await reconcile(host, { CERT_HOURS: 1 });

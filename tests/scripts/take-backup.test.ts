@@ -9,7 +9,7 @@ const HEALTHY = { "a-leader": "reachable", "z-node": "reachable" } as const;
 const engineState = (host: FakeHost) =>
   /State:\s+(\w)/.exec(readFileSync(`/proc/${host.read("engine-pid")}/status`, "utf8"))?.[1];
 
-test("the state is read, copied while the engine stands still, encrypted, put into the bucket and noted", async () => {
+test("the state is read, copied while the engine is stopped, encrypted, put into the bucket and noted", async () => {
   const { host, storage } = await manager(HEALTHY);
   const { code, stderr } = await take(host, storage);
   expect({ code, stderr }).toEqual({
@@ -24,9 +24,9 @@ test("the state is read, copied while the engine stands still, encrypted, put in
   ]);
   expect(engineState(host)).toBe("S");
   const [[key = "", content] = []] = storage.objects;
-  // Every file of gzip begins with these bytes.
+  // Every gzip file begins with these bytes.
   expect(content?.toString("latin1")).toContain("for age1them\n\u001f\u008b");
-  // Also on the others: this manager may go.
+  // The other managers get the label, too, because this one may be removed.
   for (const node of ["this-node", "a-leader", "z-node"])
     expect(host.labels(node).map(label => label.replace(/[-:]/g, ""))).toEqual([
       "byhand=yes",
@@ -61,7 +61,7 @@ test("none is taken if the others have no quorum without this manager", async ()
   expect(host.calls().filter(call => call.includes("State"))).toEqual([]);
 });
 
-test("a storage that refuses is an error with its reason, the label stays, and the next one is taken", async () => {
+test("if the storage refuses, the error has its reason, the labels stay, and the next backup is taken", async () => {
   const { host, storage } = await manager(HEALTHY);
   storage.refusal = "the key is not valid";
   const { code, stderr } = await take(host, storage);
@@ -85,7 +85,7 @@ test("a state that cannot be copied leaves the engine running, and nothing in th
   expect(storage.asked).toEqual([]);
 });
 
-test("if copying takes too long, the engine goes on before the other nodes give it up", async () => {
+test("if copying takes too long, the engine continues before the other nodes give it up", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.write(
     "bin/cp",
@@ -98,13 +98,13 @@ test("if copying takes too long, the engine goes on before the other nodes give 
   expect(storage.asked).toEqual([]);
 });
 
-test("an engine that is not the unit's is not touched", async () => {
+test("an engine that docker.service did not start is not touched", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.write("bin/systemctl", "#!/bin/bash\necho 0\n");
   expect((await take(host, storage)).stderr).toMatch(/the engine that answers is not that of docker.service/);
 });
 
-test("another writer is not in the label's way", async () => {
+test("the label is set even after a conflict with another writer", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.engine.when(/^POST \/nodes/, times => (times === 1 ? OUT_OF_SEQUENCE : undefined));
   expect(await take(host, storage)).toMatchObject({ code: 0 });

@@ -10,7 +10,7 @@ describe("a rotation of a join token", () => {
     return { ...outcome, stdout: worker };
   };
 
-  test("of a swarm that kept no note of its rotations is none: the first number is noted", async () => {
+  test("only notes the number if the swarm has no note of its rotations", async () => {
     const host = new FakeHost().manager();
     const { code, stdout, stderr } = await rotate(host, 2, 1);
     expect({ code, stdout }).toEqual({ code: 0, stdout: "SWMTKN-worker" });
@@ -51,7 +51,7 @@ describe("a rotation of a join token", () => {
     const host = seen();
     host.engine.when(/^POST/, times => times === 1 && host.engine.swarm.Version.Index++);
     expect(await rotate(host)).toEqual({ code: 0, stdout: "SWMTKN-worker-rotated", stderr: "" });
-    // The number is kept in the same call.
+    // The same call stores the rotation's number.
     expect(host.engine.changes).toEqual(["locked update swarm Labels rotateWorkerToken"]);
   });
 

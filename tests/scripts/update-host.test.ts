@@ -10,10 +10,10 @@ const SPRING = { ...NOTHING, MAINTENANCE: "spring" };
 const DROP_IN = "docker.service.d/api.conf";
 const UNIT = "# /lib/systemd/system/docker.service\n[Service]\nExecStart=/usr/bin/dockerd -H fd://\n";
 
-/** Makes a member with Docker 26.1.5, whose engine answers as what it is. */
+/** Makes a member of the swarm with Docker 26.1.5. Its `docker` talks to the fake engine. */
 function member(state: object = {}): FakeHost {
   const host = withEngine(stockHost(), "26.1.5").install("docker", "docker");
-  // The package repository answers without a word.
+  // Requests to the package repository succeed, with an empty answer.
   host.write("bin/curl", '#!/bin/bash\n[[ $* == *mirror.example* ]] || exec "$FAKE/bin/real-curl" "$@"\n');
   host.is({ state: "active", nodeId: "this", version: "26.1.5+dfsg1", ...state }, "the-cluster");
   host.install("systemd-run").write("unit", UNIT);
@@ -41,7 +41,7 @@ const calls = (host: FakeHost) => all(host).filter(call => !/^(docker|curl|syste
 const rebooted = (host: FakeHost) => calls(host).filter(call => call.startsWith("systemd-run")).length;
 
 test.each([NEW, SPRING, { ...NOTHING, DAEMON: '{"defaults": {}, "wanted": {"debug": true}}' }])(
-  "a node that runs tasks of the swarm is left alone: it is not drained",
+  "the host of a node that still runs tasks is not updated: it must be drained first",
   async input => {
     const host = member();
     host.engine.tasks.this = ["running"];
@@ -54,7 +54,7 @@ test.each([NEW, SPRING, { ...NOTHING, DAEMON: '{"defaults": {}, "wanted": {"debu
   },
 );
 
-test("a host whose first boot was cut is made whole before anything is changed", async () => {
+test("a host whose first boot was interrupted continues its preparation before anything is changed", async () => {
   const host = member().write("cloud/user-data.txt", "/usr/local/sbin/digitalocean-swarm-prepare");
   const { code, stderr } = await update(host, NEW);
   expect([code, stderr]).toEqual([1, expect.stringMatching(/preparation did not end in time/)]);
@@ -100,7 +100,7 @@ describe("the engine", () => {
     expect((await update(locked, NEW)).code).toBe(0);
   });
 
-  test("that cannot be had is named with its reason, and what to do", async () => {
+  test("that cannot be installed is reported with the reason and advice", async () => {
     const host = member();
     const { code, stderr } = await update(host, { ...NEW, DOCKER_VERSION: "1.2.3" });
     expect(code).toBe(1);
@@ -118,7 +118,7 @@ describe("the engine's settings", () => {
   });
   const settings = (host: FakeHost) => JSON.parse(host.read("etc/docker/daemon.json")) as object;
 
-  test("join those that are there, and the engine restarts for them, once", async () => {
+  test("are merged with the existing ones, and the engine restarts once", async () => {
     const host = member();
     const input = wanted({ "log-opts": { tag: 'a "b"\\\n' } });
     expect((await update(host, input)).stderr).toBe("web-0: changing the engine's settings\n");
@@ -129,7 +129,7 @@ describe("the engine's settings", () => {
     expect(calls(host)).toEqual([]);
   });
 
-  test("that it does not start with are taken back, and its reason is named", async () => {
+  test("are taken back if the engine does not start with them, and the error gives its reason", async () => {
     const host = member();
     host.write(
       "bin/systemctl",
@@ -143,7 +143,7 @@ describe("the engine's settings", () => {
       ) as string,
     });
     expect(settings(host)).toEqual(WANTED);
-    // Cut while it had them.
+    // An earlier run was interrupted while daemon.json had the new settings.
     host.write("etc/docker/daemon.json.before", JSON.stringify(WANTED)).write("etc/docker/daemon.json", "{}");
     expect((await update(host, wanted({ y: 1 }))).code).toBe(0);
     expect(settings(host)).toEqual({ ...WANTED, y: 1 });
@@ -162,7 +162,7 @@ describe("maintenance", () => {
     return host.write("bin/dpkg-query", "#!/bin/bash\n[[ ! -e $FAKE/packages/${!#} ]] || echo installed\n");
   };
 
-  test("installs security updates, once for each word", async () => {
+  test("installs security updates, once for each value", async () => {
     const host = maintained();
     expect((await update(host, SPRING)).stderr).toBe(
       "web-0: installing security updates\nweb-0: starting Docker 26.1.5\n",
@@ -174,7 +174,7 @@ describe("maintenance", () => {
   });
 
   const only = "apt install --only-upgrade --allow-change-held-packages";
-  // Earlier versions of the program have not held containerd.io.
+  // Earlier versions of the program did not hold containerd.io.
   test.each([
     [["docker-ce", "containerd.io"], `${only} containerd.io`, "docker-ce\ncontainerd.io\n"],
     [["docker-ce", "containerd.io"], `${only} containerd.io`, "docker-ce\n"],
@@ -195,7 +195,7 @@ describe("maintenance", () => {
     },
   );
 
-  test("has Docker's repository follow `dockerMirror`, and leaves the one that an image has in a file of its own", async () => {
+  test("points Docker's repository to `dockerMirror`, and leaves alone one that an image has in its own file", async () => {
     const host = having("docker-ce", "containerd.io");
     const list = "etc/apt/sources.list.d/docker.list";
     expect((await update(host, SPRING)).code).toBe(0);
@@ -218,11 +218,11 @@ describe("maintenance", () => {
     host.write("etc/apt/sources.list.d/own.list", source(key || host.path("own.gpg")));
     expect(await update(host, SPRING)).toMatchObject({ code: 0 });
     expect(host.read("etc/apt/sources.list.d/own.list")).toBe("");
-    // It did not wait for the key to get better.
+    // The script did not wait for the expired key to become valid.
     expect(host.read("log")).not.toContain("gave up");
   });
 
-  test("reboots a host that asks for it, with its engine's port and SSH closed before", async () => {
+  test("reboots a host that asks for it, and first stops its engine and SSH", async () => {
     const host = maintained().write("run/reboot-required", "");
     expect((await update(host, SPRING)).code).toBe(0);
     const all = calls(host);
@@ -231,7 +231,7 @@ describe("maintenance", () => {
       "systemctl stop ssh.socket ssh.service",
     ]);
     expect(all.at(-1)).toMatch(/^systemd-run .*systemctl\\ reboot/);
-    // It runs again before the reboot, and after it.
+    // The script runs again before the reboot, and after it.
     expect((await update(host, SPRING)).code).toBe(0);
     expect([upgrades(host), rebooted(host)]).toEqual([1, 2]);
     rmSync(host.path("run"), { recursive: true });
@@ -256,7 +256,7 @@ describe("a manager that is locked after its restart", () => {
   const locked = () =>
     member({ state: "locked", manager: true }).node("this", { Role: "manager", Reachability: "reachable" });
 
-  test("is unlocked, also if its engine answers late", async () => {
+  test("is unlocked, even if its engine answers late", async () => {
     const host = locked();
     host.engine.when(/^docker info/, times => (host.engine.down = times < 3) || undefined);
     expect(await host.run("unlock", input)).toMatchObject({ code: 0 });

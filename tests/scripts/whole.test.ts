@@ -22,14 +22,14 @@ const lacking = async (host: FakeHost) =>
   (await host.bash(["-c", `cd swarm-steps/* && . shared/whole.sh && what_is_lacking`])).stdout;
 
 describe("a host is whole", () => {
-  test("if its preparation has ended well", async () => {
+  test("if its preparation has succeeded", async () => {
     const host = ours("ok\n");
     expect(await join(host)).toMatchObject({ code: 0, stdout: "me\n" });
     expect(host.calls()).not.toContain(START);
     expect(await lacking(host)).toBe("");
   });
 
-  test("if it is one's own, and cloud-init is over", async () => {
+  test("if its user data is not the program's, and cloud-init has finished", async () => {
     const host = ours().write("cloud/user-data.txt", "#cloud-config\n");
     expect((await join(host)).code).toBe(0);
     expect(await lacking(host)).toBe("");
@@ -37,7 +37,7 @@ describe("a host is whole", () => {
 });
 
 describe("a host is not whole", () => {
-  test("if its first boot was cut, though cloud-init is over: its preparation goes on", async () => {
+  test("if its first boot was interrupted, though cloud-init has finished: its preparation continues", async () => {
     const host = ours().write("progress", "installing the Docker engine (any)");
     expect(await lacking(host)).toBe(
       "has not ended its first boot: it was installing the Docker engine (any)\n",
@@ -50,7 +50,7 @@ describe("a host is not whole", () => {
     expect(host.calls()).toContain(START);
   });
 
-  test("if its preparation failed; that is told once, and the next update has it go on", async () => {
+  test("if its preparation failed: that is reported once, and the next update continues it", async () => {
     const host = ours("while installing: no space left\n");
     expect(await lacking(host)).toBe("is not prepared: it failed while installing: no space left\n");
     expect((await join(host)).stderr).toMatch(/preparation failed: while installing: no space left/);
