@@ -1,12 +1,12 @@
 import { markdownTable, median, spread } from "../../lab/bench/table";
 
-test("the median of an odd and of an even number, whatever their order", () => {
+test("the median of an odd or even number of values does not depend on their order", () => {
   expect(median([3, 1, 2])).toBe(2);
   expect(median([10, 4, 1, 3])).toBe(3.5);
   expect(() => median([])).toThrow(RangeError);
 });
 
-test("a table has the median of each row, with the least and the most", () => {
+test("a table has the median of each row, with the minimum and the maximum", () => {
   expect(
     markdownTable(
       ["a", "s"],

@@ -22,11 +22,11 @@ async function unread(script: string): Promise<{ code: number | null; stderr: st
 const WRITE =
   'process.stdin.once("data", () => { process.stdout.write("one\\n"); setTimeout(() => { process.stdout.write("two\\n"); process.exitCode = 3; }, 50); });';
 
-test("without lab/broken-pipe, a reader that goes early causes a stack trace", async () => {
+test("without lab/broken-pipe, a reader that closes the pipe early causes a stack trace", async () => {
   expect((await unread(WRITE)).stderr).toContain("EPIPE");
 });
 
-test("with lab/broken-pipe, the program goes on to its end, with its own status", async () => {
+test("with lab/broken-pipe, the program runs to its end, and keeps its exit status", async () => {
   expect(await unread(`require("./lab/broken-pipe"); ${WRITE}`)).toEqual({ code: 3, stderr: "" });
 });
 
@@ -40,11 +40,11 @@ const { scripts } = JSON.parse(readFileSync(path.join(ROOT, "package.json"), "ut
 };
 const clis = Object.values(scripts).flatMap(line => /\bts-node\b.*?(\S+\.ts)$/.exec(line)?.[1] ?? []);
 
-test("there are command lines to look at", () => {
+test("package.json has CLIs to check", () => {
   expect(clis.length).toBeGreaterThanOrEqual(6);
 });
 
-test.each(clis)("%s imports it before all else", file => {
+test.each(clis)("%s imports broken-pipe first", file => {
   const [first] = /^import .*$/m.exec(readFileSync(path.join(ROOT, file), "utf8")) ?? [];
   expect(first).toMatch(/^import "\.{1,2}\/([\w.]+\/)*broken-pipe";$/);
 });

@@ -7,7 +7,7 @@ import { parseDaemon } from "../../components/nodes/daemon";
 import { userData } from "../../components/nodes/user-data";
 import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 
-/** The text's parts; a fault fails the test. */
+/** Parses a `cloudInit` text. A fault fails the test. */
 const sound = (text: string) =>
   parseCloudInit(text, (reason, below = "") => {
     throw new Error(`cloudInit${below} ${reason}`);
@@ -29,20 +29,20 @@ interface CloudConfig extends Record<string, unknown> {
   write_files: { path: string; permissions?: string | number; content: string }[];
   runcmd: string[][];
 }
-/** Parses user data as cloud-init does. */
+/** Renders the user data for a `cloudInit` text, and parses it as cloud-init does. */
 const read = (text: string) => parse(render(text), { version: "1.1" }) as CloudConfig;
 const plain = read("");
 const extraOf = ({ write_files }: CloudConfig) =>
   write_files.find(({ path }) => path === "/usr/local/sbin/digitalocean-swarm-extra");
 
-test("nothing is added if nothing is said", () => {
+test("nothing is added if `cloudInit` is empty", () => {
   expect(Object.keys(plain).sort()).toEqual(["bootcmd", "runcmd", "ssh_keys", "ssh_pwauth", "write_files"]);
   expect(extraOf(plain)).toBeUndefined();
   expect(JSON.stringify(plain.runcmd)).not.toContain("EXTRA");
   expect(read("#cloud-config\n# Nothing yet.\n")).toEqual(plain);
 });
 
-test("files and early commands come after the program's own, other keys beside them", () => {
+test("`write_files` and `bootcmd` come after the program's own, and other keys are added", () => {
   const config = read(
     [
       "#cloud-config",
@@ -64,7 +64,7 @@ test("files and early commands come after the program's own, other keys beside t
   });
 });
 
-test("a key of the program's that is no list is never lost without a word", () => {
+test("a key that the program sets is never overwritten: lists are joined, and other values are refused", () => {
   expect(withExtra({ users: ["default"], a: 1 }, { users: ["me"], b: 2 })).toEqual({
     users: ["default", "me"],
     a: 1,
@@ -74,7 +74,7 @@ test("a key of the program's that is no list is never lost without a word", () =
   expect(() => withExtra({ a: [1] }, { a: "x" })).toThrow("cloudInit.a is set by the program itself");
 });
 
-test("text that is something else to cloud-init's YAML stays text", () => {
+test("strings that cloud-init's YAML would read as other types stay strings", () => {
   const words = [
     "yes",
     "off",
@@ -94,7 +94,7 @@ test("text that is something else to cloud-init's YAML stays text", () => {
   expect(render('#cloud-config\nwords: ["\\x7f"]')).not.toContain("\x7f");
 });
 
-test("commands are one program of root's, which ends with the first that fails, as words and as lines", () => {
+test("`runcmd` becomes one script for root that stops at the first failure, from lists of words and from lines", () => {
   const config = read(
     `#cloud-config\nruncmd:\n  - echo one "two three"\n  - [printf, '%s\\n', it's, 4]\n  - null\n  - |\n    if false; then exit 9; fi\n    echo last\n`,
   );
@@ -107,7 +107,7 @@ test("commands are one program of root's, which ends with the first that fails, 
   expect(JSON.stringify(config)).toContain("EXTRA=/usr/local/sbin/digitalocean-swarm-extra");
 });
 
-test("a script is that program as it is, with the line ends that a host takes", () => {
+test("a script is written as it is, but with Unix line ends", () => {
   const config = read("#!/usr/bin/env python3\r\nprint('x')\r\n");
   expect(extraOf(config)?.content).toBe("#!/usr/bin/env python3\nprint('x')\n");
 });
@@ -143,11 +143,11 @@ test.each<[string, object, object]>([
   ],
   ["the other driver that rotates", { logDriver: "local" }, { "log-driver": "local", "log-opts": ROTATION }],
   ["a driver that keeps no files", { logDriver: "journald" }, { "log-driver": "journald", "log-opts": {} }],
-])("given settings of the logs always hold: %s", (_, options, wanted) => {
+])("log settings that are given always apply: %s", (_, options, wanted) => {
   expect(parseDaemon(options)).toEqual({ defaults: {}, wanted });
 });
 
-test("every option is a key of daemon.json, beside those that are given as they are", () => {
+test("every option becomes a key of daemon.json, beside the keys of `raw`", () => {
   const { wanted } = parseDaemon({
     registryMirrors: ["https://mirror.example/docker", "http://10.0.0.2:5000"],
     insecureRegistries: ["registry.example:5000", "10.0.0.0/8", "[fd00::1]:5000"],
@@ -165,12 +165,12 @@ test("every option is a key of daemon.json, beside those that are given as they 
   });
 });
 
-test("nftables may be tried with the feature that is for it", () => {
+test("nftables is accepted together with the feature `swarm-nftables`", () => {
   const raw = { "firewall-backend": "nftables", features: { "swarm-nftables": true } };
   expect(faultsOf("demo", { ...CLUSTER, daemon: { raw } })).toEqual([]);
 });
 
-test("an engine without iptables is warned of, and not refused: before Docker 28 a swarm can do with it", async () => {
+test("an engine without iptables gets a warning, not a fault: before Docker 28 a swarm works with it", async () => {
   const { warnings } = await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: false } } });
   expect(warnings).toEqual([
     expect.stringMatching(

@@ -16,7 +16,7 @@ export const CLUSTER: SwarmClusterArgs = {
 /** The smallest cluster, which takes the least time to make. */
 export const ONE_NODE = { managers: { count: 1 }, workers: {} };
 
-/** Makes a cluster named `demo` in a new world, and waits until all its resources are there. */
+/** Makes a cluster named `demo` in a new recording, and waits until all its resources are registered. */
 export async function makeCluster(
   args: Partial<SwarmClusterArgs> = {},
   options: MockOptions = {},

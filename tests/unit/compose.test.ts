@@ -8,7 +8,7 @@ import { readCompose, type Sources } from "../../components/stack/compose/compos
 import { SERVICE_KEYS } from "../../components/stack/compose/table";
 import { pageAt } from "../docs/pages";
 
-/** Reads a folder of files. Those whose names begin with "compose" are the stack's. */
+/** Writes files into a folder, and reads those whose names begin with "compose" as a stack. */
 function read(files: Record<string, string | Buffer>, more: Partial<Sources> = {}) {
   const dir = mkdtempSync(path.join(tmpdir(), "compose-"));
   mkdirSync(path.join(dir, "sub"));
@@ -121,7 +121,7 @@ secrets: { s: { file: e }, unused: { file: none } }`,
 });
 
 test.each(["utf8", "utf16le"] as const)(
-  "files that Windows has saved as %s are read, and hidden in a preview",
+  "files that Windows has saved as %s are read, and a preview hides the values of env files",
   encoding => {
     const saved = (text: string) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, encoding);
     const files = {

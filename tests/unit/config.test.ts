@@ -114,7 +114,7 @@ const EVERYTHING = {
   project: "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab",
   timeouts: { ssh: 1, boot: 1, join: 1, drain: 1 },
 };
-/** Keys that take one of some words. */
+/** Keys that take one of a fixed set of values. */
 const CHOICES = /(^|\.)(availability|advertise|listen|dataPath|securityUpdates|controlEndpoint)$/;
 
 /** Replaces each leaf of a value. The function gets the leaf's path, such as `workers.web.count`. */
@@ -148,7 +148,7 @@ describe("sound configuration", () => {
   test.each<[string, Leaf, string]>([
     ["a number", 195932981, "195932981"],
     ["true", true, "true"],
-  ])("wherever text is wanted, %s is taken for its text", async (_, given, got) => {
+  ])("every key that takes text converts %s to text", async (_, given, got) => {
     const isText = (leaf: Leaf, at: string) => typeof leaf === "string" && !CHOICES.test(at);
     await configure(
       mapLeaves(EVERYTHING, (leaf, at) => (isText(leaf, at) ? given : leaf)) as typeof EVERYTHING,
@@ -184,7 +184,7 @@ describe("sound configuration", () => {
 });
 
 describe("faults", () => {
-  test("every missing key is named, and how to set it", async () => {
+  test("every missing key is named, with the command that sets it", async () => {
     const how = (key: string) =>
       expect.stringContaining(
         `: \`pulumi config set --path '${key}' VALUE\`, or in Pulumi.STACK.yaml`,

@@ -7,7 +7,7 @@ import { COMMAND, type MockOptions, valueOf } from "./mocks";
 import { PROXY } from "./validate-access-cases";
 
 describe("connections", () => {
-  test("another port, another user with sudo, and a bastion are every Command's; so is what runs at once or at deletion", async () => {
+  test("every Command uses the given port, user and bastion, and runs with sudo at creation, update and deletion", async () => {
     const world = await makeCluster({ ssh: { port: 2222, user: "ops", proxy: PROXY } });
     for (const one of world.commands()) {
       const { perDialTimeout, dialErrorLimit, ...way } = one.inputs.connection as Record<string, unknown>;
@@ -68,11 +68,11 @@ test.each([
     [`exited with status 1: running "a":\n${BROKEN}`, BROKEN],
     false,
   ],
-])("whether it is repeated behind a bastion, within five minutes: %s", (_what, errors, isRepeated) => {
+])("whether a Command behind a bastion is repeated within five minutes: %s", (_what, errors, isRepeated) => {
   expect(isToBeRepeated(errors, 300)).toBe(isRepeated);
 });
 
-test("the output of a host's login shell is no part of an answer", async () => {
+test("the output of a host's login shell is not part of an answer", async () => {
   const sent = async (options: MockOptions) => {
     const swarm = { autolock: true, reconcile: "1", workerTokenRotation: 1 };
     const world = await makeCluster({ managers: { count: 1 }, swarm, dockerApi: {} }, options);
@@ -84,7 +84,7 @@ test("the output of a host's login shell is no part of an answer", async () => {
 });
 
 test.each(["", "SECRET", '{"worker": "SECRET', "$(id)", "id\nother worker"])(
-  "where there is no answer, the error says what to do, and quotes nothing: %j",
+  "if there is no answer, the error says what to do, and quotes nothing: %j",
   printed => {
     const read = () => answerIn(printed, "node ID", "swarm-web-0-join");
     expect(read).toThrow(

@@ -5,7 +5,7 @@ import type { MockOptions } from "./mocks";
 
 type State = Readonly<Record<string, object>>;
 
-/** Answers with the Commands and copies that the last `up` left, by their names after the cluster's. */
+/** Returns mock answers with the Commands and copies that the last `up` left. Their names in `state` omit the prefix `demo-`. */
 const after = (state: State): MockOptions["answers"] => ({
   getTag: () => ({ dropletsCount: 5 }),
   readStackResourceOutputs: () => ({
@@ -18,7 +18,7 @@ const after = (state: State): MockOptions["answers"] => ({
   }),
 });
 
-/** Names of the nodes whose hosts get the scripts, or keep them. */
+/** Returns the names of the nodes whose hosts get the scripts, or keep them. */
 async function copiedTo(args: Partial<SwarmClusterArgs>, state: State): Promise<string[]> {
   const world = await makeCluster(args, { answers: after(state) });
   const copies = world.resources.filter(({ type }) => type === "command:remote:CopyToRemote");
@@ -60,7 +60,7 @@ test.each<[string, Partial<SwarmClusterArgs>, State, string[]]>([
     ["web-1"],
   ],
 ])(
-  "%s: managers have the scripts, and workers on which something is to run",
+  "%s: the scripts are copied to managers, and to workers on which a script has to run",
   async (_, args, state, workers) => {
     expect(await copiedTo(args, state)).toEqual([...MANAGERS, ...workers]);
   },
@@ -94,7 +94,7 @@ test.each<[string, Partial<SwarmClusterArgs>, State, boolean, string[], RegExp]>
   ],
   ["a change that is taken back", {}, CHANGED, false, ["7060,14"], /^$/],
   ["the same while the node is off", {}, CHANGED, true, ["7060,7"], /web-0 does not answer SSH/],
-])("the days for old images: %s", async (_, args, state, areOff, triggers, warning) => {
+])("`imageCleanup.days`: %s", async (_, args, state, areOff, triggers, warning) => {
   const world = await makeCluster(args, { answers: after(state), areOff });
   const made = world.commands().filter(({ name }) => name.endsWith("-image-cleanup"));
   expect(made.map(({ inputs }) => String(inputs.triggers)).sort()).toEqual(triggers);

@@ -7,7 +7,7 @@ import { DROPLET, quiet, startRecording } from "./mocks";
 const volumes = { data: { size: 10 }, logs: { size: 2 } };
 const VOLUME = "Volume";
 
-test("each node has volumes of its own, by its number, and its droplet is made with them", async () => {
+test("each node has its own volumes, named by its number, and its droplet is made with them", async () => {
   const world = await makeCluster({ workers: { db: { count: 2, volumes }, web: { count: 1 } } });
   expect(world.list().filter(one => one.startsWith(VOLUME))).toEqual(
     ["db-0-data", "db-0-logs", "db-1-data", "db-1-logs"].map(name => `${VOLUME} demo-${name}`),
@@ -16,7 +16,7 @@ test("each node has volumes of its own, by its number, and its droplet is made w
     ...{ region: "fra1", size: 10 },
     ...{ initialFilesystemType: "ext4", initialFilesystemLabel: "data" },
   });
-  // Another one would be empty.
+  // A replacement of the volume would be empty.
   expect(world.get("demo-db-1-data").ignoreChanges).toEqual([
     "region",
     "snapshotId",
@@ -35,7 +35,7 @@ test("each node has volumes of its own, by its number, and its droplet is made w
   expect(world.warnings).toEqual([]);
 });
 
-test("a node with volumes is replaced under its name, and its droplet goes before the new one comes", async () => {
+test("a node with volumes is replaced under the same name, and its old droplet is deleted first", async () => {
   const droplet = async (pool: object) =>
     (await makeCluster({ ...ONE_NODE, workers: { db: { count: 1, volumes, ...pool } } })).get(
       "demo-db-0",
@@ -70,7 +70,7 @@ test("a pool that has no volumes any more keeps its nodes' names, and warns of t
   expect(world.warnings).toEqual([expect.stringMatching(/^db-0 keeps volumes another, not none: /)]);
 });
 
-test("a volume's name is a fault if it is too long beside those of its cluster and pool", () => {
+test("a volume's name is a fault if it is too long together with those of its cluster and pool", () => {
   const workers = {
     "database-replicas": { count: 2, volumes: { data: { size: 1 }, "postgres-archive": { size: 1 } } },
   };
@@ -83,7 +83,7 @@ test("a volume's name is a fault if it is too long beside those of its cluster a
 });
 
 describe("warnings", () => {
-  test("a cluster that is as asked gets none", async () => {
+  test("a cluster that matches its arguments gets none", async () => {
     const off = { monitoring: false, ipv6: false };
     const world = await makeCluster({}, { droplets: { "demo-web-0": off } });
     expect(world.warnings).toEqual([]);
@@ -96,7 +96,7 @@ describe("warnings", () => {
     expect(world.warnings).toEqual(["firewall.sshFrom opens SSH to the world; your own address is enough"]);
   });
 
-  test("an edit that a running droplet is not given names the node, what it keeps, and the way out", async () => {
+  test("an edit that does not reach a running droplet gets one with the node, the values that it keeps, and advice", async () => {
     const world = await makeCluster(
       { workers: { web: { count: 2, size: "s-4vcpu-8gb" } } },
       { droplets: { "demo-web-1": { size: "s-1vcpu-2gb", image: "debian-12-x64" } } },
@@ -117,7 +117,7 @@ describe("warnings", () => {
     ]);
   });
 
-  test("ids may be numbers: the state has them as text, and that is no edit", async () => {
+  test("IDs may be numbers: the state has them as text, which does not count as an edit", async () => {
     const world = await makeCluster(
       {
         managers: { count: 1, image: asText(195932981) },

@@ -17,11 +17,11 @@ test("steps have the times at which their events came, in the order of their end
   ]);
 });
 
-test("a step that never ended is none, and one of another kind does not begin it", () => {
+test("a step counts only if it has a beginning and an end with the same operation", () => {
   expect(stepsOf([begin(1, "a", "refresh"), end(2, "a"), begin(3, "b")])).toEqual([]);
 });
 
-test("the changes are the engine's last count, and none without one", () => {
+test("the changes are those of the engine's last summary, and zero without one", () => {
   const counted = changesOf([summary({ create: 1 }), summary({ same: 2, delete: 3, "delete-replaced": 4 })]);
   expect(counted).toEqual({ create: 0, update: 0, replace: 0, delete: 3, same: 2 });
   expect(changesOf([])).toEqual({ create: 0, update: 0, replace: 0, delete: 0, same: 0 });

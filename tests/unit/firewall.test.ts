@@ -14,7 +14,7 @@ function parsed(firewall: Partial<FirewallOptions>) {
   const { firewall: known } = settings.network;
   return { firewall: known, publish: known.publish as PortRange[], ports: settings.swarm.ports };
 }
-/** Rules as `22/tcp from 192.0.2.7/32`. */
+/** Returns rules in the form `22/tcp from 192.0.2.7/32`. */
 const text = (rules: Rule[], word = "from") =>
   rules.map(
     ({ protocol, portRange = "", peers }) =>
@@ -82,7 +82,7 @@ describe("inbound rules", () => {
       /^"22" opens SSH .* to the world$/,
     ],
     [{ outbound: [{ ports: "53/udp" }] }, "firewall.outbound[0]", /^names nobody/],
-  ])("a further rule may be wrong: %j", (firewall, path, reason) => {
+  ])("a wrong rule is a fault: %j", (firewall, path, reason) => {
     expect(faultsOf("demo", { ...CLUSTER, firewall: { sshFrom: SSH, ...firewall } })).toEqual([
       { path, reason: expect.stringMatching(reason) as string },
     ]);
@@ -90,7 +90,7 @@ describe("inbound rules", () => {
 });
 
 describe("outbound rules", () => {
-  test("limited nodes reach the named targets, the members, and the address for joining", () => {
+  test("restricted nodes reach the named targets, the members, and the address for joining", () => {
     const { firewall, ports } = parsed({ outbound: [{ ports: "443", addresses: ["0.0.0.0/0"] }] });
     expect(text(outboundRules(firewall, ports, "198.51.100.1/32"), "to")).toEqual([
       "2377/tcp to members",
@@ -102,12 +102,12 @@ describe("outbound rules", () => {
     ]);
   });
 
-  test("nothing is named: only members are reached", () => {
+  test("with an empty list, nodes reach only the members and the address for joining", () => {
     const { firewall, ports } = parsed({ outbound: [] });
     expect(text(outboundRules(firewall, ports, "198.51.100.1/32"), "to")).toHaveLength(5);
   });
 
-  test("the firewall resource has them in DigitalOcean's words", async () => {
+  test("the firewall resource has them in DigitalOcean's format", async () => {
     const world = await makeCluster({
       ...ONE_NODE,
       firewall: { sshFrom: SSH, outbound: [{ ports: "25/tcp", tags: ["mail"], loadBalancers: ["lb"] }] },
@@ -136,7 +136,7 @@ test.each([
   expect(range && { portRange: portText(range), protocol: range.protocol }).toEqual(expected);
 });
 
-test("the firewall resource says so in DigitalOcean's words: members are who has the cluster's tag", async () => {
+test("the firewall resource has the rules in DigitalOcean's format: members are the droplets with the cluster's tag", async () => {
   const world = await makeCluster({
     firewall: { sshFrom: ["192.0.2.7/32"], dockerApiFrom: ["192.0.2.9/32"], publish: ["80"] },
     swarm: { listenPort: 3377, dataPathPort: 5789 },
@@ -165,7 +165,7 @@ test("the firewall resource says so in DigitalOcean's words: members are who has
     expect(world.get(droplet).inputs.tags).toEqual(["demo-tag", "prod"]);
 });
 
-describe("in a preview, when what a rule names is yet to be made", () => {
+describe("in a preview, if a rule names a resource that does not exist yet", () => {
   const late = pulumi.output(pulumi.unknown) as unknown as pulumi.Output<string>;
   const outbound = [{ ports: "443", addresses: [late] }];
   const inbound = [{ ports: late, loadBalancers: [late] }];

@@ -118,7 +118,7 @@ describe("resource options", () => {
     }
   });
 
-  test("monitoring, backups and IPv6 are a pool's or a node's own, and not sent if nothing is said", async () => {
+  test("monitoring, backups and IPv6 are set by pool or by node, and are not sent if they are not set", async () => {
     const world = await makeCluster({
       managers: { count: 1, backups: true },
       workers: {
@@ -136,7 +136,7 @@ describe("resource options", () => {
     expect(asked("demo-db-0")).toEqual({});
   });
 
-  test("droplets and volumes of all pools are put into the project that is named, and nothing is moved when that ends", async () => {
+  test("droplets and volumes of all pools are put into the named project, and stay there if `project` is removed", async () => {
     const project = "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab";
     const workers = { db: { count: 2, volumes: { data: { size: 1 } } } };
     const world = await makeCluster({ managers: { count: 1 }, workers, project });
@@ -169,7 +169,7 @@ describe("resource options", () => {
 });
 
 describe("secrets", () => {
-  test("private keys, user data, connections and what holds a token are sent as secrets", async () => {
+  test("private keys, user data, connections and inputs with a token are sent as secrets", async () => {
     const world = await sharedCluster(WITH_SECRETS);
     const needles = [
       JSON.stringify(privateKey).slice(1, -1),
@@ -183,7 +183,7 @@ describe("secrets", () => {
         .map(([key]) => ({ where: `${one.name}.${key}`, secret: one.secrets.includes(key) })),
     );
     expect(found.filter(({ secret }) => !secret)).toEqual([]);
-    // Every connection, five droplets' user data, five joins.
+    // The connections of all Commands and of five copies, five droplets' user data, and the input of five joins.
     expect(found).toHaveLength(world.commands().length + 5 + 5 + 5);
   });
 

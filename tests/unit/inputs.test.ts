@@ -8,7 +8,7 @@ import { sentTo } from "./sent";
 import { web } from "./validate-cases";
 import { firewall } from "./validate-network-cases";
 
-test("a wrong Output is refused when it is known, with the words for a plain value", () => {
+test("a wrong Output is refused when it is known, with the same message as a plain value", () => {
   const script = path.join(__dirname, "late-values.ts");
   const out = execFileSync(process.execPath, ["--require", "ts-node/register/transpile-only", script], {
     encoding: "utf8",

@@ -16,7 +16,7 @@ function pair(key: PrivateKey): Pair {
   };
 }
 
-/** Made for this run. */
+/** Key pairs that are generated for each run. */
 export const ED25519 = pair(generatePrivateKey("ed25519"));
 export const OTHER = pair(generatePrivateKey("ed25519"));
 export const ECDSA = pair(generatePrivateKey("ecdsa"));

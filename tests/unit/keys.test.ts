@@ -13,12 +13,15 @@ describe("private keys", () => {
     expect(keyFaults({ privateKey: key })).toEqual([]);
   });
 
-  test.each(Object.entries(UNUSABLE))("%s is one fault, which shows nothing of it", (_, [key, reason]) => {
-    const faults = keyFaults({ publicKey, privateKey: key });
-    expect(faults).toEqual([{ path: "ssh.privateKey", reason: expect.stringMatching(reason) as string }]);
-    for (const line of key.split("\n"))
-      if (line.trim().length > 4) expect(faults[0]?.reason).not.toContain(line.trim());
-  });
+  test.each(Object.entries(UNUSABLE))(
+    "%s is one fault, which quotes no line of the key",
+    (_, [key, reason]) => {
+      const faults = keyFaults({ publicKey, privateKey: key });
+      expect(faults).toEqual([{ path: "ssh.privateKey", reason: expect.stringMatching(reason) as string }]);
+      for (const line of key.split("\n"))
+        if (line.trim().length > 4) expect(faults[0]?.reason).not.toContain(line.trim());
+    },
+  );
 });
 
 describe("public keys", () => {
@@ -63,7 +66,7 @@ describe("an existing key", () => {
   });
 });
 
-test("plain keys are faults among all others", () => {
+test("faults in keys that are plain values are reported together with all other faults", () => {
   const args = { ...CLUSTER, ssh: { publicKey, privateKey: "~/.ssh/id" }, tags: ["not a tag"] };
   expect(faultsOf("demo", args).map(({ path }) => path)).toEqual(["ssh.privateKey", "tags[0]"]);
 });
@@ -87,7 +90,7 @@ describe("a key of the account", () => {
     expect(world.get("demo-bootstrap").secrets).toContain("connection");
   });
 
-  test("that is not there, or is another, is a fault", () => {
+  test("is a fault if it does not exist, or does not match `privateKey`", () => {
     const keys = { existingKey: 512190, privateKey };
     const reasons = (publicKey?: string) => unknownToAccount(keys, publicKey).map(({ reason }) => reason);
     expect(reasons(publicKey)).toEqual([]);

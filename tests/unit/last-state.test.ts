@@ -5,7 +5,7 @@ const URN = "urn:pulumi:test::p::Swarm$command:remote:Command::demo-join";
 /** Returns an error in the engine's form. */
 const failure = (details: string) => Object.assign(new Error(), { details });
 
-test("the last state is read again if the engine is just writing it", async () => {
+test("the last state is read again if the engine is writing it at that moment", async () => {
   let reads = 0;
   const readStackResourceOutputs = () => {
     if (++reads < 5) throw failure("failed to load checkpoint: EOF");
@@ -16,7 +16,7 @@ test("the last state is read again if the engine is just writing it", async () =
   expect(reads).toBe(5);
 });
 
-test("another failure is one", async () => {
+test("any other failure is thrown", async () => {
   const readStackResourceOutputs = () => {
     throw failure("no access");
   };

@@ -67,7 +67,7 @@ async function main(): Promise<void> {
     if (!LATE.includes(below(path))) continue;
     const plain = { ...CLUSTER, ...more };
     const given = withOutput(plain, below(path).split(".")) as SwarmClusterArgs;
-    // Some faults are found without a look at the value.
+    // Some faults are found before the value is known.
     const early = faultsOf("demo", given);
     const found = early.length > 0 ? early : await lateFaults(given);
     results.push({ title, path: below(path), plain: faultsOf("demo", plain), late: found });

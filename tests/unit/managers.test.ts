@@ -6,7 +6,7 @@ import { sentTo, valuesOf } from "./sent";
 import { BACKUP, IDENTITY, RECIPIENT } from "./validate-backup-cases";
 
 describe("the swarm's settings", () => {
-  test("go with the managers, and have their defaults", async () => {
+  test("are sent to the managers' pool only, and have their defaults", async () => {
     const world = await sharedCluster();
     expect(sentTo(world, "demo-manager-reconcile")).toMatchObject({
       CERT_HOURS: "2160",
@@ -27,7 +27,7 @@ describe("the swarm's settings", () => {
 });
 
 describe("the unlock key", () => {
-  test("is a secret output, read when the swarm is locked", async () => {
+  test("is a secret output, and is read after autolock is turned on", async () => {
     const world = await makeCluster(
       { swarm: { autolock: true, unlockKeyRotation: 3 } },
       { slow: ["demo-manager-reconcile"] },
@@ -68,7 +68,7 @@ describe("the Docker API", () => {
     expect(second?.finished).toBeLessThan(third?.started ?? 0);
   });
 
-  test("is turned on at once or by a change, and never turned off by a deletion", async () => {
+  test("is turned on at creation or by a change, and never turned off by a deletion", async () => {
     const world = await sharedCluster({ firewall: FROM });
     for (const name of NAMES) {
       const { create, update, delete: remove, triggers } = world.get(name).inputs;
@@ -108,7 +108,7 @@ describe("the Docker API", () => {
     });
   });
 
-  test("a renewal is another authority, and other keys and certificates", async () => {
+  test("a renewal makes a new CA, and new keys and certificates", async () => {
     const world = await sharedCluster(RENEWED_AND_LOCKED);
     const own = world.list().filter(name => /Cert|PrivateKey demo-docker/.test(name));
     expect(own).toHaveLength(14);
@@ -151,7 +151,7 @@ describe("backups", () => {
     }
   });
 
-  test("the bootstrap begins with a backup if one is to be restored, and keeps its key secret", async () => {
+  test("the bootstrap restores a backup if that is asked for, and keeps its key secret", async () => {
     const plain = await makeCluster({ ...ONE_NODE, backup: BACKUP });
     expect(sentTo(plain, "demo-bootstrap").RESTORE).toBe("");
     expect(plain.get("demo-bootstrap").secrets).not.toContain("stdin");

@@ -4,7 +4,7 @@ export interface MockOptions {
   readonly preview?: boolean;
   /** Whether no host answers SSH. */
   readonly areOff?: boolean;
-  /** Another number is another droplet (id, addresses) under the same name. */
+  /** A number for each droplet's name. Another number gives the droplet another ID and other addresses. */
   readonly generations?: Readonly<Record<string, number>>;
   /** The droplets' properties that differ from what the program asks for. */
   readonly droplets?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
@@ -13,33 +13,33 @@ export interface MockOptions {
     readonly workerRotation?: number;
     readonly managerRotation?: number;
     readonly caRotation?: number;
-    /** It did not report the join tokens. */
+    /** Whether an earlier release made the report, which then has no join tokens. */
     readonly isOfEarlierRelease?: boolean;
   };
-  /** Address that the swarm was born at; by default the first manager's present one. */
+  /** Address that the swarm was initialised at; by default the first manager's current one. */
   readonly bornAt?: string;
   /** The managers' list of the nodes that they know. */
   readonly members?: string;
   /** The output of the hosts' login shells before each answer, and after it. */
   readonly shell?: { readonly before: string; readonly after: string };
-  /** Hostname of the host that it was born on; by default the first manager's. */
+  /** Hostname of the host that initialised the swarm; by default the first manager's. */
   readonly bornOn?: string;
   /** The outputs of a new VPC. */
   readonly vpc?: { readonly ipRange?: string; readonly default?: boolean };
-  /** The answers of functions, by their last name: `getVpc`. */
+  /** The results of provider functions, by the last part of their token: `getVpc`. */
   readonly answers?: Readonly<Record<string, (inputs: Record<string, unknown>) => object>>;
-  /** Names of resources that take long: in this order, each until nothing else moves. */
+  /** Names of resources that take long. They finish in this order, each when no other registration makes progress. */
   readonly slow?: readonly string[];
 }
 
 export const FIRST_TOKENS = { worker: "SWMTKN-1-first-worker", manager: "SWMTKN-1-first-manager" };
-/** After a rotation. */
+/** The join tokens after a rotation. */
 export const SECOND_TOKENS = { worker: "SWMTKN-1-second-worker", manager: "SWMTKN-1-second-manager" };
 export const CLUSTER_ID = "cluster0000000000000000000";
 export const COMMAND = "command:remote:Command";
 export const DROPLET = "digitalocean:index/droplet:Droplet";
 
-/** The default answers of functions. */
+/** The default results of provider functions. */
 export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   getVpc: ({ id = "the-default" }) => ({ id, region: "fra1", ipRange: "10.114.0.0/20" }),
   // The cluster is new.
@@ -50,7 +50,7 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   readStackResourceOutputs: () => ({ outputs: {} }),
 };
 
-/** The ID of the node that the host with this address is. */
+/** Returns the node ID of the host with this address. */
 export const nodeIdOf = (address: string) => address.replaceAll(".", "x").padStart(25, "0");
 
 /** Returns a droplet's number, which its id and addresses are made from. */
@@ -59,12 +59,11 @@ export function serial(name: string, generation = 0): number {
   return (pool === "manager" ? 10 : 60) + Number(index) + 100 * generation;
 }
 
-/** Returns a resource's id. */
 export function idOf(type: string, name: string, { generations }: MockOptions): string {
   return type === DROPLET ? String(7000 + serial(name, generations?.[name])) : `${name}-id`;
 }
 
-/** Returns the outputs of a resource beside its inputs. */
+/** Returns the outputs that a resource has in addition to its inputs. */
 export function outputs(
   type: string,
   name: string,

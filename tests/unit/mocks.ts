@@ -23,28 +23,27 @@ export interface Recorded {
   readonly name: string;
   /** Type and name of the parent, `NodePool demo-web`; empty for a resource without one. */
   readonly parent: string;
-  /** Secrets unwrapped, and unknown values as `<unknown>`. */
+  /** The inputs, with secrets unwrapped and unknown values as `<unknown>`. */
   readonly inputs: Readonly<Record<string, unknown>>;
   /** Paths of the inputs that were sent as secrets: `stdin`, `connection`. */
   readonly secrets: readonly string[];
-  /** Types and names of what it waits for, in whichever way. */
+  /** Types and names of the resources that it depends on, through inputs or `dependsOn`. */
   readonly dependencies: readonly string[];
   readonly ignoreChanges: readonly string[];
   readonly additionalSecretOutputs: readonly string[];
   readonly replaceOnChanges: readonly string[];
-  /** Type and name. */
+  /** Type and name of the resource that it is deleted with. */
   readonly deletedWith: string;
   readonly deleteBeforeReplace: boolean;
-  /** Another value replaces it. */
+  /** The value whose change replaces the resource. */
   readonly replacementTrigger?: unknown;
   readonly protect: boolean;
   /** Type and name of the provider; empty for the default one. */
   readonly provider: string;
-  /** Deleting it asks nobody. */
   readonly retainOnDelete: boolean;
-  /** How long its deletion may take; empty for the provider's own bound. */
+  /** The time limit for its deletion; empty for the provider's default. */
   readonly deleteTimeout: string;
-  /** When its registration began and ended, counted over all resources. */
+  /** The positions of its registration's start and end among those of all resources. */
   readonly started: number;
   finished: number;
 }
@@ -58,7 +57,7 @@ export interface Recording {
   readonly get: (name: string, type?: string) => Recorded;
   readonly commands: () => Recorded[];
   readonly warnings: string[];
-  /** Functions that were called, by their last name, and the provider that each was sent to. */
+  /** The provider functions that were called, by the last part of their token, and the provider that each was sent to. */
   readonly calls: { readonly name: string; readonly provider: string }[];
 }
 
@@ -86,10 +85,10 @@ interface Monitor {
 
 /** Starts a new recording of the resources that are made from now on. */
 export async function startRecording(options: MockOptions = {}): Promise<Recording> {
-  // Pulumi takes a stack trace for every promise and resource, and jest maps each to its source: two thirds of the time.
+  // Pulumi takes a stack trace for every promise and resource, and Jest maps each to its source. That takes two thirds of the time.
   Error.stackTraceLimit = 0;
   Object.assign(pulumi.Resource, { callsites: () => [] });
-  // The machine of the tests may name an SSH agent that is gone.
+  // `SSH_AUTH_SOCK` of this machine may name an SSH agent that is gone.
   delete process.env.SSH_AUTH_SOCK;
   const resources: Recorded[] = [];
   const calls: Recording["calls"] = [];
@@ -175,7 +174,7 @@ function record(monitor: Monitor, resources: Recorded[], stillness: Stillness): 
   };
 }
 
-/** `Droplet demo-web-0` for its URN. */
+/** Returns the type and name in a URN: `Droplet demo-web-0`. */
 function label(urn: string): string {
   const [, , type = "", name = ""] = urn.split("::");
   return urn && `${short(type)} ${name}`;
@@ -184,7 +183,7 @@ const short = (type: string) => type.split(":").at(-1) ?? "";
 
 const STACK_FRAMES = Error.stackTraceLimit;
 
-/** Waits until every registration is over, also of what an `apply` makes. */
+/** Waits until every registration is over, including those that an `apply` starts. */
 export async function quiet(): Promise<void> {
   for (let round = 0; round < 3; round++) {
     await pulumi.runtime.disconnect();

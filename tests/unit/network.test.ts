@@ -11,7 +11,7 @@ const answers = { getVpc: () => DEFAULT };
 const droplets = (world: Awaited<ReturnType<typeof makeCluster>>) =>
   world.resources.filter(({ type }) => type === DROPLET);
 
-test("`vpc: {}` makes one beside the region's default VPC, and slow deletions have enough time", async () => {
+test("`vpc: {}` makes a VPC beside the region's default one, and slow deletions have enough time", async () => {
   const getVpc = jest.fn(() => DEFAULT);
   const world = await makeCluster({ vpc: {} }, { answers: { getVpc } });
   expect(getVpc.mock.calls).toEqual([[{ region: "fra1" }]]);
@@ -23,12 +23,12 @@ test("`vpc: {}` makes one beside the region's default VPC, and slow deletions ha
   for (const { deleteTimeout } of patient) expect(deleteTimeout).toBe("10m");
 });
 
-test("`vpc.range` makes one with this range", async () => {
+test("`vpc.range` makes a VPC with this range", async () => {
   const world = await makeCluster({ ...ONE_NODE, vpc: { range: "10.20.0.0/16" } }, { answers });
   expect(world.get("demo", "Vpc").inputs).toEqual({ region: "fra1", ipRange: "10.20.0.0/16" });
 });
 
-test.each(["theirs", output("theirs")])("`vpc.id` takes an existing one, of the same region", async id => {
+test.each(["theirs", output("theirs")])("`vpc.id` uses an existing VPC of the same region", async id => {
   const getVpc = jest.fn(() => ({ ...DEFAULT, id: "theirs" }));
   const world = await makeCluster({ vpc: { id } }, { answers: { getVpc } });
   expect(getVpc.mock.calls).toEqual([[{ id: "theirs" }]]);
@@ -43,7 +43,7 @@ describe("the region's default VPC", () => {
   };
   const getVpc = () => ({ ...DEFAULT, name: "demo-1a2b3c4" });
 
-  test("which this stack has made, stays when the cluster goes", async () => {
+  test("stays when the cluster is destroyed, if this stack made it", async () => {
     const world = await makeCluster(
       { ...ONE_NODE, vpc: {} },
       { answers: { getVpc, ...state("demo", DEFAULT.id) } },
@@ -56,7 +56,7 @@ describe("the region's default VPC", () => {
     ]);
   });
 
-  test("which a released commit has made for the cluster, stays too", async () => {
+  test("also stays if a released commit made it for the cluster", async () => {
     const answers = {
       getTag: () => ({ dropletsCount: 5 }),
       getDroplets: () => ({ droplets: [{ vpcUuid: DEFAULT.id }] }),
@@ -71,13 +71,13 @@ describe("the region's default VPC", () => {
   test.each([
     ["another stack's, of the same name", state("demo", "another")],
     ["another cluster's", state("other-demo", DEFAULT.id)],
-  ])("is %s: one's own goes with the cluster", async (_, answer) => {
+  ])("is %s: the cluster's own VPC is deleted with the cluster", async (_, answer) => {
     const world = await makeCluster({ ...ONE_NODE, vpc: {} }, { answers: { getVpc, ...answer } });
     expect([world.get("demo", "Vpc").deletedWith, world.warnings]).toEqual(["", []]);
   });
 });
 
-test("in a preview a VPC that is not there yet has no range, and nothing is said of it", async () => {
+test("in a preview, the droplets of a VPC that does not exist yet have an unknown `vpcUuid`", async () => {
   const world = await makeCluster({ vpc: {} }, { answers, preview: true });
   expect(world.get("demo-web-0").inputs.vpcUuid).toBe(UNKNOWN);
 });

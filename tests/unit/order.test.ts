@@ -88,7 +88,7 @@ test("the reserved IP's assignment holds nothing up on a new cluster", async () 
 });
 
 test.each(["demo-control", "demo-bootstrap"])(
-  "what uses controlEndpoint or dockerHost waits until the swarm answers there, if %s is slow",
+  "resources that use controlEndpoint or dockerHost wait until the swarm answers there, if %s is slow",
   async slow => {
     const world = await startRecording({ slow: [slow] });
     const cluster = new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE });
@@ -104,7 +104,7 @@ test("a slow worker does not hold the managers up", async () => {
   expect(world.get("demo-manager-reconcile").finished).toBeLessThan(world.get("demo-web-1-join").started);
 });
 
-test("nodes join side by side", async () => {
+test("nodes join in parallel", async () => {
   const joins = ["manager-1", "manager-2", "web-0", "web-1"].map(node => `demo-${node}-join`);
   const world = await makeCluster({}, { slow: joins });
   const found = joins.map(name => world.get(name));

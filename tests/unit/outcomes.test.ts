@@ -29,7 +29,7 @@ async function commit(name: string, text: string): Promise<void> {
 }
 const begin = (driver: "cli" | "rehearsal" = "cli") => Run.begin(driver, file, ["components"], root);
 
-test("a run goes on where it was interrupted, and with what failed", async () => {
+test("a run continues where it was interrupted, and repeats what failed", async () => {
   const first = await begin();
   first.add(passed);
   first.add(failed);
@@ -46,7 +46,7 @@ test("a run goes on where it was interrupted, and with what failed", async () =>
   );
 });
 
-test("it begins anew with another driver or program, and says what is not committed", async () => {
+test("a run starts over with another driver or program, and names files that are not committed", async () => {
   (await begin()).add(passed);
   expect((await begin("rehearsal")).has(passed.name)).toBe(false);
   await commit("components/swarm.ts", "two");

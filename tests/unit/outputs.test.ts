@@ -8,7 +8,7 @@ import { FIRST_TOKENS, nodeIdOf, quiet, startRecording } from "./mocks";
 import { OUTPUTS } from "./output-names";
 import { lookInto, type Out, runProgram } from "./run-program";
 
-/** The program's own beside the cluster's. */
+/** The outputs of the cluster, and the one that the program adds. */
 const STACK_OUTPUTS = [...OUTPUTS, "stateFormat"].sort();
 const SECRETS = ["managerToken", "sshPrivateKey", "workerToken"];
 
@@ -71,7 +71,7 @@ describe("stack outputs", () => {
   });
 });
 
-test("a node's IPv6 address is given out if it has one", () => {
+test("a node's IPv6 address is in the outputs if it has one", () => {
   expect(everything.workers?.value).toEqual([
     expect.not.objectContaining({ publicIpv6: expect.anything() as unknown }),
     expect.objectContaining({ publicIpv6: "2001:db8::61", publicAddress: "203.0.113.61" }),
@@ -92,7 +92,7 @@ test("the unlock key, the Docker API and the bastion are outputs if they are ask
   });
 });
 
-test("nodes are given out when their pool is reconciled, not when they have joined", async () => {
+test("the outputs of nodes resolve when their pool is reconciled, not when they have joined", async () => {
   const world = await startRecording({ slow: ["demo-manager-reconcile", "demo-web-reconcile"] });
   const { managers, workers } = new SwarmCluster("demo", CLUSTER);
   const reconciled = () =>
@@ -126,7 +126,7 @@ async function lookIntoAll(cluster: ClusterOutputs): Promise<Record<string, Out>
   return Object.fromEntries(await Promise.all(all));
 }
 
-test("every output of a cluster's stack comes as it is, and what is secret stays secret", async () => {
+test("another stack gets every output of a cluster unchanged, and secrets stay secret", async () => {
   const { stateFormat, ...outputs } = everything;
   expect(stateFormat).toBeDefined();
   const seen = await lookIntoAll(await consume(STACK, outputs));
@@ -141,7 +141,7 @@ test("an optional output is undefined if the cluster does not have it", async ()
   expect(missing.sort()).toEqual(["dockerApi", "sshProxy", "unlockKey"]);
 });
 
-test("an output that the stack does not have is an error for whoever uses it, with the names of both", () => {
+test("an output that the stack does not have is an error when it is used, which names the stack and the output", () => {
   const script = path.join(__dirname, "missing-output.ts");
   const out = execFileSync(process.execPath, ["--require", "ts-node/register/transpile-only", script], {
     encoding: "utf8",

@@ -6,7 +6,7 @@ import * as path from "node:path";
 
 import { childrenOf, end, processesIn } from "../../lab/drivers/processes";
 
-test("a process is found by its name and directory, below a wrapper too, and ended, once or twice", async () => {
+test("a process is found by its name and directory, even below a wrapper, and may be ended twice", async () => {
   const dir = realpathSync(mkdtempSync(path.join(tmpdir(), "processes-")));
   const elsewhereDir = realpathSync(tmpdir());
   const wrapped = (cwd: string) => {

@@ -12,7 +12,7 @@ import { rosterOf } from "../../components/swarm/roster";
 import { quote } from "../../components/swarm/script";
 import { faultsOf } from "./cluster";
 
-/** Ranges within 10.0.0.0/24, small enough to be counted out. */
+/** Ranges within 10.0.0.0/24, small enough to list all their addresses. */
 const range = fc
   .record({ last: fc.integer({ min: 0, max: 255 }), prefix: fc.integer({ min: 24, max: 32 }) })
   .map(({ last, prefix }) => ({ last, prefix, text: `10.0.0.${last}/${prefix}` }));
@@ -64,12 +64,12 @@ describe("CIDR ranges", () => {
   });
 
   test.each(["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "010.0.0.0/8", "0x0a.0.0.0/8", "a/8", "", "::/129"])(
-    "%p is none",
+    "do not include %p",
     text => expect(parseCidr(text)).toBeUndefined(),
   );
 });
 
-test("indices are as many as wanted, in order, distinct, the lowest, and none that is skipped", () => {
+test("a pool's indices are the lowest numbers that are not skipped: as many as wanted, distinct and in order", () => {
   const skips = fc.array(fc.nat(40));
   fc.assert(
     fc.property(fc.nat(60), skips, (count, skip) => {
@@ -83,7 +83,7 @@ test("indices are as many as wanted, in order, distinct, the lowest, and none th
   );
 });
 
-/** Whether a pool has the name of another one's node. */
+/** Returns whether a pool's name could be the name of a node of another pool. */
 const namesNodeOf = (pools: string[], name: string) =>
   pools.some(one => name.startsWith(`${one}-`) && /^\d+-[a-z]/.test(name.slice(one.length + 1)));
 const name = fc.stringMatching(/^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/).filter(text => text !== "manager");
@@ -108,7 +108,7 @@ const pool = fc
     },
     { requiredKeys: ["count"] },
   )
-  // Settings of nodes that the pool has.
+  // Only the settings of nodes that the pool has are kept.
   .map(one => ({
     ...one,
     nodes: Object.fromEntries(

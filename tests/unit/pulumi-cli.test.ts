@@ -13,7 +13,7 @@ let said: string[] = [];
 const say = (text: string) => void said.push(text);
 const root = () => path.join(home, ".pulumi/versions", version);
 
-/** Makes an executable that does what the lines of shell say. */
+/** Writes an executable shell script with these lines. */
 async function executable(file: string, lines: string): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
   await writeFile(file, `#!/bin/sh\n${lines}\n`);
@@ -37,13 +37,13 @@ test("a CLI on PATH is taken, and nothing is fetched", async () => {
   expect([said, process.env.PATH]).toEqual([[], path.join(home, "bin")]);
 });
 
-test("else one that was fetched before", async () => {
+test("without a CLI on PATH, one that was fetched before is taken", async () => {
   await executable(path.join(root(), "bin/pulumi"), "echo v3.248.0");
   expect(await findPulumiCli({ home, say, command: ["/bin/false"] })).toBeUndefined();
   expect([said, process.env.PATH]).toEqual([[], `${root()}/bin:${home}/bin`]);
 });
 
-test("else one is fetched, which this process then finds", async () => {
+test("without any CLI, one is fetched and put on this process's PATH", async () => {
   const fetching = path.join(home, "fetch");
   await executable(
     fetching,
@@ -54,14 +54,14 @@ test("else one is fetched, which this process then finds", async () => {
   expect(process.env.PATH).toBe(`${root()}/bin:${home}/bin`);
 });
 
-test("if it cannot be fetched the reason is given", async () => {
+test("if the CLI cannot be fetched, the reason is given", async () => {
   const fetching = path.join(home, "fetch");
   await executable(fetching, "echo trying >&2; echo 'no such host' >&2; exit 1");
   expect(await findPulumiCli({ home, say, command: [fetching] })).toBe("no such host");
   expect(process.env.PATH).toBe(`${home}/bin`);
 });
 
-test("one that does not run is no CLI, and is not left behind", async () => {
+test("a fetched CLI that does not run is reported and removed", async () => {
   const fetching = path.join(home, "fetch");
   await executable(fetching, `/bin/mkdir -p ${root()}/bin; echo broken > ${root()}/bin/pulumi`);
   expect(await findPulumiCli({ home, say, command: [fetching] })).toBe(`${root()}/bin/pulumi does not run`);

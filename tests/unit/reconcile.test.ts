@@ -6,7 +6,7 @@ import { sentTo, tokenOf } from "./sent";
 
 const NODES = ["manager-0", "manager-1", "manager-2", "web-0", "web-1"];
 const sent = (world: Recording, name: string) => sentTo(world, `demo-${name}`);
-/** Names of the Commands whose inputs differ, or that are new, but for those that are never run again. */
+/** Returns the names of the Commands that are new or whose inputs differ, except those that never run again. */
 async function changed(before: SwarmOptions, after: SwarmOptions) {
   const [one, other] = [await sharedCluster({ swarm: before }), await sharedCluster({ swarm: after })];
   const names = (world: Recording) =>
@@ -28,7 +28,7 @@ describe("another value of `reconcile`", () => {
     [{}, { reconcile: "1" }],
     [{ reconcile: "1" }, { reconcile: "r2" }],
   ])(
-    "holds all members and all pools against the program, and touches nothing else: %j, %j",
+    "checks all members and all pools against the program, and touches nothing else: %j, %j",
     async (...options) => {
       expect(await changed(...options)).toEqual(
         ["manager-reconcile", "members", "web-reconcile", ...JOINS].sort(),
@@ -36,14 +36,14 @@ describe("another value of `reconcile`", () => {
     },
   );
 
-  test("is in what they are sent", async () => {
+  test("is in the input of those Commands", async () => {
     const world = await sharedCluster({ swarm: { reconcile: "r2" } });
     expect(sent(world, "members")).toMatchObject({ CLUSTER: CLUSTER_ID, ASKED: "0 r2" });
     for (const name of [...JOINS, "manager-reconcile", "web-reconcile"])
       expect([name, sent(world, name).RECONCILE]).toEqual([name, "r2"]);
   });
 
-  test("is nothing if none is given", async () => {
+  test("is empty by default, and the members are then not listed", async () => {
     const world = await sharedCluster();
     expect(world.list()).not.toContain("Command demo-members");
     for (const name of [...JOINS, "manager-reconcile"]) expect(sent(world, name).RECONCILE).toBe("");
@@ -53,7 +53,7 @@ describe("another value of `reconcile`", () => {
 describe("another generation", () => {
   const options = { swarm: { generation: 2 } };
 
-  test("names its own bootstrap, and nothing else", async () => {
+  test("changes the name of the bootstrap, and of no other resource", async () => {
     const names = (world: Recording) =>
       world.resources.map(({ type, name }) => `${type} ${name.replace(/-g2$/, "")}`).sort();
     const [first, later] = [await sharedCluster({ swarm: { reconcile: "1" } }), await sharedCluster(options)];
@@ -63,7 +63,7 @@ describe("another generation", () => {
     for (const name of own) expect(later.get(name).ignoreChanges).toEqual(["*"]);
   });
 
-  test("is asked of all members, and known to those that leave", async () => {
+  test("is sent to every join and every leave", async () => {
     expect(await changed({}, options.swarm)).toEqual(["members", ...JOINS, ...LEAVES].sort());
     const world = await sharedCluster(options);
     expect(sent(world, "members").ASKED).toBe("2 ");
@@ -77,7 +77,7 @@ describe("another generation", () => {
     expect(sent(await sharedCluster(), "bootstrap")).toMatchObject({ GENERATION: "0", OTHERS: "" });
   });
 
-  test("rotates nothing: its swarm is born with the rotations of now", async () => {
+  test("rotates nothing: its swarm is initialised with the current rotations", async () => {
     const rotations = { workerTokenRotation: 3, caRotation: 1 };
     const world = await makeCluster(
       { swarm: { generation: 1, ...rotations } },

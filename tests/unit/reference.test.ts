@@ -9,11 +9,11 @@ beforeAll(() => {
   page = reference();
 });
 
-test("docs/reference.md is what the docstrings say: `npm run reference` makes it anew", () => {
+test("docs/reference.md matches the docstrings: `npm run reference` regenerates it", () => {
   expect(readFileSync(path.join(__dirname, "../../docs/reference.md"), "utf8")).toBe(page);
 });
 
-test("it has every argument and output, with a sentence", () => {
+test("the page has the main arguments and outputs, and every entry has a description", () => {
   const entries = page.split("\n").filter(line => line.startsWith("| `"));
   for (const name of [
     "region",
@@ -34,7 +34,7 @@ test("no two of its headings have the same anchor", () => {
   expect(new Set(headings).size).toBe(headings.length);
 });
 
-test("choices and defaults are spelt out, and what is an Output is named", () => {
+test("choices and defaults are spelt out, and `Input` types and inherited properties are marked", () => {
   expect(page).toContain('| `availability` | `Input<"active" \\| "pause" \\| "drain">` | `"active"` | ');
   expect(page).toContain("| `sshFrom` | `Input<string[]>` | **required** | CIDR ranges");
   expect(page).toContain("It has what [PoolOptions](#pooloptions) has, and:");

@@ -82,7 +82,7 @@ test("everything that was exported is there", () => {
   );
 });
 
-test("every argument is taken, also a number for a revision and a list that is read-only", async () => {
+test("every argument is accepted, including a number for a revision and a read-only list", async () => {
   expect(validate("demo", FULL)).toEqual([]);
   const world = await startRecording();
   new SwarmCluster("demo", { ...FULL, firewall: { ...firewall, sshFrom: offices } });
@@ -96,7 +96,7 @@ test("validate gives the faults, and raise throws them", () => {
   expect(() => raise("mine", faults)).toThrow(InvalidArgsError);
 });
 
-test("rejoin is reconcile, and encrypted overlay networks are refused in words of their own", async () => {
+test("`rejoin` acts as `reconcile`, and `encryptedOverlays: true` is a fault", async () => {
   const { inputs } = (await makeCluster({ swarm: { rejoin: 2 } })).get("demo-web-0-join");
   expect(inputs.triggers).toEqual([expect.any(String), "0 2"]);
   expect(validate("demo", { ...CLUSTER, swarm: { encryptedOverlays: true } })).toMatchObject([
@@ -111,7 +111,7 @@ test("with controlEndpoint firstManager the address is the first manager's, and 
   expect(world.list().filter(name => name.startsWith("ReservedIp"))).toEqual([]);
 });
 
-test("the output dockerApi can be taken as a whole, and by its parts", async () => {
+test("the output dockerApi can be used as a whole, and by its properties", async () => {
   const { dockerApi: api } = (await makeCluster({ ...ONE_NODE, firewall })).cluster;
   if (!api) throw new Error("there is no output");
   expect(await valueOf(api.apply(({ host }) => host.length))).toBe(23);

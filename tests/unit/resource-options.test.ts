@@ -19,7 +19,7 @@ const { publicKey, privateKey } = ED25519;
 const EVERY_KIND: readonly Partial<SwarmClusterArgs>[] = [
   { vpc: {}, firewall: { ...CLUSTER.firewall, dockerApiFrom: ["192.0.2.0/24"] }, swarm: { autolock: true } },
   { vpc: { id: "an-id" }, reservedIp: "198.51.100.1", ssh: { existingKey: "512190", privateKey } },
-  // In the region's default VPC.
+  // This cluster is in the region's default VPC.
   {
     project: "4e1bfbc3-dc3e-41f2-a18f-1b4d7ba71679",
     workers: { db: { count: 1, volumes: { data: { size: 1 } } } },
@@ -27,16 +27,16 @@ const EVERY_KIND: readonly Partial<SwarmClusterArgs>[] = [
 ];
 
 /**
- * Makes clusters, each in a world of its own, that have a resource of every kind together and call every function.
+ * Makes clusters, each in its own recording. Together they have a resource of every kind, and call every function.
  *
- * @param options - Makes the cluster's resource options, in its world.
+ * @param options - Returns the cluster's resource options. It is called after the recording has started.
  */
 async function makeEveryKind(options: () => pulumi.ComponentResourceOptions): Promise<Recording[]> {
   const worlds: Recording[] = [];
   for (const args of EVERY_KIND) {
     const getSshKeys = () => ({ sshKeys: [{ id: 512190, name: "laptop", publicKey, fingerprint: "12:34" }] });
     const world = await startRecording({
-      // Its droplets are asked for only if there are any.
+      // The cluster's droplets are looked up only if its tag has any.
       answers: { getSshKeys, getTag: () => ({ dropletsCount: 1 }) },
     });
     new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...args }, options());
@@ -57,9 +57,9 @@ function found(pattern: RegExp): string[] {
   return [...new Set(names)].sort();
 }
 
-/** Kinds of the resources that the component's sources make: `Droplet`. */
+/** Returns the kinds of resources that the component's sources make: `Droplet`. */
 const resourceKinds = () => found(/\bnew (?:digitalocean|tls|remote)\.(\w+)\(/g);
-/** Functions of providers that they call: `getVpc`. */
+/** Returns the provider functions that the component's sources call: `getVpc`. */
 const functionNames = () => found(/\b(?:digitalocean|tls)\s*\.(get\w+?)(?:Output)?\(/g);
 
 const PROVIDERS = {
@@ -70,13 +70,13 @@ const PROVIDERS = {
 /** Returns the package of a resource's type: `digitalocean`. */
 const packageOf = (type: string) => type.split(":")[0] as keyof typeof PROVIDERS;
 
-/** Makes clusters with these options, and says which provider each resource and each call went to. */
+/** Makes clusters with these options, and returns which provider each resource and each call went to. */
 async function sentTo(options: () => pulumi.ComponentResourceOptions) {
   const worlds = await makeEveryKind(options);
   const made = worlds
     .flatMap(({ resources }) => resources)
     .filter(({ type }) => Object.keys(PROVIDERS).includes(packageOf(type)));
-  // The state is the engine's own.
+  // Pulumi's engine reads the state itself, without these providers.
   const calls = worlds.flatMap(world => world.calls).filter(({ name }) => !name.startsWith("readStack"));
   return { made, calls };
 }
@@ -114,7 +114,7 @@ test("a transform of the cluster reaches every resource of every kind that there
   expect([...kinds]).toEqual(expect.arrayContaining(resourceKinds()));
 });
 
-test("a transform changes properties and options of one kind of resource, beside the component's own", async () => {
+test("a transform changes properties and options of one kind of resource, and keeps those that the component sets", async () => {
   // This is the example of docs/configure.md.
   const all = await transformedBy(({ type, props, opts }) =>
     type === "digitalocean:index/droplet:Droplet"
@@ -134,7 +134,7 @@ test("a transform changes properties and options of one kind of resource, beside
   expect(others.filter(({ ignoreChanges }) => ignoreChanges.includes("dropletAgent"))).toEqual([]);
 });
 
-test("`protect` is for nodes, their keys, volumes and network, and for nothing that an edit replaces", async () => {
+test("`protect` applies to nodes, their keys, volumes and network, and to nothing that an edit replaces", async () => {
   const worlds = await makeEveryKind(() => ({ protect: true }));
   worlds.push(await makeCluster({ maintenance: "spring" }, {}, { protect: true }));
   const kinds = worlds

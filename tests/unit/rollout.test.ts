@@ -6,7 +6,7 @@ import { makeCluster, sharedCluster } from "./cluster";
 import type { MockOptions } from "./mocks";
 import { sentTo } from "./sent";
 
-/** A cluster that has nodes. */
+/** The mock options for a cluster that already has nodes. */
 const USED: MockOptions = { answers: { getTag: () => ({ dropletsCount: 5 }) } };
 const commandsOf = async (args: Partial<SwarmClusterArgs>, options?: MockOptions) => {
   const world = await (options ? makeCluster(args, options) : sharedCluster(args));
@@ -37,7 +37,7 @@ test("a change goes through the managers one by one, then through the workers; e
 });
 
 test.each([{ dockerVersion: "any" }, { dockerVersion: "distribution", swarm: { autolock: true } }])(
-  "where nothing is asked for there are no Commands for it: %j",
+  "if no change is asked for, there are no Commands of a rollout: %j",
   async args => {
     expect((await commandsOf(args, USED)).rolls).toEqual([]);
   },
@@ -48,7 +48,7 @@ test("all Commands of a rollout are there if the version is known only later", a
   expect(rolls).toHaveLength(1 + 2 * 5 + 1);
 });
 
-test("a new cluster runs nothing of it, and no engine is restarted before all nodes are reconciled", async () => {
+test("a new cluster runs no Command of a rollout, and a rollout waits for the managers' Docker API", async () => {
   const { world, rolls } = await commandsOf({ maintenance: "spring", dockerVersion: "28.5.1" });
   for (const { name, inputs } of rolls) expect([name, inputs.create]).toEqual([name, undefined]);
   expect(world.get("demo-rollout").dependencies).toContain("Command demo-manager-2-docker-api");
@@ -91,7 +91,7 @@ describe("settings of the engine", () => {
     },
   });
 
-  test("roll through running nodes; managers know them by a word, as they may be secret", async () => {
+  test("roll through running nodes; managers get only their digest, as they may be secret", async () => {
     const { world } = await commandsOf({ daemon }, USED);
     const sent = JSON.parse(String(sentTo(world, "demo-web-0-update").DAEMON)) as object;
     expect(sent).toEqual({ defaults: {}, wanted: { "registry-mirrors": daemon.registryMirrors } });
@@ -103,7 +103,7 @@ describe("settings of the engine", () => {
     ["with nothing else", { daemon }, undefined, false],
     ["with the maintenance that it has had", { daemon, maintenance: "spring" }, "any spring", false],
     ["with another maintenance", { daemon, maintenance: "summer" }, "any spring", true],
-  ])("are what a cluster of 05cfbd2 came with: %s", async (_, args, text, runs) => {
+  ])("count as applied in a cluster of 05cfbd2: %s", async (_, args, text, runs) => {
     const { rolls } = await commandsOf(args, of05cfbd2(text));
     const update = rolls.filter(({ name }) => name.endsWith("-update"));
     expect(update).toHaveLength(5);
@@ -111,7 +111,7 @@ describe("settings of the engine", () => {
   });
 });
 
-test("when nothing is asked for any more, what a rollout left drained is given back", async () => {
+test("when no change is asked for any more, nodes that a rollout left drained get their availability back", async () => {
   const { world } = await commandsOf({ maintenance: "spring" });
   expect(sentTo(world, "demo-rollout")).toMatchObject({ VERSION: "any", MAINTENANCE: "", NAMES: "" });
 });
@@ -119,7 +119,7 @@ test("when nothing is asked for any more, what a rollout left drained is given b
 test.each([
   ["28.5.1", "28.5.1"],
   ["distribution", "any"],
-])("running nodes get a version that has a number: %s", async (dockerVersion, version) => {
+])("running nodes get a version only if it is a number: %s", async (dockerVersion, version) => {
   const { world } = await commandsOf({
     managers: { count: 1 },
     dockerVersion,

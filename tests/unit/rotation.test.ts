@@ -10,13 +10,13 @@ test("without a rotation nothing is rotated: nodes join with the first tokens", 
   const { create, update } = world.get("demo-rotation").inputs;
   expect([create, update]).toEqual([undefined, undefined]);
   expect(tokenOf(world, "web-0")).toBe(FIRST_TOKENS.worker);
-  // Managers join as workers and are promoted one by one; only the first, which may be the only one, needs the other.
+  // Managers join as workers and are promoted one by one. Only the first, which may be the only one, needs the manager token.
   expect(tokenOf(world, "manager-1")).toBe(FIRST_TOKENS.worker);
   expect(tokenOf(world, "manager-0")).toBe(FIRST_TOKENS.manager);
   expect(await valueOf(world.cluster.workerToken)).toBe(FIRST_TOKENS.worker);
 });
 
-test("a cluster born with a rotation uses its first tokens, and waits for no other", async () => {
+test("a cluster that was initialised with rotations uses its first tokens, and no join waits for a rotation", async () => {
   const world = await makeCluster(
     { swarm: { workerTokenRotation: 3, managerTokenRotation: 4, caRotation: 5 } },
     { bootstrapped: { workerRotation: 3, managerRotation: 4, caRotation: 5 }, slow: ["demo-rotation"] },
@@ -31,7 +31,7 @@ test("a cluster born with a rotation uses its first tokens, and waits for no oth
 });
 
 test.each(["workerTokenRotation", "managerTokenRotation", "caRotation"])(
-  "after another `%s`, joins take the tokens of now",
+  "after another `%s`, joins use the current tokens",
   async rotation => {
     const bootstrapped = { [rotation.replace("Token", "")]: 1 };
     const world = await makeCluster({ swarm: { [rotation]: 2 } }, { bootstrapped });

@@ -10,7 +10,7 @@ const CONFIG = {
   "digitalocean-swarm:firewall": JSON.stringify(CLUSTER.firewall),
 };
 
-/** Runs the program as `pulumi up` (or preview) does, and gives its outputs: value, and whether it is a secret. */
+/** Runs the program as `pulumi up` or a preview does, and returns its recording and its outputs. */
 export async function runProgram(
   preview: boolean,
   more: Readonly<Record<string, string>> = {},
@@ -23,7 +23,7 @@ export async function runProgram(
     const run = jest.requireActual<() => Promise<Record<string, pulumi.Output<unknown>>>>("../../index");
     const program = await run();
     await quiet();
-    // Pulumi leaves out what is not there.
+    // Pulumi leaves out outputs that are `undefined`.
     for (const key of Object.keys(program).filter(key => program[key] !== undefined))
       outputs[key] = await lookInto(program[key]);
   });
@@ -38,7 +38,7 @@ export interface Out {
   readonly known: boolean;
 }
 
-/** Returns an output's value, and whether it is secret. */
+/** Returns an output's value, and whether it is secret and known. */
 export async function lookInto(output: unknown): Promise<Out> {
   const inside = pulumi.output(output) as unknown as {
     promise(): Promise<unknown>;

@@ -38,7 +38,7 @@ test("adding a node changes the inputs of its pool's Command only", async () => 
   expect(changed(before, after)).toEqual(["demo-web-reconcile"]);
 });
 
-test("`skip` and revisions name the nodes, and a node's own revision goes before its pool's", async () => {
+test("`skip` and revisions name the nodes, and a node's own revision overrides its pool's", async () => {
   const web = { count: 2, skip: [1], revision: "r2", nodes: { "2": { revision: "x" } } };
   const world = await makeCluster({ managers: { count: 1 }, workers: { web } });
   expect(droplets(world)).toEqual(["manager-0", "web-0-r2", "web-2-x"]);
@@ -57,7 +57,7 @@ test("pools of the same program do not mix", async () => {
   expect(roster("db")).toMatchObject([{ name: "db-0", availability: "pause", labels: {} }]);
 });
 
-test("a node's own settings go before its pool's", () => {
+test("a node's own settings override its pool's", () => {
   const nodes = resolvePool(new Reader("demo"), "workers.web", "web", "worker", {
     count: 2,
     size: "s-2",
@@ -94,7 +94,7 @@ describe("replacing a host changes what it must and nothing else", () => {
       "manager-0",
       [
         "demo-control",
-        // Nothing is run when these are made anew: the API is off, and there are no backups.
+        // Nothing runs when these are replaced: the API is off, and there are no backups.
         "demo-manager-0-backup",
         "demo-manager-0-docker-api",
         "demo-manager-0-join",

@@ -88,7 +88,7 @@ run_step(main)`;
   });
 });
 
-test("the scripts wait as long as the program thinks that they do", () => {
+test("the scripts' default time limits are those that the program assumes", () => {
   expect(read("shared/lib.sh")).toContain(`WAIT_SECONDS:-${BOUNDS.WAIT_SECONDS}}`);
   expect(read("shared/progress.py")).toContain(`"WAIT_SECONDS", "${BOUNDS.WAIT_SECONDS}"`);
   expect(read("shared/swarm.py")).toContain(`"LOCK_SECONDS", "${BOUNDS.LOCK_SECONDS}"`);
@@ -104,7 +104,7 @@ describe("a command line", () => {
     );
   });
 
-  test("unpacks a new copy, also beside others that start with it, and runs nothing of a copy that was cut", async () => {
+  test("unpacks a new copy, even if others start at the same time, and runs nothing of an incomplete copy", async () => {
     const host = new FakeHost().manager().node("control-node", { Role: "manager" });
     const archive = readFileSync(await scriptArchive().path);
     const members = () => host.run("members", { CLUSTER: "the-cluster", ASKED: "", JOIN_SECONDS: 1 });
@@ -118,7 +118,7 @@ describe("a command line", () => {
     expect([host.read(`${PLACE}/shared/lib.sh`), host.read(COPY)]).toEqual([read("shared/lib.sh"), ""]);
   });
 
-  test("for a deletion runs the newest edition of the scripts if the host has not got its own", async () => {
+  test("for a deletion runs the host's newest edition of the scripts if the host lacks the line's own edition", async () => {
     const host = new FakeHost();
     const line = commandAtDeletion("leave", "web-0", 90).replace(/[0-9a-f]{7}/, "0000000");
     const said = async () => (await host.bash(["-c", line])).stdout;
@@ -133,7 +133,7 @@ describe("a command line", () => {
   });
 });
 
-/** With it a new cluster runs all that the program itself can run. */
+/** The arguments with which a new cluster runs every script that the program starts itself. */
 const EVERYTHING = {
   maintenance: "spring",
   firewall: { sshFrom: ["192.0.2.7/32"], dockerApiFrom: ["192.0.2.0/24"] },
@@ -147,7 +147,7 @@ const EVERYTHING = {
   },
 };
 
-/** These are run by others: by the bootstrap, and on a schedule. A new cluster's hosts are not updated. */
+/** The scripts that a new cluster has no Command for: the bootstrap or a timer starts them, or they change running hosts. */
 const OTHERS: ScriptName[] = [
   "report-swarm",
   "restore-backup",
@@ -176,7 +176,7 @@ test("no command line holds a secret or an address: they are shown when a Comman
   expect([...ran, ...OTHERS].sort()).toEqual([...NAMES].sort());
 });
 
-test("each script is sent what it says that it takes", async () => {
+test("each script is sent only the values that it declares", async () => {
   const world = await makeCluster(EVERYTHING);
   const signature = `
 import inspect, json, sys
@@ -215,14 +215,14 @@ test("each Command outlives the waits of its script", async () => {
     const { create, update, delete: remove } = world.get(name).inputs;
     return Number(/timeout (\d+)/.exec(String(create ?? update ?? remove))?.[1]);
   };
-  // Its swarm, a leader, a leader again after --force-new-cluster, and its report.
+  // The waits: for the boot, its swarm, a leader, a leader again after --force-new-cluster, and its report.
   expect(seconds("demo-bootstrap")).toBeGreaterThan(100 + 4 * 60);
-  // Its swarm, and the last try.
+  // The waits: for the boot, its swarm, the join, and the last try.
   expect(seconds("demo-web-0-join")).toBeGreaterThan(100 + 60 + 50 + 60);
-  // The control host joins; its swarm and leader, and the list.
+  // The waits: for the control host to join, for its swarm and leader, and for the list.
   expect(seconds("demo-members")).toBeGreaterThan(50 + 60 + 60);
-  // The quorum, the engine, its swarm, and the nodes.
+  // The waits: for the quorum, the engine, its swarm, and the nodes.
   expect(seconds("demo-manager-0-docker-api")).toBeGreaterThan(60 + 60 + 120 + 60);
-  // Drain, the lock, demote.
+  // The waits: for the drain, the lock, and the demotion.
   expect(seconds("demo-web-0-leave")).toBeGreaterThan(2 * 10 + 3600 + 120);
 });

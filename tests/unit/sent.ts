@@ -2,11 +2,11 @@ import type { Recording } from "./mocks";
 
 type Words = Readonly<Record<string, string | undefined>>;
 
-/** The values that a Command sends to its script, by their names in `Inputs`; numbers and lists as texts. */
+/** Returns the values that a Command sends to its script, by their names in `Inputs`. Numbers and lists are JSON text. */
 export const sentTo = (world: Recording, name: string): Words =>
   valuesOf(String(world.get(name).inputs.stdin));
 
-/** Returns the values of a script. */
+/** Returns the values in a script's stdin, in the same form as `sentTo`. */
 export function valuesOf(stdin: string): Words {
   const entries = Object.entries(JSON.parse(stdin) as object).map(([key, value]) => [
     key.toUpperCase(),
@@ -15,8 +15,8 @@ export function valuesOf(stdin: string): Words {
   return Object.fromEntries(entries) as Words;
 }
 
-/** The managers that a node may join through, in order of preference. */
+/** Returns the managers that a node may join through, in order of preference. */
 export const peersOf = (world: Recording, join: string) => (sentTo(world, join).MANAGERS ?? "").split(" ");
 
-/** The token that a node joins with. */
+/** Returns the token that a node joins with. */
 export const tokenOf = (world: Recording, join: string) => sentTo(world, join).TOKEN;

@@ -29,7 +29,7 @@ const fault = (socket: string, why: string) => [
   },
 ];
 
-test.each([undefined, ""])("no agent, %j, is no fault", socket => {
+test.each([undefined, ""])("`SSH_AUTH_SOCK` that is %j is no fault", socket => {
   if (socket !== undefined) process.env.SSH_AUTH_SOCK = socket;
   expect(deadAgent()).toEqual([]);
 });
@@ -58,7 +58,7 @@ test("an agent that was killed and has left its socket is a fault", async () => 
   expect(deadAgent(at("stale"))).toEqual(fault(at("stale"), "ECONNREFUSED"));
 });
 
-test("a path that is no socket is a fault", () => {
+test("a path that is not a socket is a fault", () => {
   writeFileSync(at("file"), "");
   expect(deadAgent(at("file"))).toEqual(fault(at("file"), "ECONNREFUSED"));
 });
@@ -129,7 +129,7 @@ test("private, local and shared addresses are not taken for public ones", () => 
   expect(publicAddresses(interfaces)).toEqual(["8.8.4.4", "2a00:1::1"]);
 });
 
-test("a host that takes or refuses a connection is not silent", async () => {
+test("a host that accepts or refuses a connection is not silent", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
@@ -160,7 +160,7 @@ describe("a watch", () => {
     const looked: string[] = [];
     const own = new SilenceWatch(resource, 0, host => {
       looked.push(host);
-      // All are asked before one has answered.
+      // All hosts are asked before the first one answers.
       return nextTurn(silent.includes(host));
     });
     for (const host of hosts) {
@@ -172,12 +172,12 @@ describe("a watch", () => {
     return looked;
   }
 
-  test("warns once, whatever is silent", async () => {
+  test("warns once, however many hosts are silent", async () => {
     await watch(["a", "b"], ["a", "b"]);
     expect(warnings).toEqual([expect.stringMatching(/^nobody answers SSH at a:2222/)]);
   });
 
-  test("says nothing of a host that only takes long", async () => {
+  test("says nothing about a host that is only slow", async () => {
     expect(await watch([], ["a"])).toEqual(["a"]);
     expect(warnings).toEqual([]);
   });

@@ -38,7 +38,7 @@ export async function faults(values: Record<string, unknown>): Promise<Record<st
   return {};
 }
 
-/** A value without parts. */
+/** A value that is neither a list nor an object. */
 export type Leaf = string | number | boolean;
 
 /** Returns the value that `pulumi config set --path` stores: https://github.com/pulumi/pulumi, sdk/go/common/resource/config. */

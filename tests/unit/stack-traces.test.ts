@@ -28,7 +28,7 @@ test("any other error has its trace", async () => {
   expect(await stackIn("console.log(new Error().stack)")).toContain("\n    at ");
 });
 
-test("an error in an Output's function can be coloured: no file of its trace lies in node_modules itself", async () => {
+test("an error in an Output's function can be coloured: no file of its trace lies directly in node_modules", async () => {
   const stack = await stackIn(
     'process.on("unhandledRejection", error => { console.log(error.stack); process.exit(0) });' +
       'require("@pulumi/pulumi").output(1).apply(() => { throw new Error("said") })',
@@ -43,7 +43,7 @@ test("a resource's position in the source is found", async () => {
   expect(await stackIn(line)).toBe("true");
 });
 
-test("the state gets one line of the trace of this package's resources, and the whole trace of others", async () => {
+test("the state gets one stack frame for this package's resources, and the whole trace for others", async () => {
   const said = await stackIn(`
     require("@pulumi/pulumi/runtime/resource").registerResource = (...args) => console.log(args[10].length);
     require("./components/swarm/copied-scripts").copyScripts("ours", { connection: {}, triggers: [] }, {});

@@ -51,7 +51,7 @@ test.each([
   expect(world.get("shop-stack-deploy").inputs.stdin).toContain(`"hidden":${hidden}`);
 });
 
-test("a stack waits for all of a cluster of its own program, and is deleted with it", async () => {
+test("a stack waits for the whole cluster if both are in one program, and is deleted with it", async () => {
   const world = await preview(() => ({ cluster: new SwarmCluster("demo", CLUSTER).access }));
   expect(world.get("shop-stack-remove").deletedWith).toBe("SwarmCluster demo");
   expect(world.get("shop-stack-scripts").dependencies).toContain("Command demo-web-0-join");

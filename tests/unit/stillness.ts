@@ -1,18 +1,21 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 
-/** Knows when nothing moves: by turns of the event loop, so that it does not matter how fast the machine is. */
+/**
+ * A detector for the moment when no registration makes progress. It counts turns of the event loop, so the machine's speed does
+ * not matter.
+ */
 export class Stillness {
   private moves = 0;
   private readonly waiting: { readonly name: string; readonly go: (value: undefined) => void }[] = [];
 
-  /** @param order - Of the names for which it is waited. */
+  /** @param order - The order in which the waiting names are released. */
   public constructor(private readonly order: readonly string[]) {}
 
   public moved(): void {
     this.moves++;
   }
 
-  /** Resolves when no registration has begun or ended for a hundred turns; each time for the first in order. */
+  /** Resolves when no registration has begun or ended for a hundred turns. Each such pause releases one name, in order. */
   public reached(name: string): Promise<undefined> {
     return new Promise(go => {
       if (this.waiting.push({ name, go }) === 1) void this.serve();

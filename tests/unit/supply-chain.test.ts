@@ -27,7 +27,7 @@ test("versions of the packages for development are exact", () => {
   expect(Object.entries(all).filter(([, version]) => !EXACT.test(version))).toEqual([]);
 });
 
-test("the package lets its users choose newer versions, from the one that is tested here on", () => {
+test("the package's version ranges start at the versions that are tested here", () => {
   const { dependencies, peerDependencies } = manifest;
   for (const [name, range] of Object.entries({ ...dependencies, ...peerDependencies })) {
     const tested = packages[`node_modules/${name}`]?.version ?? "";

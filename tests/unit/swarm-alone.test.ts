@@ -17,14 +17,14 @@ const node = (name: string, role: "manager" | "worker", last: number): SwarmNode
   availability: "active",
 });
 
-/** Makes a swarm of hosts in the current world. The other arguments may be wrong ones. */
+/** Makes a swarm of hosts in the current recording. The arguments in `more` may be wrong ones. */
 function makeSwarm(more: object): Swarm {
   const deletedWith = new pulumi.ComponentResource("test:index:Hosts", "hosts");
   const args = { nodes: [node("a", "manager", 1)], ssh: { privateKey: "KEY" }, controlAddress: "192.0.2.9" };
   return new Swarm("rack", { ...args, deletedWith, ...more });
 }
 
-test("hosts behind a bastion are reached through it, at the port and by the user that is named", async () => {
+test("hosts behind a bastion are reached through it, with the given port and user", async () => {
   const world = await startRecording();
   makeSwarm({
     ssh: { user: "admin", port: 2222, privateKey: "KEY", proxy: { host: "192.0.2.1", user: "jump" } },
@@ -61,7 +61,7 @@ test.each([
   await quiet();
 });
 
-test("hosts that answer SSH become a swarm, with nothing of DigitalOcean", async () => {
+test("hosts that answer SSH become a swarm, without any DigitalOcean resource", async () => {
   const world = await startRecording();
   const nodes = [node("a", "manager", 1), node("b", "worker", 2)];
   makeSwarm({ nodes, ssh: { user: "admin", privateKey: "KEY" } });

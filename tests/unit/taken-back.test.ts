@@ -32,13 +32,13 @@ function labelled(...values: string[]): Partial<SwarmClusterArgs> {
 const inPlace = (world: Recording) =>
   world.commands().filter(({ name, inputs }) => !inputs.delete && !/-(join|bootstrap)$/.test(name));
 
-/** Returns a Command's input, without its note, and without a key that no host keeps. */
+/** Returns a Command's input, without the ID of its note, and without the unlock key, which no host keeps. */
 function does({ inputs }: Recorded): string {
   return JSON.stringify({ ...valuesOf(String(inputs.stdin)), CHANGE: "", UNLOCK_KEY: "" });
 }
 
 test.each(CHANGES)(
-  "a change of %s runs again when it is taken back, though Pulumi knows nothing of it where it failed",
+  "a change of %s runs again when it is taken back, even if it failed and Pulumi did not record it",
   async (_, earlier, later) => {
     const [before, after] = [await sharedCluster(earlier), await sharedCluster(later)];
     const inputsOf = (world: Recording, name: string) => world.get(name).inputs;
@@ -48,9 +48,9 @@ test.each(CHANGES)(
     });
     expect(changed.length).toBeGreaterThan(0);
     for (const { name, inputs, deleteBeforeReplace, replaceOnChanges } of changed) {
-      // If it failed it is not there any more.
+      // If such a Command failed, it is no longer in the state, so it runs again.
       if (deleteBeforeReplace && replaceOnChanges.includes("stdin")) continue;
-      // It has the id of a note, which was replaced by then.
+      // Any other has the ID of a note: a Command that runs nothing, and was replaced before the failure.
       const ids = [...((inputs.triggers as string[] | undefined) ?? []), sentTo(after, name).CHANGE ?? ""];
       const notes = ids.filter(id => id.endsWith("-settings-id")).map(id => id.slice(0, -"-id".length));
       expect([name, notes.length]).toEqual([name, 1]);
@@ -60,12 +60,12 @@ test.each(CHANGES)(
   },
 );
 
-test("the unlock key is read again with every change of the managers: a lock that was off meanwhile has another one", async () => {
+test("the unlock key is read again with every change of the managers: turning autolock off and on makes a new key", async () => {
   const world = await sharedCluster({ swarm: { autolock: true } });
   expect(world.get("demo-unlock-key").inputs.triggers).toEqual(["demo-manager-reconcile-id", "0"]);
 });
 
-test("a note runs nothing, and keeps what is secret", async () => {
+test("a note runs nothing, and keeps secrets secret", async () => {
   const { resources } = await makeCluster({ backup: BACKUP, maintenance: "spring" });
   const notes = resources.filter(({ name }) => name.endsWith("-settings"));
   expect(notes).toHaveLength(2);

@@ -18,8 +18,8 @@ interface Monitor {
 type Answers = ReadonlyMap<string, (request: Uint8Array) => Promise<TransformResponse>>;
 
 /**
- * Lets the mocks do what the engine does with `transforms`, which they know nothing of: a resource is registered as the
- * transforms make it that were given to itself, then those of its parent, and so on.
+ * Makes the mocks apply `transforms` as Pulumi's engine does, which they cannot do by themselves. A resource's own transforms
+ * apply first, then those of its parent, and so on.
  */
 export function callTransforms(): void {
   const { getStore } = state as unknown as { getStore: () => { supportsTransforms: boolean } };

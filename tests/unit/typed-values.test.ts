@@ -74,7 +74,7 @@ const REFUSED: readonly [string, string, RegExp][] = [
   ["managers.replicas", "3", /is not a key of this program; it takes/],
 ];
 
-/** The value at a path such as `firewall.sshFrom[0]`. */
+/** Returns the value at a path such as `firewall.sshFrom[0]`. */
 const at = (values: object, path: string): unknown =>
   path
     .split(/[.[\]]+/)

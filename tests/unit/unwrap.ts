@@ -1,4 +1,4 @@
-/** Stands for a value that a preview does not know. */
+/** The stand-in for a value that a preview does not know. */
 export const UNKNOWN = "<unknown>";
 
 const SIGNATURE = "4dabf18193072939515e22adb298388d";
@@ -12,7 +12,7 @@ export function unwrap(value: unknown, path: string, secrets: string[]): unknown
   if (Array.isArray(value)) return value.map((item, i) => unwrap(item, `${path}[${i}]`, secrets));
   if (typeof value !== "object" || value === null) return value;
   const fields = value as Record<string, unknown>;
-  // A folder's path is another one in a package.
+  // An archive's path differs between this repository and an installed package.
   if ("__pulumiArchive" in fields || fields[SIGNATURE] === ARCHIVE) return "<archive>";
   if (fields[SIGNATURE] === SECRET) {
     secrets.push(path);

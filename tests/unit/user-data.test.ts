@@ -72,7 +72,7 @@ describe("user data", () => {
     ]);
   });
 
-  test("brings what daemon.json is to have, and makes one before the engine's first start if there is none", () => {
+  test("brings the settings for daemon.json, and writes that file before the engine's first start if there is none", () => {
     const rotated = { "log-driver": "json-file", "log-opts": { "max-size": "10m", "max-file": "3" } };
     const wanted = { labels: ["zone=a"] };
     const { write_files, bootcmd } = parsed();
@@ -89,7 +89,7 @@ describe("user data", () => {
     writeFileSync(file, "the image's own");
     boot();
     expect(readFileSync(file, "utf8")).toBe("the image's own");
-    // A snapshot of a node, with Docker's files at two places.
+    // The image is a snapshot of a node, with Docker's data root at its default place or at another one.
     for (const [root, image] of Object.entries({
       docker: "{}",
       data: `{"data-root": "${directory}/data"}`,
@@ -103,14 +103,14 @@ describe("user data", () => {
     rmSync(directory, { recursive: true });
   });
 
-  test("lets many Commands dial at once, and no passwords", () => {
+  test("lets many Commands connect at once, and allows no passwords", () => {
     const sshd = parsed().write_files[0]?.content ?? "";
     expect(sshd).toMatch(/^MaxStartups 200:30:500$/m);
     expect(sshd).toMatch(/^PasswordAuthentication no$/m);
     expect(sshd.endsWith("\n")).toBe(true);
   });
 
-  test("for another user: root is left out", () => {
+  test("for another user: root cannot log in", () => {
     const own = parse(render("any", { user: "ops" })) as CloudConfig & Record<string, unknown>;
     expect(own.write_files[0]?.content).toMatch(/^PermitRootLogin no$/m);
     expect(own.user).toMatchObject({ name: "ops", sudo: "ALL=(ALL) NOPASSWD:ALL", groups: ["docker"] });

@@ -60,7 +60,7 @@ export const ACCESS_CASES: Record<string, Case[]> = {
   ],
 };
 
-/** A bastion with all that can be said of it. */
+/** A bastion with all its options. */
 export const PROXY = {
   host: HOST,
   port: 2200,

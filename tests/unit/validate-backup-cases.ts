@@ -4,7 +4,7 @@ import type { Case } from "./validate-cases";
 /** A key pair of age, made for these tests. */
 export const RECIPIENT = "age1c9rkss9vs5l20rs6wg6h3qkwgfq34z2266y9n3q9g6lcs0kf0dqs2l722c";
 export const IDENTITY = "AGE-SECRET-KEY-1F8ZVM4K3GQKZFU33Z3VYSZSPRMQN48K2HAFQC5KR3YCJTVYULUWQLJUJVR";
-/** All that backups need. */
+/** The required options of backups. */
 export const BACKUP: BackupOptions = {
   endpoint: "https://fra1.digitaloceanspaces.com",
   bucket: "our-backups",

@@ -6,7 +6,7 @@ const PAIR = { publicKey, privateKey };
 
 /** A title, the arguments that differ from sound ones, and the one fault that they must give. */
 export type Case = [title: string, args: Partial<SwarmClusterArgs>, path: string, reason: RegExp | string];
-/** A pool of one worker. */
+/** Returns the arguments for a pool of one worker. */
 export const web = (pool: Partial<WorkerPoolOptions>): Partial<SwarmClusterArgs> => ({
   workers: { web: { count: 1, ...pool } },
 });

@@ -95,11 +95,11 @@ test("no resource puts its name in front of the faults", () => {
   expect(error.message).toBe("X: one fault in the arguments\n  - a: is b");
 });
 
-/** The cluster with other keys, as a program without types may give them. */
+/** Returns the cluster's arguments with other keys, as a program without types may give them. */
 const withKeys = (keys: object) => ({ ...CLUSTER, ...keys });
 const slip = (path: string, meant: string) => ({ path, reason: `is no argument; did you mean ${meant}?` });
 
-test("each argument is known by a letter that is missing, added, wrong or swapped, and by other ways to join its words", () => {
+test("each argument is recognised despite a missing, added, wrong or swapped letter, or another way to join its words", () => {
   for (const key of Object.keys(SHAPE).filter(word => word.length > 3)) {
     const slips = [
       key.slice(1),
@@ -122,7 +122,7 @@ test.each([
   ["securityupdate", "securityUpdates"],
   ["vcp", "vpc"],
   ["SSH", "ssh"],
-])("%s is a slip of %s", (word, meant) => {
+])("%s is a typo of %s", (word, meant) => {
   expect(faultsOf("demo", withKeys({ [meant]: undefined, [word]: {} }))).toEqual([slip(word, meant)]);
 });
 
@@ -144,16 +144,16 @@ test.each([
     },
   ],
   ["swarm.auto_lock", "autolock", { swarm: { auto_lock: true } }],
-])("%s is a slip of %s", (path, meant, keys) => {
+])("%s is a typo of %s", (path, meant, keys) => {
   expect(faultsOf("demo", withKeys(keys))).toEqual([slip(path, meant)]);
 });
 
-test("names of pools, labels and volumes are never taken for slips", () => {
+test("names of pools, labels and volumes are never taken for typos", () => {
   const pool = { count: 1, labels: { siez: "1" }, volumes: { size: { size: 1 } } };
   expect(faultsOf("demo", withKeys({ workers: { cuont: pool, sizes: pool } }))).toEqual([]);
 });
 
-test("an argument may be part of a larger object", () => {
+test("the arguments may have other keys that are not typos", () => {
   const others = {
     vpn: {},
     ssl: true,
@@ -166,7 +166,7 @@ test("an argument may be part of a larger object", () => {
   expect(faultsOf("demo", withKeys(others))).toEqual([]);
 });
 
-test("a slip in a required argument is reported with the other faults", () => {
+test("a typo in a required argument is reported with the other faults", () => {
   const { managers, firewall, ...rest } = CLUSTER;
   expect(faultsOf("Demo", { ...rest, mangers: managers, firewal: firewall } as never)).toEqual([
     expect.objectContaining({ path: "name" }),
@@ -175,7 +175,7 @@ test("a slip in a required argument is reported with the other faults", () => {
   ]);
 });
 
-test("Pulumi hands a slip of YAML or Python through to the component, which refuses it", async () => {
+test("Pulumi passes a typo in YAML or Python on to the component, which refuses it", async () => {
   const world = await startRecording();
   const dirname = path.join(__dirname, "../..");
   const provider = new ComponentProvider({
@@ -236,7 +236,7 @@ test("a pool's lists follow the cluster's, and its other keys replace them", () 
   expect(Object.keys(rollout.pools)).toEqual(["db"]);
 });
 
-test("the CLI gets the message and no trace, whose lines Node.js 20.20 can be unable to colour", () => {
+test("the CLI gets the message without a stack trace, which Node.js 20.20 may fail to colour", () => {
   const error = new UserError("vpc.id: is a VPC of nyc3, not of fra1");
   expect(error.stack).toBe(error.message);
   expect(inspect(error, { colors: true })).not.toContain("    at ");

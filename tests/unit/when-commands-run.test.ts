@@ -3,7 +3,7 @@ import { makeCluster, sharedCluster } from "./cluster";
 import type { Recorded, Recording } from "./mocks";
 
 const SSH = { sshFrom: ["192.0.2.7/32"] };
-/** These arguments turn on all that makes or changes Commands. */
+/** The arguments that turn on every feature that makes or changes Commands. */
 const EVERYTHING: Partial<SwarmClusterArgs> = {
   workers: { web: { count: 2, labels: { tier: "web" }, availability: "drain" }, db: { count: 1 } },
   firewall: { ...SSH, dockerApiFrom: ["192.0.2.0/24"] },
@@ -25,7 +25,7 @@ const FIRST = "203.0.113.10";
 
 const short = ({ name }: Recorded) => name.slice("demo-".length);
 const hostOf = ({ inputs }: Recorded) => (inputs.connection as { host: string }).host;
-/** Names of the Commands that run at this time. */
+/** Returns the names of the Commands that run at this step. */
 const at = (world: Recording, when: "create" | "update" | "delete") =>
   world
     .commands()
@@ -68,7 +68,7 @@ describe.each<[string, Partial<SwarmClusterArgs>, number]>([
   });
 });
 
-test("a fresh cluster runs at once what makes it one, and keeps the rest for a change", async () => {
+test("a new cluster runs only the Commands that form it; those for backups and the Docker API wait for a change", async () => {
   const world = await sharedCluster();
   expect(at(world, "create")).toEqual(
     ["bootstrap", "manager-reconcile", "web-reconcile", ...nodes(world).map(node => `${node}-join`)].sort(),
