@@ -7,7 +7,7 @@ export interface Fence {
   /** The rest of its first line. */
   readonly info: string;
   readonly text: string;
-  /** Line of the page on which it begins, from 1 on. */
+  /** Line of the page on which it begins, counted from 1. */
   readonly line: number;
 }
 
@@ -36,7 +36,7 @@ export function anchorOf(heading: string): string {
     .replaceAll(" ", "-");
 }
 
-/** Anchors of all headings; what is there twice gets a number. */
+/** Returns the anchors of all headings. A repeated anchor gets a number. */
 export function anchorsOf(page: string): string[] {
   const seen = new Map<string, number>();
   return [...proseOf(page).matchAll(/^#{1,6} (.+)$/gm)].map(([, heading = ""]) => {
@@ -47,7 +47,7 @@ export function anchorsOf(page: string): string[] {
   });
 }
 
-/** Targets of all links and pictures. */
+/** Returns the targets of all links and pictures. */
 export function linksOf(page: string): string[] {
   const prose = proseOf(page).replaceAll(/`[^`\n]*`/g, "");
   return [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = ""]) => target);

@@ -1,4 +1,4 @@
-/** `npm run reference` writes docs/reference.md anew. */
+/** `npm run reference` regenerates docs/reference.md. */
 import "../lab/broken-pipe";
 
 import { writeFileSync } from "node:fs";

@@ -11,7 +11,7 @@ import * as path from "node:path";
 import execa from "execa";
 
 const ROOT = path.resolve(__dirname, "..");
-/** `node_modules` has the last SDK that runs on Node.js 20, so newer ones are tested here. */
+/** The versions to test. `node_modules` has the last SDK that runs on Node.js 20, so newer ones are tested here. */
 const NEWER = [
   { node: "22.23.3", sdk: "3.270.0" },
   { node: "24.21.0", sdk: "3.270.0" },

@@ -37,7 +37,7 @@ test("without the passphrase of the stack's secrets, no Docker context is made, 
   expect(fake.calls()).toEqual([expect.stringMatching(/^pulumi stack output /)]);
 });
 
-test("without an output that leads to the cluster no Docker context is made, and the error names it", async () => {
+test("if an output that is needed to reach the cluster is missing, no Docker context is made, and the error names it", async () => {
   fake = new FakePrograms({ docker: "" });
   fake.write("outputs.json", JSON.stringify({ ...OUTPUTS, sshPrivateKey: "" }));
   const { code, stderr } = await fake.start("--outputs", "outputs.json", "context").end;
@@ -45,7 +45,7 @@ test("without an output that leads to the cluster no Docker context is made, and
   expect([fake.calls(), existsSync(fake.at(".ssh"))]).toEqual([[], false]);
 });
 
-test("if no host answers, status blames the way there, not the cluster", async () => {
+test("if no host answers, status blames the connection from this machine, not the cluster", async () => {
   fake = new FakePrograms({});
   // A port that nobody listens on.
   const server = createServer().listen(0, "127.0.0.1");

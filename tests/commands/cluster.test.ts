@@ -28,7 +28,7 @@ test.each([
   expect(readCluster({ ...OUTPUTS, ...more }).bastion).toEqual(bastion);
 });
 
-test("a program that exports the key only in `access` is logged in to with that one", () => {
+test("if a program exports the key only in `access`, that key is used to log in", () => {
   expect(readCluster({ ...OUTPUTS, sshPrivateKey: undefined, access: ACCESS }).privateKey).toBe(KEY);
 });
 
@@ -59,7 +59,7 @@ test("everything that is missing is named, in one error", () => {
   expect(() => readCluster({ url: "https://example.com" })).toThrow(
     /missing: managers, dockerHost, sshPrivateKey\. Export/,
   );
-  // The key of the Docker API lets nobody log in.
+  // The key of the Docker API is not taken for an SSH key.
   expect(() => readCluster({ ...OUTPUTS, sshPrivateKey: undefined, dockerApi: API })).toThrow(
     /missing: sshPrivateKey\./,
   );
@@ -81,7 +81,7 @@ test("a node is found by its name or its hostname", () => {
   );
 });
 
-test("a program's other outputs may be secret", () => {
+test("a program's other outputs count as secrets, too", () => {
   const { sshPrivateKey, workerToken, managerToken, unlockKey } = OUTPUTS;
   const found = secretsIn({
     ...OUTPUTS,
@@ -98,7 +98,7 @@ test.each<[string, unknown]>([
   ["dockerHost", ""],
   ["dockerHost", "ssh://"],
   ["managers", []],
-])("an empty output is missing: %s is %j", (name, value) => {
+])("an empty output counts as missing: %s is %j", (name, value) => {
   const outputs = { ...OUTPUTS, controlEndpoint: undefined, [name]: value };
   expect(() => readCluster(outputs)).toThrow(`are missing: ${name}.`);
 });

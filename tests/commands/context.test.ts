@@ -4,7 +4,7 @@ import { makeSshContext, makeTlsContext, removeContext } from "../../commands/co
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER, KEY } from "./fixtures";
 
-/** Knows the contexts that are files, and keeps what it is given of certificates. */
+/** A fake of docker. It keeps each context as a file, and saves a copy of the TLS key that it is given. */
 const DOCKER = `
 case "$2" in
 inspect) [ -e "$DIR/context-$3" ] ;;
@@ -42,7 +42,7 @@ test("a context over SSH leads to the control endpoint, is made once, and leaves
   expect(fake.read(".ssh/config")).toBe(MINE);
 });
 
-test("if docker fails no key stays, and an earlier one can be removed", async () => {
+test("if docker fails, no new key stays, and an earlier context's key is still removed", async () => {
   await makeSshContext(CLUSTER, "prod", fake.dir);
   const own = (name: string) => existsSync(fake.at(`.ssh/digitalocean-swarm/${name}`));
   fake.write("docker", "#!/bin/bash\nexit 1\n");
@@ -61,7 +61,7 @@ test("without Docker's client no key stays, and the error says what to install",
   expect(fake.read(".ssh/config")).toBe(MINE);
 });
 
-test("a context over TLS gets the certificates, and no file of them stays", async () => {
+test("a context over TLS gets the certificates, and their temporary files are removed", async () => {
   await expect(makeTlsContext(CLUSTER, "prod")).rejects.toThrow(/no output `dockerApi`/);
   await makeTlsContext({ ...CLUSTER, dockerApi: API }, "prod");
   const [, create = ""] = fake.calls();
@@ -73,7 +73,7 @@ test("a context over TLS gets the certificates, and no file of them stays", asyn
   expect([file === "", existsSync(file)]).toEqual([false, false]);
 });
 
-test("a name that would lead elsewhere is refused", async () => {
+test("a context's name that leads out of its folder is refused", async () => {
   await expect(makeSshContext(CLUSTER, "../x", fake.dir)).rejects.toThrow(/cannot be a context's name/);
   await expect(removeContext("..", fake.dir)).rejects.toThrow(/cannot be a context's name/);
   expect(fake.calls()).toEqual([]);

@@ -31,7 +31,7 @@ async function startLab(): Promise<Lab> {
 const refuse = (lab: Lab, path: string, status: number, method = "*") =>
   lab.post("/lab/faults", { method, path, status, times: 100 });
 
-test("an account that has room lets the cluster be made, and nothing is made there", async () => {
+test("an account with room for the cluster passes, and the check creates nothing in it", async () => {
   const lab = await startLab();
   expect(await account(lab)).toEqual([]);
   for (const [path, key] of Object.entries({
@@ -42,7 +42,7 @@ test("an account that has room lets the cluster be made, and nothing is made the
     expect((await lab.get<Record<string, unknown>>(`/v2/${path}`)).body[key]).toEqual([]);
 });
 
-test("a token that is refused, and one that may only read, are said to be so", async () => {
+test("a refused token and a read-only token are reported as such", async () => {
   const lab = await startLab();
   await refuse(lab, "droplets$", 403, "POST");
   expect(await account(lab)).toEqual([expect.stringMatching(/may not make: droplets: Give it the right/)]);
@@ -52,7 +52,7 @@ test("a token that is refused, and one that may only read, are said to be so", a
   ]);
 });
 
-test("a region and a size that are not there, and limits that are too low, are named", async () => {
+test("an unknown region, an unavailable size and a limit that is too low are reported", async () => {
   const lab = await startLab();
   expect(await account(lab, { region: "fra9" })).toEqual([expect.stringMatching(/no region "fra9"/)]);
   expect(await account(lab, { region: "nyc2", sizes: ["c-2"] })).toEqual([
@@ -63,7 +63,7 @@ test("a region and a size that are not there, and limits that are too low, are n
   ]);
 });
 
-test("the configuration is read as this package's program and its template have it", () => {
+test("the configuration is read in the form of this package's program, and in that of its template", () => {
   const plain = (value: unknown) => ({ value, secret: false });
   const config = {
     "digitalocean:token": { value: "the-token", secret: true },

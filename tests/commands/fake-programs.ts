@@ -8,14 +8,14 @@ const ROOT = path.resolve(__dirname, "../..");
 const CLI = path.join(ROOT, "commands/cli.ts");
 
 /**
- * Programs that stand first on PATH in place of others. Their directory is the working directory until `remove`, and the home
- * of a command line that is started: nothing of this machine's own is touched.
+ * Fake programs that come first on PATH. Their directory is the working directory until `remove`, and the home directory of
+ * the CLI that `start` runs, so none of this machine's own files is touched.
  */
 export class FakePrograms {
   public readonly dir = mkdtempSync(path.join(tmpdir(), "programs-"));
   private readonly before = { path: process.env.PATH, cwd: process.cwd() };
 
-  /** @param scripts - Bash by the programs' names. `$DIR` is the directory. */
+  /** @param scripts - The Bash code of each program, by its name. `$DIR` is the directory. */
   public constructor(scripts: Readonly<Record<string, string>>) {
     for (const [name, script] of Object.entries(scripts)) {
       this.write(name, `#!/bin/bash\nDIR='${this.dir}'\necho "${name} $*" >>"$DIR/calls"\n${script}\n`);
@@ -38,7 +38,7 @@ export class FakePrograms {
     return readFileSync(this.at(name), "utf8");
   }
 
-  /** Starts the command line. */
+  /** Starts this package's CLI. */
   public start(...args: readonly string[]) {
     const loader = require.resolve("ts-node/register/transpile-only");
     const child = spawn(process.execPath, ["--require", loader, CLI, ...args], {
@@ -57,14 +57,14 @@ export class FakePrograms {
     return { child, end };
   }
 
-  /** Returns the calls of the programs since the last look. */
+  /** Returns the calls of the programs since this method was last called. */
   public calls(): string[] {
     const calls = this.read("calls").trim();
     this.write("calls", "");
     return calls === "" ? [] : calls.split("\n");
   }
 
-  /** Directories with keys that are left. */
+  /** Returns the temporary directories with keys that are still there. */
   public temporary(): string[] {
     return readdirSync(this.dir).filter(name => /^swarm-(ssh|tls)-/.test(name));
   }

@@ -1,4 +1,4 @@
-/** A cluster as a stack's outputs have it, and as it is found. */
+/** A cluster as a stack's outputs describe it, and as its engines report it. */
 import { readCluster } from "../../commands/cluster";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/look/engine-objects";
 import type { HostView, Look, SwarmView } from "../../commands/look/look";
@@ -66,7 +66,7 @@ export const service = (name: string, running: number, desired: number): EngineS
   ServiceStatus: { RunningTasks: running, DesiredTasks: desired },
 });
 
-/** The first replica of a service, as it is or was. */
+/** Returns a running or ended task of a service's first replica. */
 export const task = (of: string, State: string, changes: Partial<EngineTask> = {}): EngineTask => ({
   ServiceID: `service-${of}`,
   Slot: 1,

@@ -20,7 +20,7 @@ beforeEach(async () => {
   api = new Api("token", `http://127.0.0.1:${(lab.api.app.server.address() as AddressInfo).port}`);
 });
 
-/** Names of the droplets and keys that the account has still. */
+/** Returns the names of the droplets and SSH keys that the account still has. */
 async function left(): Promise<string[]> {
   await lab.settled();
   const { droplets } = (await lab.get<{ droplets: { name: string }[] }>("/v2/droplets")).body;
@@ -28,7 +28,7 @@ async function left(): Promise<string[]> {
   return [...droplets, ...ssh_keys].map(({ name }) => name);
 }
 
-test("a droplet that DigitalOcean refuses is an error with its words, and leaves no key", async () => {
+test("if DigitalOcean refuses the droplet, the error has its message, and no SSH key is left", async () => {
   const wrong = { ...OPTIONS, from: "debian-99-x64" };
   await expect(makeImage(api, wrong, () => undefined)).rejects.toThrow(
     /^DigitalOcean refused to make droplets: 422 .*image/,

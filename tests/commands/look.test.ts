@@ -10,7 +10,7 @@ import { unlock } from "../../commands/unlock";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER, engineNode, OUTPUTS, service } from "./fixtures";
 
-/** Every host is this machine, with an engine of its own: files by host and question. A host without any is gone. */
+/** Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable. */
 const HOSTS = {
   ssh: `
 shift 2
@@ -22,7 +22,7 @@ exec bash -c "$*"`,
 path="\${!#}"
 path="\${path#http://docker/}"
 cat "$DIR/$HOST/\${path%%\\?*}"`,
-  // This is its answer in Berlin's time zone.
+  // The output of systemd-analyze in Berlin's time zone.
   "systemd-analyze": `
 cat <<TURNS
 Normalized form: Mon..Fri *-*-* 03:30:00 UTC
@@ -94,20 +94,23 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
   ["the last backup", { "digitalocean-swarm.backup": "2026-12-18T09:00:00Z" }, "2026-12-01T09:00:00Z"],
   ["a later schedule", { "digitalocean-swarm.backup": "2026-12-01T09:00:00Z" }, "2026-12-18T09:00:00Z"],
   ["the schedule, where there was no backup", {}, "2026-12-18T09:00:00Z"],
-])("a manager tells when two turns have passed since %s", async (_, Labels, schedule) => {
-  const Spec = { Role: "manager", Availability: "active", Labels } as const;
-  cluster({ ...SWARM, nodes: [engineNode("manager-0", { Spec }), engineNode("manager-1")] });
-  const timer = "control-endpoint/digitalocean-swarm-backup.timer";
-  fake.write(timer, "[Timer]\nOnCalendar=Mon..Fri *-*-* 03:30:00 UTC\nAccuracySec=1s\n");
-  utimesSync(fake.at(timer), new Date(), new Date(schedule));
-  const { swarm } = await Ssh.within(CLUSTER, ssh => lookAtSwarm(CLUSTER, ssh));
-  expect(swarm).toMatchObject({ view: { backupDue: new Date("2026-12-22T03:30:00Z") } });
-  expect(fake.calls()).toContain(
-    "systemd-analyze calendar --base-time=2026-12-18 09:00:00 UTC --iterations=2 Mon..Fri *-*-* 03:30:00 UTC",
-  );
-});
+])(
+  "a manager reports when the second scheduled backup is due, counted from %s",
+  async (_, Labels, schedule) => {
+    const Spec = { Role: "manager", Availability: "active", Labels } as const;
+    cluster({ ...SWARM, nodes: [engineNode("manager-0", { Spec }), engineNode("manager-1")] });
+    const timer = "control-endpoint/digitalocean-swarm-backup.timer";
+    fake.write(timer, "[Timer]\nOnCalendar=Mon..Fri *-*-* 03:30:00 UTC\nAccuracySec=1s\n");
+    utimesSync(fake.at(timer), new Date(), new Date(schedule));
+    const { swarm } = await Ssh.within(CLUSTER, ssh => lookAtSwarm(CLUSTER, ssh));
+    expect(swarm).toMatchObject({ view: { backupDue: new Date("2026-12-22T03:30:00Z") } });
+    expect(fake.calls()).toContain(
+      "systemd-analyze calendar --base-time=2026-12-18 09:00:00 UTC --iterations=2 Mon..Fri *-*-* 03:30:00 UTC",
+    );
+  },
+);
 
-test("unlock gives the key to those managers that are locked, on stdin alone, and names who does not answer", async () => {
+test("unlock gives the key to the locked managers, only on stdin, and names those that do not answer", async () => {
   cluster(SWARM);
   for (const [name, state] of Object.entries({ "manager-0": "locked", "manager-1": "active" }))
     fake.write(`${name}/state`, state);

@@ -11,7 +11,7 @@ const STATE = JSON.stringify({
         urn: "urn:pulumi:dev::p::digitalocean-swarm:index:SwarmCluster$digitalocean-swarm:index:Network$digitalocean:index/tag:Tag::swarm",
         outputs: { name: "swarm-1" },
       },
-      // The program's own, which others' droplets have, too.
+      // A tag of the user's program, which other people's droplets have, too.
       {
         type: "digitalocean:index/tag:Tag",
         urn: "urn:pulumi:dev::p::digitalocean:index/tag:Tag::everybody",
@@ -31,7 +31,7 @@ const api = {
     ),
 } as unknown as Api;
 
-test("a droplet with the cluster's tag that no state knows is an orphan; one that waits to be deleted is none", async () => {
+test("a droplet with the cluster's tag is an orphan if it is not in the state, but not if its deletion is pending", async () => {
   const found = await findOrphans(api, resourcesOf(STATE));
   expect(found).toEqual([{ id: 13, name: "droplet-13", tag: "swarm-1" }]);
   expect(orphansText(found, api)).toMatch(

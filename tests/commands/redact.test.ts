@@ -41,13 +41,13 @@ test.each([
   expect(redact(text)).toBe(shown);
 });
 
-test("text that is no secret stays", () => {
+test("text that is not a secret stays", () => {
   const text = "web-1 ready 28.5.2 203.0.113.61 ssh-ed25519 AAAA https://example.com:8080/a@b token: ok";
   expect(redact(text)).toBe(text);
   expect(redactor(["lab", ""])("the lab is up")).toBe("the lab is up");
 });
 
-test("texts are found in whatever holds them", () => {
+test("strings and numbers are found in nested objects and lists", () => {
   expect(textsIn({ a: ["b", { c: 12 }], d: null, e: true })).toEqual(["b", "12"]);
   expect(textsIn(SECRETS)).toContain(PASSWORD);
 });

@@ -5,8 +5,8 @@ import { FakePrograms } from "./fake-programs";
 import { CLUSTER } from "./fixtures";
 
 /**
- * A stack whose droplets are numbers in files. `up --replace URN` gives a droplet another number, and fails at the URN that
- * is in the file `broken`.
+ * A fake of pulumi that keeps each droplet's ID in a file. `up --replace URN` gives a droplet another ID, and fails at the URN
+ * that is in the file `broken`.
  */
 const PULUMI = `
 case "$1 $2" in
@@ -38,14 +38,14 @@ beforeEach(() => {
 });
 afterEach(() => fake.remove());
 
-/** @returns the `up`s that it ran. */
+/** Replaces a node or a pool, and returns the `pulumi up` commands that ran. */
 async function run(target: string, parallel = 1): Promise<string[]> {
   await replace(await planOf(CLUSTER, { stack: "dev" }, target), { stack: "dev" }, parallel);
   return ups();
 }
 const ups = () => fake.calls().filter(call => call.startsWith("pulumi up"));
 
-test("managers are replaced one by one, whatever is asked for; workers by batches", async () => {
+test("managers are replaced one by one, whatever `parallel` is; workers are replaced in batches", async () => {
   expect(await run("manager", 2)).toEqual([0, 1, 2].map(i => `${UP} --replace urn:pulumi:dev::manager-${i}`));
   expect(await run("web", 2)).toEqual([
     `${UP} --replace urn:pulumi:dev::web-0 --replace urn:pulumi:dev::web-1`,
@@ -53,7 +53,7 @@ test("managers are replaced one by one, whatever is asked for; workers by batche
   expect(existsSync(PLAN_FILE)).toBe(false);
 });
 
-test("it stops at the first that fails, and goes on there when it is run again", async () => {
+test("a replacement stops at the first node that fails, and continues there when it is run again", async () => {
   fake.write("broken", "urn:pulumi:dev::manager-1");
   await expect(run("manager")).rejects.toThrow(
     /^the replacement of manager-1 failed.*run `replace manager` again/,
@@ -86,7 +86,7 @@ test("a replacement that began in one stack is not finished in another", async (
   expect(ups()).toHaveLength(1);
 });
 
-test("a manager never goes together with a worker", () => {
+test("a manager is never in one batch with a worker", () => {
   const node = (name: string, role: string) => ({ name, role, urn: name, dropletId: "1" });
   const batches = batchesOf(
     [node("a", "manager"), node("b", "worker"), node("c", "worker"), node("d", "worker")],

@@ -18,7 +18,7 @@ function understood(config: string, host: string): Record<string, string> {
   );
 }
 
-test("ssh gets to a node with the stack's key alone, and believes the host that has the node's key", () => {
+test("ssh logs in to a node only with the stack's key, and trusts only the node's host key", () => {
   const config = writeSshFiles(dir, { ...CLUSTER, user: "ops", port: 2222 });
   expect(understood(config, "web-1")).toMatchObject({
     hostname: "203.0.113.61",
@@ -39,14 +39,14 @@ test("ssh gets to a node with the stack's key alone, and believes the host that 
   );
 });
 
-test("the key is for this user alone", () => {
+test("only this user can read the key", () => {
   writeSshFiles(path.join(dir, "new"), { ...CLUSTER, privateKey: KEY.trim() });
   const key = path.join(dir, "new", "key");
   expect([statSync(path.dirname(key)).mode & 0o777, statSync(key).mode & 0o777]).toEqual([0o700, 0o600]);
   expect(readFileSync(key, "utf8")).toBe(KEY);
 });
 
-test("a host whose key is not in the outputs must be in the user's own known_hosts, which is not written", () => {
+test("a host whose key is not in the outputs must be in the user's own known_hosts, which is not changed", () => {
   const nodes = CLUSTER.nodes.map(node => ({ ...node, sshHostKey: undefined }));
   const config = writeSshFiles(dir, { ...CLUSTER, nodes });
   const { userknownhostsfile, stricthostkeychecking, updatehostkeys } = understood(config, "web-1");

@@ -132,25 +132,25 @@ test.each([
     /journalctl -u digitalocean-swarm-backup/,
   ],
   ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /refresh/],
-])("%s is named, with what helps, and nothing else is", (_, look, about, what, todo) => {
+])("%s is the only finding, and comes with advice", (_, look, about, what, todo) => {
   expect(diagnose(CLUSTER, look, NOW)).toEqual([
     { about, what: expect.stringMatching(what) as string, todo: expect.stringMatching(todo) as string },
   ]);
 });
 
-test("a backup is missed from the moment on by which it is due", () => {
+test("a backup counts as missed as soon as its due time has passed", () => {
   const missed = (ms: number) =>
     diagnose(CLUSTER, found({ backupDue: NOW }), new Date(NOW.getTime() + ms)).map(({ what }) => what);
   expect(missed(0)).toEqual([]);
   expect(missed(1)).toEqual(["two turns of the backups' schedule went by without a backup: none is known"]);
 });
 
-test("a service that has ended is a finding only if it failed last, or is to run for ever", () => {
+test("a service that has ended is a finding only if its last task failed, or if it should always run", () => {
   const wrong = (Condition: "any" | "on-failure" | "none", ...ended: EngineTask[]) => {
     const { Spec, ...rest } = service("migration", 0, 1);
     const once = { ...rest, Spec: { ...Spec, TaskTemplate: { RestartPolicy: { Condition } } } };
     const look = found({ services: [once], ended });
-    // The picture shows no fault either.
+    // The topology picture agrees with the findings.
     const [drawn] = "view" in look.swarm ? topologyOf(CLUSTER, look.swarm.view).services : [];
     const findings = diagnose(CLUSTER, look, NOW);
     expect(drawn?.desired).toBe(findings.length);
@@ -169,7 +169,7 @@ test("a service that has ended is a finding only if it failed last, or is to run
   ]);
 });
 
-test("a swarm without a leader is named with those who are down; if nothing answers, nobody looked", () => {
+test("a swarm without a leader is reported with the managers that are down; if no host answers, `looked` is false", () => {
   const swarm = { fault: "the swarm has no leader" };
   const names = CLUSTER.nodes.map(({ name }) => name);
   const two = { "manager-1": "No route to host", "manager-2": "No route to host" };
@@ -180,7 +180,7 @@ test("a swarm without a leader is named with those who are down; if nothing answ
   expect(reportOn(CLUSTER, { ...found({}, none), swarm }, NOW).looked).toBe(false);
 });
 
-test("after a power cut the managers are to be unlocked, not given up", () => {
+test("after a power cut the advice is to unlock the managers, not to give them up", () => {
   const all = Object.fromEntries([0, 1, 2].map(i => [`manager-${i}`, inSwarm("locked")]));
   const findings = diagnose(CLUSTER, { ...found({}, all), swarm: { fault: "it is locked" } }, NOW);
   expect(findings.map(({ about }) => about)).toEqual(["swarm", "manager-0", "manager-1", "manager-2"]);
@@ -205,7 +205,7 @@ test.each([
   });
 });
 
-test("people see the quorum, the backup, a line for each node, and sentences for what is wrong", () => {
+test("the report shows the quorum, the backup, a line for each node, and sentences about what is wrong", () => {
   const look = found(
     {
       nodes: NODES.map(node =>
@@ -238,7 +238,7 @@ One thing is wrong:
   );
 });
 
-test("the report says if nodes of one engine have different builds of containerd", () => {
+test("the report says if nodes with the same engine version have different builds of containerd", () => {
   const built = (ID: string) => ({
     ...HOST,
     engine: { ServerVersion: "28.5.2", ContainerdCommit: { ID } },

@@ -31,7 +31,7 @@ test("no address and no ID is in a picture", () => {
     expect(picture).not.toMatch(/203\.0\.113|198\.51\.100|10\.110|id-of-|service-web/);
 });
 
-test("Mermaid has the pools, the ports, and who runs what", () => {
+test("the Mermaid chart shows the pools, the ports, and which node runs which service", () => {
   expect(mermaid(topology)).toBe(`flowchart TB
   outside(["outside"])
   service0("web<br/>2 of 3")
@@ -53,7 +53,7 @@ test("Mermaid has the pools, the ports, and who runs what", () => {
 `);
 });
 
-/** Returns the boxes of an SVG at the places that its groups give them. Throws if its elements do not nest. */
+/** Returns the rectangles of an SVG, moved by the `translate` of their groups. Throws if the groups do not nest. */
 function boxes(picture: string): { x: number; y: number; width: number; height: number }[] {
   const found = [];
   const places = [{ x: 0, y: 0 }];
@@ -76,7 +76,7 @@ function boxes(picture: string): { x: number; y: number; width: number; height: 
   return found;
 }
 
-test.each([1, 5, 24, 25, 400])("nothing of a pool of %i nodes is outside of the picture", count => {
+test.each([1, 5, 24, 25, 400])("a pool of %i nodes fits into the picture", count => {
   const nodes = Array.from({ length: count }, (_, i) => ({
     name: `a-very-long-name-${i}`,
     role: "" as const,
@@ -96,7 +96,7 @@ test.each([1, 5, 24, 25, 400])("nothing of a pool of %i nodes is outside of the 
     ]);
 });
 
-test("names are no markup", () => {
+test("markup in names is escaped", () => {
   const nodes = [{ name: '<b>"&', role: "" as const, state: "ready", size: "", tasks: [] }];
   const strange = { services: [], pools: [{ name: "web", nodes }] };
   expect(svg(strange)).toContain("&lt;b&gt;&quot;&amp;");

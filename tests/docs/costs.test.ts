@@ -61,7 +61,7 @@ test("the default cluster costs what the pages say", () => {
   );
 });
 
-test("the page has every size of the catalogue, with its price", () => {
+test("docs/requirements.md has every size of the catalogue, with its price", () => {
   for (const { slug, vcpus, memory, disk, transfer, price_monthly: price } of SIZES)
     expect(ROWS).toContainEqual([
       `\`${slug}\``,

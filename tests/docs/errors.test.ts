@@ -5,12 +5,12 @@ import * as path from "node:path";
 import { pageAt, ROOT } from "./pages";
 
 /**
- * Errors that need no page: they say all that there is to say. By the first of their fixed words; whoever adds an error to a
- * script adds it here, or to docs/troubleshooting.md.
+ * The errors that explain themselves, each by its first fixed words. If you add an error to a script, add it here or to
+ * docs/troubleshooting.md.
  */
 const CLEAR = ["the engine's swarm state is ...", "could not be set to ", "no leader", "swarm.... is "];
 
-/** Returns the scripts that run on nodes, by the end of their names. */
+/** Returns the scripts that run on nodes and whose file names have this ending. */
 function scripts(end: string): string[] {
   return execFileSync("git", ["ls-files", `components/*scripts/*${end}`], { cwd: ROOT, encoding: "utf8" })
     .trim()

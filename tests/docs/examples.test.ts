@@ -12,7 +12,7 @@ import { configure, GOOD, setPath } from "../unit/stack-config";
 import { PAGES, ROOT } from "./pages";
 import { examplesIn, keysOf, PREFIX } from "./yaml-examples";
 
-/** Each example in YAML that has keys of the program, by its place. */
+/** The YAML examples that have keys of the program, each with its page and line. */
 const EXAMPLES = [...PAGES].flatMap(([page, text]) => examplesIn(page, text));
 
 test("the first example of docs/configure.md has every key", () => {
@@ -29,7 +29,7 @@ test.each(EXAMPLES)("$place is a configuration that the program accepts", async 
 });
 
 test.each(EXAMPLES)(
-  "$place takes nothing away where it is pasted: a whole cluster, or plain values",
+  "$place overwrites no nested keys when it is pasted: it has a whole cluster, or only plain values",
   ({ text }) => {
     const keys = keysOf(text);
     const isWhole = Object.keys(GOOD).every(needed => keys.some(([key]) => key === needed));
@@ -37,7 +37,7 @@ test.each(EXAMPLES)(
   },
 );
 
-/** Commands that change a part of the program's configuration, by page. The examples have keys of their own. */
+/** The commands that change a part of the program's configuration, by page. The programs in `examples/` have other keys. */
 const CHANGES = [...PAGES]
   .filter(([page]) => !page.startsWith("examples/"))
   .map(([page, text]) => ({
@@ -64,7 +64,7 @@ test("there are commands that change a part of the configuration", () => {
 });
 
 test.each(CHANGES)(
-  "$page: its `pulumi config set --path` set what the program accepts",
+  "$page: the program accepts the values that its `pulumi config set --path` commands set",
   async ({ changes }) => {
     const { config } = parse(readFileSync(path.join(ROOT, "Pulumi.dev.yaml"), "utf8")) as { config: object };
     const values = Object.fromEntries(

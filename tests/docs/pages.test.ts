@@ -6,7 +6,7 @@ import { scripts } from "../../package.json";
 import { anchorsOf, fencesOf, linksOf } from "../../tools/markdown";
 import { pageAt, PAGES, ROOT } from "./pages";
 
-/** Returns a link's target as a path of the repository and an anchor; nothing if it leads outside. */
+/** Returns a link's target as a path in the repository and an anchor; `undefined` for an external link. */
 function inside(from: string, link: string): { file: string; anchor: string } | undefined {
   if (/^[a-z]+:/.test(link)) return undefined;
   const [target = "", anchor = ""] = link.split("#");
@@ -25,13 +25,13 @@ test.each([...PAGES.keys()])("%s: its links lead to files and headings that exis
   expect(broken).toEqual([]);
 });
 
-test("README.md has every page of docs/", () => {
+test("README.md links to every page of docs/", () => {
   const listed = linksOf(pageAt("README.md")).map(link => inside("README.md", link)?.file);
   const pages = [...PAGES.keys()].filter(page => /^docs\/[^/]+\.md$/.test(page));
   expect(pages.filter(page => !listed.includes(page))).toEqual([]);
 });
 
-/** The documentation's own blocks of commands; the examples' are run by their scenarios. */
+/** The `console` blocks of the documentation. Those of the examples are run by their scenarios. */
 const COMMANDS = [...PAGES]
   .filter(([page]) => !page.startsWith("examples/") && !page.startsWith("template/"))
   .flatMap(([page, text]) =>
@@ -47,7 +47,7 @@ test("every `console` block says how it is tested: `run`, or `not run: REASON`",
 });
 
 test.each(COMMANDS)(
-  "$place is valid in a shell, and the scripts, commands and flags of ours in it exist",
+  "$place is valid in a shell, and this package has the scripts, commands and flags that it uses",
   ({ text }) => {
     expect(spawnSync("bash", ["-n"], { input: text, encoding: "utf8" }).stderr).toBe("");
     const calls = text
@@ -69,7 +69,7 @@ test("the tests that a block names exist", () => {
   expect(named.filter(file => !existsSync(path.join(ROOT, file)))).toEqual([]);
 });
 
-test("no command is made of what Pulumi prints: without a terminal it asks for no passphrase, and prints nothing", () => {
+test("no block uses `$(pulumi ...)`: without a terminal Pulumi asks for no passphrase, and prints nothing", () => {
   const made = [...PAGES].flatMap(([page, text]) =>
     fencesOf(text)
       .filter(({ language, text: commands }) => language === "console" && /\$\([^)]*pulumi /.test(commands))

@@ -15,7 +15,7 @@ export const PAGES: ReadonlyMap<string, string> = new Map(
     .map(file => [file, readFileSync(path.join(ROOT, file), "utf8")]),
 );
 
-/** Returns a page that must be there. */
+/** Returns the text of a page. Throws if there is no such page. */
 export function pageAt(file: string): string {
   const page = PAGES.get(file);
   if (page === undefined) throw new Error(`there is no page ${file}`);

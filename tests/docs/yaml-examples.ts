@@ -1,11 +1,11 @@
-/** The examples in YAML that pages have of a stack's configuration. */
+/** Finds the YAML examples of a stack's configuration in pages. */
 import { parse } from "yaml";
 
 import { fencesOf } from "../../tools/markdown";
 
 export const PREFIX = "digitalocean-swarm:";
 
-/** An example, and where it stands. */
+/** An example, with its page and line. */
 export interface Example {
   readonly place: string;
   readonly text: string;

@@ -12,7 +12,7 @@ const ROOT = path.resolve(__dirname, "../..");
 export interface Packed {
   /** Path of the tarball. */
   readonly file: string;
-  /** The bytes of the tarball. */
+  /** Size of the tarball, in bytes. */
   readonly size: number;
   /** Paths in the package, sorted. */
   readonly files: readonly string[];
@@ -20,7 +20,7 @@ export interface Packed {
 
 let earlier: Promise<unknown> = Promise.resolve();
 
-/** Makes the package from what is in the repository now, as for a release. One after the other: all of them build `dist/`. */
+/** Packs the working tree, as for a release. Calls run one after the other, because each of them builds `dist/`. */
 export function pack(into: string): Promise<Packed> {
   const packed = earlier.then(() => makePackage(into));
   earlier = packed.catch(() => undefined);

@@ -15,7 +15,7 @@ const importsOf = (file: string) =>
     .importedFiles.map(({ fileName }) => path.normalize(path.join(path.dirname(file), `${fileName}.ts`)))
     .filter(name => FILES.includes(name));
 
-/** Returns the first chain of files, each of which imports the next, that ends where it began. */
+/** Returns the files of the first import cycle, if there is one. */
 function circle(): readonly string[] | undefined {
   const done = new Set<string>();
   const follow = (file: string, chain: readonly string[]): readonly string[] | undefined => {
@@ -31,7 +31,7 @@ function circle(): readonly string[] | undefined {
   return FILES.map(file => follow(file, [])).find(Boolean);
 }
 
-test("no file imports one that imports it in turn", () => {
+test("there is no import cycle", () => {
   expect(FILES.length).toBeGreaterThan(100);
   expect(circle()).toBeUndefined();
 });

@@ -22,14 +22,14 @@ interface Template {
 
 const template = path.join(__dirname, "../../template");
 const named = { PROJECT: "my-swarm", DESCRIPTION: "My own swarm" };
-/** A file of the template, as `pulumi new` makes it. */
+/** Returns a file of the template, filled in as `pulumi new` does it. */
 const filledIn = async (file: string) =>
   Object.entries(named).reduce(
     (text, [key, value]) => text.replaceAll(`\${${key}}`, value),
     await readFile(path.join(template, file), "utf8"),
   );
 
-/** Has what the template's project needs. The programs are in folders below it, and find it there. */
+/** The folder with the dependencies of the template's project. The programs are in folders below it, so they find them. */
 let dir = "";
 let packed: Packed;
 beforeAll(async () => {
@@ -47,7 +47,7 @@ describe("the package", () => {
     expect(packed.size).toBeLessThan(400 * 1024);
   });
 
-  test("holds the compiled component, its sources, what runs on nodes, and what it is; nothing else", () => {
+  test("holds only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {
     const allowed = [
       /^(package\.json|README\.md|LICENSE|CHANGELOG\.md)$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
@@ -59,7 +59,7 @@ describe("the package", () => {
     expect(packed.files).toEqual(expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md"]));
   });
 
-  test("has everything that is in components/, and each declaration leads to its source", () => {
+  test("has each of its sources compiled, with a declaration map that leads to the source", () => {
     const sources = packed.files.filter(file => /^components\/.*ts$/.test(file));
     expect(sources.length).toBeGreaterThan(20);
     for (const source of sources) {
@@ -85,7 +85,7 @@ const sorted = (resources: readonly Asked[]) =>
   [...resources].sort((one, other) => (`${one.type} ${one.name}` < `${other.type} ${other.name}` ? -1 : 1));
 
 describe.each(Object.entries(PROJECTS))("a program in %s", (title, project) => {
-  test("makes what the component makes here", async () => {
+  test("makes the same resources as the component in this repository", async () => {
     const place = path.join(dir, title.replace(/\W+/g, "-"));
     await mkdir(place);
     await writeFile(path.join(place, "package.json"), JSON.stringify({ type: project.type }));
@@ -145,7 +145,7 @@ describe("the template", () => {
   });
 
   const cli = spawnSync("pulumi", ["version"]).status === 0;
-  (cli ? test : test.skip)("is taken by `pulumi new`", async () => {
+  (cli ? test : test.skip)("is accepted by `pulumi new`", async () => {
     const place = path.join(dir, "new");
     const options = ["--name", named.PROJECT, "--description", named.DESCRIPTION, "--dir", place];
     await execa("pulumi", ["new", template, "--generate-only", "--yes", ...options], {

@@ -30,7 +30,7 @@ export const wrong: SwarmClusterArgs = { ...args, managers: { count: "three" } }
 /** A user's project. */
 export interface Project {
   readonly type: "commonjs" | "module";
-  /** What its `tsconfig.json` says. */
+  /** The compiler options of its `tsconfig.json`. */
   readonly compiler: ts.CompilerOptions;
 }
 
@@ -39,7 +39,7 @@ const { ModuleKind, ModuleResolutionKind } = ts;
 export const PROJECTS: Readonly<Record<string, Project>> = {
   "TypeScript, CommonJS as in Pulumi's templates": {
     type: "commonjs",
-    // Named `node` in the template; it does not know `exports`.
+    // Pulumi's template calls this resolution `node`. It ignores `exports`.
     compiler: {
       module: ModuleKind.CommonJS,
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- People's projects have it.

@@ -1,6 +1,6 @@
 /**
- * Compiled into a user's folder, and run there: `node package/run-graph.js PROGRAM` runs a Pulumi program under mocks, and writes as
- * JSON which resources it made, and its outputs.
+ * `node package/run-graph.js PROGRAM` runs a Pulumi program under mocks, and prints its resources and outputs as JSON. This file
+ * is compiled into a user's folder, and runs there.
  */
 import * as path from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -11,7 +11,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ANSWERS, idOf, outputs } from "../unit/mock-cloud";
 import { unwrap } from "../unit/unwrap";
 
-/** A resource as it was asked for, secrets unwrapped. */
+/** A resource as the program registered it, with its secrets unwrapped. */
 export interface Asked {
   readonly type: string;
   readonly name: string;

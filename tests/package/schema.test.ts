@@ -54,8 +54,8 @@ test("the same arguments are required as in TypeScript", () => {
   );
 });
 
-// Every field of the class is an output, also one that is private to it: this is all that others are to see.
-test("the outputs are those of the stack, and nothing that is the component's own", () => {
+// Every field of the class becomes an output, even a private one. Users must see only these.
+test("the outputs are those of the stack, and none of the component's internals", () => {
   const { properties = {}, required = [] } = schema.resources["digitalocean-swarm:index:SwarmCluster"] ?? {};
   expect(required).toEqual(["access", ...OUTPUTS]);
   expect(Object.keys(properties).sort()).toEqual(
@@ -63,7 +63,7 @@ test("the outputs are those of the stack, and nothing that is the component's ow
   );
 });
 
-test("words that are chosen from are enumerations", () => {
+test("arguments with a fixed set of values are enumerations", () => {
   const enums = Object.entries(schema.types).filter(([, type]) => type.enum);
   expect(
     Object.fromEntries(enums.map(([key, type]) => [key.split(":")[2], type.enum?.map(({ value }) => value)])),
@@ -76,7 +76,7 @@ test("words that are chosen from are enumerations", () => {
   });
 });
 
-test("every argument that is a value is described", () => {
+test("every argument has a description, unless it refers to another type", () => {
   const cluster = schema.resources["digitalocean-swarm:index:SwarmCluster"];
   const all = [
     ...Object.entries(cluster?.inputProperties ?? {}).map(([key, property]) => [

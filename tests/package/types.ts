@@ -3,12 +3,11 @@ import * as path from "node:path";
 import ts from "typescript";
 
 /**
- * Looks for faults in the types of the package itself and of its user's program, and compiles the program. What the SDKs
- * declare is theirs.
+ * Compiles a user's program, and returns the type errors in it and in the package. The SDKs' declarations are not checked.
  *
  * @param program - The program's file, in a folder of its own.
  * @param installed - Folder of the package.
- * @param declarations - The package's `.d.ts` files, also those that the program does not need.
+ * @param declarations - The package's `.d.ts` files, including those that the program does not need.
  */
 export function faultsInTypes(
   program: string,
@@ -26,7 +25,7 @@ export function faultsInTypes(
   const looked = compilation
     .getSourceFiles()
     .filter(({ fileName }) => fileName === program || fileName.startsWith(`${installed}/`));
-  // Were the program's import of the package resolved to anything else, that would be looked at, too.
+  // If the program's import resolved to another file of the package, that file would be in this list, too.
   expect(looked.map(({ fileName }) => path.relative(installed, fileName)).sort()).toEqual(
     [path.relative(installed, program), ...declarations].sort(),
   );

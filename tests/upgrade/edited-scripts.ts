@@ -5,17 +5,17 @@ const ROOT = path.join(__dirname, "../..");
 const PROGRAM = ["index.ts", "package.json", "tsconfig.json", "components"];
 
 /**
- * Copies the program as a later release may be: every script that runs on nodes says more, and does the same.
+ * Copies the program as a later release might have it: every script that runs on nodes has another text, and does the same.
  *
- * @param copy - A directory that is made.
- * @returns The file that is run.
+ * @param copy - The directory to create.
+ * @returns The program's entry file.
  */
 export function withEditedScripts(copy: string): string {
   for (const file of PROGRAM) cpSync(path.join(ROOT, file), path.join(copy, file), { recursive: true });
   symlinkSync(path.join(ROOT, "node_modules"), path.join(copy, "node_modules"));
   const files = readdirSync(path.join(copy, "components"), { recursive: true, encoding: "utf8" });
   for (const script of files.filter(file => /\.(sh|py)$/.test(file)))
-    // In both languages.
+    // This line is valid in both Bash and Python.
     appendFileSync(path.join(copy, "components", script), "edited=1\n");
   return path.join(copy, "index.ts");
 }

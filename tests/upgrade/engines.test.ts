@@ -2,7 +2,7 @@ import { manager, places, port, restarts, serve } from "../scripts/docker-api-ho
 import { CLOCK } from "../scripts/fake-host";
 import { keptStates } from "./kept-state";
 
-/** A Command, as far as it is used. */
+/** The fields of a Command in a state that this test uses. */
 interface Kept {
   readonly urn: string;
   readonly inputs: { readonly create: string; readonly stdin: { readonly plaintext: string } };
@@ -13,7 +13,7 @@ test.each(keptStates().filter(([name]) => name.endsWith("-secured")))(
   async (_, { state }) => {
     const { resources } = state.deployment as { resources: Kept[] };
     const command = resources.find(({ urn }) => urn.endsWith("::swarm-manager-0-docker-api"));
-    // Its script may know the port by heart.
+    // The released script may have the port hard-coded.
     const stdin = (JSON.parse(command?.inputs.stdin.plaintext ?? "") as string).replaceAll("2376", port);
     const host = manager();
     await host.bash(["-c", command?.inputs.create ?? ""], CLOCK + stdin, places(host));

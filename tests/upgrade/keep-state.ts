@@ -26,7 +26,7 @@ async function main(): Promise<void> {
     .option("--lab <name>", "the lab to make the clusters on, which is removed", "keep-state")
     .parse();
   const [commit = ""] = command.args;
-  // Everyone's tests are to read it.
+  // The state must be readable without this user's passphrase.
   delete process.env.PULUMI_CONFIG_PASSPHRASE;
   const dir = await mkdtemp(path.join(tmpdir(), "keep-state-"));
   const keep = async (lab: Lab) => {

@@ -17,7 +17,7 @@ test.each(readdirSync(KEPT_STATES))("%s has no secret, and no path of a machine"
   expect(textOf(file)).not.toMatch(/PRIVATE KEY|SWM(TKN|KEY)-1|node_modules/);
 });
 
-test("a secret has the same stand-in wherever it stands, also in texts that are quoted in texts", () => {
+test("a secret has the same stand-in everywhere, even in strings that are quoted in other strings", () => {
   const state = (key: string, other: string, token: string, unlockKey: string) => ({
     output: { plaintext: JSON.stringify(key) },
     connection: { plaintext: JSON.stringify({ host: "192.0.2.1", privateKey: key }) },
@@ -31,7 +31,7 @@ test("a secret has the same stand-in wherever it stands, also in texts that are 
   });
 });
 
-test("certificates never end, and the program's folder is not kept", () => {
+test("certificates never expire, and the program's folder is not kept", () => {
   const certificate = { validityEndTime: "2027-01-01T00:00:00Z", stackTrace: [], sourcePosition: "/home/me" };
   expect(kept({ certificate })).toEqual({ certificate: { validityEndTime: "2200-01-01T00:00:00Z" } });
 });

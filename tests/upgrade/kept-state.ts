@@ -18,13 +18,13 @@ export interface KeptState {
   readonly state: Deployment;
 }
 
-/** Private keys, join tokens and unlock keys, however deep in texts that are quoted in texts. */
+/** Private keys, join tokens and unlock keys, even in strings that are quoted in other strings. */
 const SECRETS =
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]+-----END [A-Z ]*PRIVATE KEY-----|SWM(?:TKN|KEY)-[\w/+=-]+/g;
 const LINE_ENDS = /\\+n|\s/g;
-/** A certificate that is near its end is renewed by the next `up`. */
+/** The expiry dates of certificates. The next `up` would renew a certificate that is about to expire. */
 const CERTIFICATE_ENDS = /(?<="validityEndTime":")[^"]+/g;
-/** Paths of the machine that it was made on. */
+/** The keys that hold paths of the machine that a state was made on. */
 const LEFT_OUT = ["sourcePosition", "stackTrace"];
 
 /** Reads all states, by the names of their files. */
@@ -41,8 +41,8 @@ export function textOf(file: string): string {
 }
 
 /**
- * Returns a state as it is kept. Each secret has a stand-in, the same one wherever it stands: so what the program makes of the
- * state's outputs is still what the state has as inputs. Its certificates never end.
+ * Returns a state in the form that is stored. Each secret has the same stand-in everywhere, so the inputs that the program derives
+ * from the state's outputs still match the state's inputs. Its certificates never expire.
  */
 export function toKeep(kept: KeptState): Buffer {
   const json = JSON.stringify(kept, (key, value: unknown) => (LEFT_OUT.includes(key) ? undefined : value));

@@ -19,10 +19,10 @@ const RUNS_LATER = [
   ...NODES.map(node => `${node}-leave`),
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
 ];
-/** It only reads. A pool is not reconciled: one of its nodes may be off. */
+/** The Command that may be replaced, which only reads. No pool is reconciled, because one of its nodes may be off. */
 const RUNS_ANEW = ["unlock-key"];
 
-/** The resources that are new. A preview takes workers for up; `up` leaves out those that are off. */
+/** The resources that are new. A preview assumes that all workers are on; `up` leaves out those that are off. */
 const MADE = [
   ...["default", "docker-api", "managers-settings", "rotation"],
   ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
@@ -37,7 +37,7 @@ const GONE = [
   ...["ca-rotation", "manager-token-rotated", "members", "worker-token-rotated"],
 ];
 
-/** Resources of a state, as far as they are used. */
+/** The fields of a state's resources that these tests use. */
 interface Resource {
   readonly urn: string;
   readonly type: string;
@@ -56,7 +56,7 @@ const DEFAULT_VPC = {
 };
 function answer(url: string): object | undefined {
   const own = outputsOf("Vpc").map(({ ipRange, ...vpc }) => ({ ...vpc, ip_range: ipRange }));
-  // Without one of their own, droplets are in the default one.
+  // If the cluster has no VPC of its own, its droplets are in the default one.
   const id = own.length > 0 ? "default" : outputsOf("Droplet")[0]?.vpcUuid;
   const vpcs = [{ ...DEFAULT_VPC, id }, ...own] as { id: string }[];
   const droplets = outputsOf("Droplet").map(({ id, name, tags, vpcUuid }) => ({
@@ -81,17 +81,17 @@ afterAll(() => void api.close());
 
 let dir = "";
 beforeEach(() => {
-  // The states were made with the driver's own.
+  // The states were made with the driver's own passphrase.
   delete process.env.PULUMI_CONFIG_PASSPHRASE;
   dir = mkdtempSync(path.join(tmpdir(), "upgrade-"));
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Returns the steps of a preview: the resources' names, without the cluster's own, by operation. */
+/** Returns the steps of a preview: the resources' names by operation, without the cluster's name as a prefix. */
 async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   const lab = kept.config["digitalocean:apiEndpoint"] as string;
   const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
-  // The state has it, too.
+  // The state has the API's address, too.
   const { config, state } = JSON.parse(JSON.stringify(kept).replaceAll(lab, here)) as KeptState;
   ({ resources } = state.deployment as { resources: Resource[] });
   const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK);
@@ -102,7 +102,7 @@ async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   return names;
 }
 
-/** Names what DigitalOcean has with its kind, and all else by its name alone. */
+/** Returns the kind and name of a DigitalOcean resource, and only the name of any other. */
 function nameOf(urn: string): string {
   const [, kind = "", name = ""] = /([^$:]+:[^$]*)::(?:swarm-)?([^:]*)$/.exec(urn) ?? [];
   return kind.startsWith("digitalocean:") ? `${kind.split(":").at(-1) ?? ""} ${name}` : name;
@@ -114,7 +114,7 @@ const cli = spawnSync("pulumi", ["version"]).status === 0;
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
     expect(RUNS_ANEW).toEqual(expect.arrayContaining(Object.values(others).flat()));
     expect(GONE).toEqual(expect.arrayContaining(gone));
-    // 6a7ebbe turns the Docker API off by a deletion, and refuses others.
+    // No deletion may run a script: 6a7ebbe's would turn the Docker API off, or refuse the deletion of a rotation.
     const runAtDeletion = resources.filter(({ inputs }) => inputs?.delete).map(({ urn }) => nameOf(urn));
     const deleted = [...gone, ...Object.values(others).flat()];
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);

@@ -6,16 +6,16 @@ import { managers, workers } from "../e2e/scenarios/configs";
 
 const ROOT = path.join(__dirname, "../..");
 
-/** The commits that count as released: their programs, configurations and stacks go on. */
+/** The commits that count as released: their programs, configurations and stacks must keep working. */
 export const RELEASED = ["6a7ebbe", "05cfbd2"] as const;
 
 const BY_DEFAULT = { managers: managers(3), workers: workers(2) };
 
 /**
- * Returns the clusters that upgrades from a released commit are tried with, by name: keys of the configuration, as one `up`
- * after the other has them.
+ * Returns the clusters that upgrades from a released commit are tested with, by name. Each is a list of configurations, one for
+ * each `up`.
  *
- * @param operator - Range of whoever runs `up`.
+ * @param operator - The CIDR range of the machine that runs `up`.
  */
 export function clustersOf(
   commit: string,
@@ -39,10 +39,10 @@ export function hasReleased(commit: string): boolean {
 }
 
 /**
- * Puts the program of a released commit into a directory. It runs with today's packages, among which `zod` is only for it.
+ * Puts the program of a released commit into a directory. It runs with the current packages; `zod` is installed only for it.
  *
- * @param dir - A directory that is made.
- * @returns The file that is run.
+ * @param dir - The directory to create.
+ * @returns The program's entry file.
  */
 export function releasedProgram(commit: string, dir: string): string {
   mkdirSync(dir, { recursive: true });
