@@ -30,8 +30,8 @@ const named = (name: string) =>
 named("up")
   .description("start the lab, installing and building what is missing; again: say that it runs")
   .option("--port <port>", "port of the API on loopback; default: 8780 for the first lab", portNumber)
-  .option("--egress", "let droplets reach the world outside this machine, to install packages say")
-  .option("--seed", "put somebody else's things into the account, as there are in most")
+  .option("--egress", "let droplets reach the world outside this machine, for example to install packages")
+  .option("--seed", "put other users' resources into the account, as most accounts have them")
   .option(
     "--agent-seconds <seconds>",
     "how long a stock droplet's agents hold apt's and dpkg's locks at its first boot, each; default: 10",
@@ -129,7 +129,7 @@ async function need(name: string): Promise<Lab> {
 
 function seconds(text: string): number {
   const count = Number(text);
-  if (!(count >= 0 && count <= 3600)) throw new InvalidArgumentError("it takes 0 to 3600 seconds.");
+  if (!(count >= 0 && count <= 3600)) throw new InvalidArgumentError("It must be 0 to 3600 seconds.");
   return count;
 }
 

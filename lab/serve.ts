@@ -62,7 +62,7 @@ async function main(): Promise<void> {
   // Droplets from before a restart of this server still need the repository.
   if (await isRepositoryBuilt()) {
     await packages.serveDocker().catch((error: unknown) => {
-      say(`droplets have no packages of Docker's: ${messageOf(error)}`);
+      say(`droplets cannot get Docker's packages: ${messageOf(error)}`);
     });
   }
   await api.app.listen({ host: "127.0.0.1", port: settings.port });

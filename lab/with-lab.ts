@@ -35,7 +35,7 @@ export async function withCleanup<Result>(
     result = await act();
   } catch (error) {
     await cleanUp().catch((other: unknown) => {
-      report(`what was there could not be removed afterwards: ${String(other)}`);
+      report(`the cleanup failed, too: ${String(other)}`);
     });
     throw error;
   }

@@ -26,7 +26,7 @@ export function parseRange(cidr: string): Range {
   const [address, prefix] = ipaddr.IPv4.parseCIDR(cidr);
   const first = toNumber(address.toString());
   const size = 2 ** (32 - prefix);
-  if (first % size !== 0) throw new Error(`${cidr} has bits set behind its prefix`);
+  if (first % size !== 0) throw new Error(`${cidr} has bits set after its prefix`);
   return { first, last: first + size - 1, prefix };
 }
 

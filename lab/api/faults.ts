@@ -48,7 +48,7 @@ export class Faults {
       method: spec.method.toUpperCase(),
       pattern,
       status: spec.status,
-      message: spec.message ?? "A fault that the lab was asked for.",
+      message: spec.message ?? "The lab was told to fail this request.",
       skip: spec.after ?? 0,
       left: spec.times ?? 1,
     });

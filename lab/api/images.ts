@@ -20,7 +20,7 @@ export function checkImageFits(image: Image, size: Size, region: string): void {
   if (!image.regions.includes(region))
     throw unprocessable(`Image ${image.id} is not available in this region.`);
   if (size.disk < image.min_disk_size)
-    throw unprocessable(`This image needs a larger disk: of ${image.min_disk_size} GB.`);
+    throw unprocessable(`This image needs a larger disk, of at least ${image.min_disk_size} GB.`);
 }
 
 /** Returns the name of an image in a droplet's record: its slug, or the id of a snapshot. */

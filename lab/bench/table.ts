@@ -5,7 +5,7 @@ export function median(values: readonly number[]): number {
   const sorted = [...values].sort((one, other) => one - other);
   const high = sorted[Math.floor(sorted.length / 2)];
   const low = sorted[Math.floor((sorted.length - 1) / 2)];
-  if (low === undefined || high === undefined) throw new RangeError("there is no median of nothing");
+  if (low === undefined || high === undefined) throw new RangeError("a median needs at least one value");
   return (low + high) / 2;
 }
 

@@ -24,7 +24,7 @@ export function labHome(): string {
 export function labDirectory(name: string): string {
   if (!NAME.test(name)) {
     throw new Error(
-      `"${name}" is no name for a lab: use up to 24 lower case letters, digits and inner hyphens`,
+      `"${name}" is not a valid name for a lab: use up to 24 lower case letters, digits and inner hyphens`,
     );
   }
   return path.join(labHome(), name);

@@ -134,7 +134,7 @@ export class ContainerHosts implements Hosts {
   }
 
   public balance(id: number, balancer: HostBalancer): Promise<void> {
-    return this.do("tell what to forward to", id, async () => {
+    return this.do("configure the load balancer on", id, async () => {
       const container = await this.get(id);
       await this.directories.writeBalancer(id, balancer);
       await this.run(container.Id, ["python3", "/opt/lab/reload-balancer.py"]);

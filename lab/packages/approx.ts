@@ -62,7 +62,7 @@ export function approxServer(directory: string, report: Report): Server {
     ready.then(
       cache => serve(socket, cache),
       (error: unknown) => {
-        report(`droplets have no packages of Debian's: ${messageOf(error)}`);
+        report(`droplets cannot get Debian's packages: ${messageOf(error)}`);
         socket.destroy();
       },
     );

@@ -128,7 +128,7 @@ function asTexts(config: Props): Record<string, string> {
   return Object.fromEntries(
     Object.entries(config).map(([key, value]) => {
       if (typeof value === "object" && value !== null && "secure" in value)
-        throw new Error(`${key} is encrypted, which only the Pulumi CLI can undo`);
+        throw new Error(`${key} is encrypted, and only the Pulumi CLI can decrypt it`);
       return [key, typeof value === "string" ? value : JSON.stringify(value)];
     }),
   );
@@ -162,10 +162,10 @@ const verb = (name: Verb, description: string) =>
       ),
     );
 verb("up", "brings the lab to what the program says")
-  .option("--refresh", "looks first what is still there")
+  .option("--refresh", "first checks which resources still exist")
   .option("--replace <name...>", "replaces resources though nothing about them changed");
 verb("preview", "says what `up` would do");
-verb("refresh", "looks what is still there");
-verb("down", "removes everything").option("--refresh", "looks first what is still there");
+verb("refresh", "checks which resources still exist");
+verb("down", "removes everything").option("--refresh", "first checks which resources still exist");
 
 void cli.parseAsync();

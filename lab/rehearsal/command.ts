@@ -73,7 +73,7 @@ export const localCommand: Handler = {
   replaceOn: ["triggers"],
   create: (inputs, name) => {
     if (Object.keys(inputs).some(key => key !== "triggers"))
-      throw new Error("the rehearsal's local Commands have triggers alone");
+      throw new Error("the rehearsal knows only local Commands that have nothing but triggers");
     return Promise.resolve({ id: newId(name), outputs: {} });
   },
 };
@@ -87,7 +87,7 @@ const newId = (name: string) => `${name}${randomBytes(4).toString("hex")}`;
  */
 async function dial(connection: Connection): Promise<Client> {
   const { dialErrorLimit: limit = 10, perDialTimeout = 15, user = "root" } = connection;
-  if (connection.proxy) throw new Error("the rehearsal connects through no bastion");
+  if (connection.proxy) throw new Error("the rehearsal cannot connect through a bastion");
   const target = { ...connection, user };
   for (let tries = 1, wait = 100; ; tries++, wait = Math.min(wait * 1.5, 5000)) {
     try {

@@ -192,7 +192,8 @@ export class Stack {
     this.journal.put(...entries);
     await this.remove(entries);
     const left = new Set(this.journal.all().map(({ seq }) => seq));
-    if (entries.some(({ seq }) => left.has(seq))) throw new Error("what stands in its place was not deleted");
+    if (entries.some(({ seq }) => left.has(seq)))
+      throw new Error("the resource that it replaces was not deleted");
   }
 
   private async act(

@@ -81,7 +81,7 @@ const program: Contender = {
 /** Returns all contenders, with the Pulumi program first. @throws If the Pulumi CLI is missing. */
 export async function contenders(scratch: string, say: (line: string) => void): Promise<Contender[]> {
   if (!(await hasPulumiCli()))
-    throw new Error("there is no `pulumi` on PATH: what it needs cannot be measured");
+    throw new Error("this benchmark needs the Pulumi CLI, and there is no `pulumi` on PATH");
   const playbook = await ansible(scratch, say);
   const play = async (hosts: BenchHosts, file: string, variables = "") => {
     const inventory = path.join(hosts.dir, "inventory");

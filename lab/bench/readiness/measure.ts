@@ -50,7 +50,7 @@ export async function measureReadiness(
       }
     const ours = (nodes: number) => trials.find(one => one.nodes === nodes)?.seconds ?? [];
     return markdownTable(
-      ["from ready hosts to a swarm", "nodes", "s", "this program : it"],
+      ["from ready hosts to a swarm", "nodes", "s", "speed against ours"],
       trials.map(({ nodes, contender, seconds }) => [
         contender.name,
         nodes,

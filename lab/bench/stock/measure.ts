@@ -91,7 +91,7 @@ export async function measureStock(
   });
   const ours = (nodes: number) => all.find(one => one.nodes === nodes)?.taken.map(run => run.whole) ?? [];
   return markdownTable(
-    ["from nothing to a swarm", "nodes", "s", "of that the hosts, s", "this program : it"],
+    ["from nothing to a swarm", "nodes", "s", "hosts ready after, s", "speed against ours"],
     all.map(({ nodes, trial, taken }) => {
       const whole = taken.map(run => run.whole);
       const ratio = median(ours(nodes)) / median(whole);

@@ -79,7 +79,7 @@ async function liveOnce(lab: Lab, nodes: number, scratch: string): Promise<Life>
   for (let i = 0; i < 3; i++) {
     const { changes, seconds } = await stack.up(config, { parallel: PARALLEL });
     if (changes.create + changes.update + changes.replace + changes.delete > 0)
-      throw new Error("an up that was to change nothing did");
+      throw new Error("an `up` with the same configuration changed something");
     unchanged.push(seconds);
     floor.push((await small.up(config)).seconds);
   }

@@ -51,7 +51,7 @@ test.each([
   ["a public range", { ip_range: "203.0.113.0/24" }],
   ["more than /16", { ip_range: "10.0.0.0/15" }],
   ["less than /28", { ip_range: "10.0.0.0/29" }],
-  ["bits behind the prefix", { ip_range: "10.0.0.1/24" }],
+  ["bits after the prefix", { ip_range: "10.0.0.1/24" }],
   ["no range at all", { ip_range: "ten" }],
   ["a range that DigitalOcean keeps", { ip_range: "10.244.8.0/24" }],
   ["an overlap", { ip_range: "10.140.4.0/24" }],

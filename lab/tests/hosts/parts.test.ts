@@ -36,7 +36,7 @@ test("a missing prerequisite is found by command, or by path", async () => {
 });
 
 test.each(["_engine", "A", "../x", "-a", "a-", ""])("%j is not a valid name for a lab", name => {
-  expect(() => labDirectory(name)).toThrow("is no name for a lab");
+  expect(() => labDirectory(name)).toThrow("is not a valid name for a lab");
 });
 
 // Mounting needs root, as the lab does.
