@@ -105,6 +105,6 @@ function settingsFile(name: string): string {
 
 function differs(existing: LabSettings, what: string): Error {
   return new Error(
-    `the lab "${existing.name}" exists with ${what}: take it down first, with \`npm run lab -- down\``,
+    `the lab "${existing.name}" exists with ${what}: take it down first, with \`npm run lab -- down --name ${existing.name}\``,
   );
 }

@@ -31,6 +31,7 @@ export function imageRoutes(app: App, { store, hosts }: Context): void {
     const snapshot = existing(store.snapshots.get(Number(request.params.key)));
     await hosts.removeSnapshot(hostSnapshot(snapshot.id));
     store.snapshots.delete(snapshot.id);
+    store.changed();
     return reply.code(204).send();
   });
 
