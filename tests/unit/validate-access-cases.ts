@@ -32,7 +32,7 @@ export const ACCESS_CASES: Record<string, Case[]> = {
   "a bastion": [
     ["without an address", { ssh: { proxy: { host: "" } } }, "ssh.proxy.host", /^"" is neither an address/],
     [
-      "with an address and a port in one",
+      "with a URL in place of an address",
       { ssh: { proxy: { host: `ssh://${HOST}` } } },
       "ssh.proxy.host",
       /is neither an address nor a hostname$/,

@@ -75,7 +75,8 @@ describe("Journal", () => {
     journal.outputs = { values: { token: SECRET, again: `x${SECRET}` }, secrets: ["token"] };
     expect(stored()).not.toContain(SECRET);
     journal.close();
-    expect(stored()).not.toMatch(`${SECRET}|lab token`);
+    expect(stored()).not.toContain(SECRET);
+    expect(stored()).not.toContain("lab token");
     expect(stored()).toContain("198.18.0.2");
     const again = Journal.open(dir, passphrase);
     expect(again.all()).toEqual(journal.all());

@@ -1,5 +1,6 @@
 import * as assert from "node:assert/strict";
 
+import { asAsked } from "../asked";
 import type { Scenario } from "../scenario";
 import { type Mode, underLoad } from "../service";
 import { members, wellFormed } from "../swarm";
@@ -8,7 +9,7 @@ import { BASE, managers, workers } from "./configs";
 
 /**
  * Makes a scenario that changes a running cluster, and checks what holds for every change: the same cluster, exactly the
- * expected nodes Ready in their roles, no other node, no loss of quorum, no failed request, and nothing left to do.
+ * expected nodes Ready with their roles and labels, no other node, no loss of quorum, no failed request, and nothing left to do.
  */
 function change(
   name: string,
@@ -31,6 +32,7 @@ function change(
         config = step.config ?? config;
         await world.up(config, { replace: step.replace });
         await wellFormed(world, clusterId);
+        await asAsked(world);
       }
       await load.check();
       await options.check?.(world, before);

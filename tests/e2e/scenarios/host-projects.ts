@@ -30,7 +30,7 @@ export const PROJECT_OF_DROPLETS: Scenario = {
     assert.deepEqual([await inside(world, first), await inside(world, second)], [[], await wanted(world)]);
     await world.unchanged({ ...SMALL, project: second });
 
-    // No droplet moves if `project` is removed, or if a node goes.
+    // No droplet moves if `project` is removed.
     await world.up(SMALL);
     assert.deepEqual(await inside(world, second), await wanted(world));
     await world.up({ ...SMALL, project: second });
