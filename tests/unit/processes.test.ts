@@ -8,7 +8,7 @@ import { childrenOf, end, processesIn } from "../../lab/drivers/processes";
 
 test("a process is found by its name and directory, even below a wrapper, and may be ended twice", async () => {
   const dir = realpathSync(mkdtempSync(path.join(tmpdir(), "processes-")));
-  const elsewhereDir = realpathSync(tmpdir());
+  const elsewhereDir = realpathSync(mkdtempSync(path.join(tmpdir(), "processes-")));
   const wrapped = (cwd: string) => {
     const shell = spawn("sh", ["-c", "sleep 600 & echo begun; wait $!"], { cwd });
     return { shell, begun: once(shell.stdout, "data"), ended: once(shell, "exit") };
@@ -25,7 +25,9 @@ test("a process is found by its name and directory, even below a wrapper, and ma
     expect(processesIn(dir, "sleep")).toEqual([]);
     expect(elsewhere.shell.exitCode).toBeNull();
   } finally {
-    for (const place of [dir, elsewhereDir]) processesIn(place, "sleep").forEach(end);
-    rmSync(dir, { recursive: true });
+    for (const place of [dir, elsewhereDir]) {
+      processesIn(place, "sleep").forEach(end);
+      rmSync(place, { recursive: true });
+    }
   }
 });
