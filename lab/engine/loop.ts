@@ -11,9 +11,6 @@ import { messageOf } from "./errors";
 import { searchPath } from "./prerequisites";
 import { waitFor } from "./wait";
 
-/** The major device number of all loop devices. */
-export const LOOP_MAJOR = 7;
-
 const RELEASE_MS = 10_000;
 
 /** A loop device that has a file. */

@@ -116,6 +116,5 @@ export function proxyVariables(options: string): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const [, scheme = "", value = ""] of options.matchAll(/^Acquire::(https?)::Proxy "([^"]+)"$/gim))
     if (value !== "DIRECT") variables[`${scheme.toLowerCase()}_proxy`] = value;
-  const authorities = /^Acquire::https::CaInfo "([^"]+)"$/im.exec(options)?.[1];
-  return authorities === undefined ? variables : { ...variables, CURL_CA_BUNDLE: authorities };
+  return variables;
 }

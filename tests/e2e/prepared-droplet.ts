@@ -11,6 +11,7 @@ import { parseDaemon } from "../../components/nodes/daemon";
 import { DOCKER_MIRROR, userData } from "../../components/nodes/user-data";
 import type { ExecResult } from "../../lab/hosts/exec";
 import { ensureRepository, packageVersions, whyNoPackages } from "../../lab/packages/repository";
+import { ask } from "./account-api";
 import { Skipped } from "./scenario";
 import type { World } from "./world";
 
@@ -67,27 +68,20 @@ export async function createPrepared(world: World, wanted: Wanted): Promise<void
   const config = { ...own, bootcmd: [...(wanted.before ?? []), ...own.bootcmd] };
   const image = await imageKey(world, wanted.image);
   const droplet = { name: wanted.name, region: "fra1", size: "s-1vcpu-2gb", image };
-  await api(world, "droplets", { ...droplet, user_data: `#cloud-config\n${stringify(config)}` });
+  await ask(world, "POST", "droplets", { ...droplet, user_data: `#cloud-config\n${stringify(config)}` });
 }
 
 /** Returns the `image` of a request for a droplet: the slug, or the id of a snapshot, which has no slug. */
 export async function imageKey(world: World, image: string): Promise<string> {
   if (!image.startsWith("lab-")) return image;
-  const { images } = (await api(world, "images?private=true")) as { images: { id: number; name: string }[] };
+  const { images } = await ask<{ images: { id: number; name: string }[] }>(
+    world,
+    "GET",
+    "images?private=true",
+  );
   const found = images.find(({ name }) => name === image);
   assert.ok(found, `the lab has no snapshot ${image}`);
   return String(found.id);
-}
-
-/** Sends a request to the lab's API: a POST if there is a body. */
-async function api({ lab }: World, what: string, body?: object): Promise<unknown> {
-  const response = await fetch(`${lab.endpoint}/v2/${what}`, {
-    method: body ? "POST" : "GET",
-    headers: { authorization: `Bearer ${lab.token}`, "content-type": "application/json" },
-    ...(body ? { body: JSON.stringify(body) } : {}),
-  });
-  assert.ok(response.ok, `${what}: ${response.status} ${await response.clone().text()}`);
-  return response.json();
 }
 
 /** Runs a command in a droplet, as root. */

@@ -2,7 +2,6 @@
 export const UNKNOWN = "<unknown>";
 
 const SIGNATURE = "4dabf18193072939515e22adb298388d";
-const ARCHIVE = "0def7320c3a5731c473e5ecbe6d01bc7";
 const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 const UNKNOWN_VALUE = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
@@ -12,8 +11,6 @@ export function unwrap(value: unknown, path: string, secrets: string[]): unknown
   if (Array.isArray(value)) return value.map((item, i) => unwrap(item, `${path}[${i}]`, secrets));
   if (typeof value !== "object" || value === null) return value;
   const fields = value as Record<string, unknown>;
-  // An archive's path differs between this repository and an installed package.
-  if ("__pulumiArchive" in fields || fields[SIGNATURE] === ARCHIVE) return "<archive>";
   if (fields[SIGNATURE] === SECRET) {
     secrets.push(path);
     return unwrap(fields.value, path, secrets);

@@ -68,7 +68,7 @@ function mayHaveLeft({ asked, standing, unfinished }: Model): boolean {
 }
 
 /** Returns the model after an `up` that has ended. */
-export function mended(model: Model, { asked }: Way): Model {
+function mended(model: Model, { asked }: Way): Model {
   const { standing, troubles, drained, unlockKeyRotation } = model;
   const isPutBack = asked.swarm.reconcile !== standing.swarm.reconcile || voters(model).up.length === 0;
   const before = new Map(nodesOf(standing).map(node => [node.place, node]));

@@ -10,7 +10,7 @@ import { settled } from "../swarm";
 import { BASE, workers } from "./configs";
 
 /** All disasters, in the order of docs/troubleshooting.md. */
-export const DISASTERS: readonly Disaster[] = [...LOST_MANAGERS, ...CERTIFICATES];
+const DISASTERS: readonly Disaster[] = [...LOST_MANAGERS, ...CERTIFICATES];
 
 /** Makes a scenario of a disaster: the documented steps must bring the cluster back, with only the expected losses. */
 function survived(disaster: Disaster): Scenario {

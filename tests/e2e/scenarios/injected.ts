@@ -7,7 +7,7 @@ import type { Scenario } from "../scenario";
 import { struck } from "./struck";
 
 /** The faults. Unless they name another target, they strike the first manager, which leads the swarm and does the work of `up`. */
-export const INJECTED: readonly Fault[] = [
+const INJECTED: readonly Fault[] = [
   {
     name: "the leader's engine is killed (SIGKILL) while a node joins",
     meanwhile: "a worker joins",

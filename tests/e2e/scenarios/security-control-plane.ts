@@ -59,7 +59,6 @@ async function autolock(world: World): Promise<void> {
   await world.unchanged(rotated);
   await world.eventually(60, "the managers to be locked with the new key", async () => {
     assert.equal(await world.onControl("docker swarm unlock-key --quiet"), next);
-    return Promise.resolve();
   });
   await restartLocked(world, third);
   await attempt(third, "the new unlock key", next, "unlocked");

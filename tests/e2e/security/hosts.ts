@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 
 import { gatewayOf } from "../../../lab/api/addresses";
 import type { Lab } from "../../../lab/lab";
+import { ask } from "../account-api";
 import { gone } from "../swarm";
 import type { World } from "../world";
 
@@ -35,6 +36,8 @@ export async function clusterVpc(world: World): Promise<string> {
   return found.vpc_uuid;
 }
 
+const DROPLET = { region: "fra1", size: "s-1vcpu-1gb", image: "ubuntu-24-04-x64" };
+
 /** A droplet without tag and firewall, in no cluster. */
 export interface TestHost {
   readonly hostname: string;
@@ -54,28 +57,14 @@ export async function withHosts(
 ): Promise<void> {
   const names = Object.keys(vpcs);
   try {
-    for (const name of names) await create(world.lab, name, vpcs[name]);
+    for (const name of names)
+      await ask(world, "POST", "droplets", { ...DROPLET, name, vpc_uuid: vpcs[name] });
     await act(await Promise.all(names.map(name => running(world, name))));
   } finally {
     const left = (await world.lab.droplets()).map(({ hostname }) => hostname);
     for (const name of names.filter(name => left.includes(name))) await world.lab.deleteDroplet(name);
     for (const name of names) await gone(world, name);
   }
-}
-
-async function create(lab: Lab, name: string, vpc: string | undefined): Promise<void> {
-  const response = await fetch(`${lab.endpoint}/v2/droplets`, {
-    method: "POST",
-    headers: { authorization: `Bearer ${lab.token}`, "content-type": "application/json" },
-    body: JSON.stringify({
-      name,
-      region: "fra1",
-      size: "s-1vcpu-1gb",
-      image: "ubuntu-24-04-x64",
-      vpc_uuid: vpc,
-    }),
-  });
-  assert.equal(response.status, 202, await response.text());
 }
 
 async function running(world: World, name: string): Promise<TestHost> {
