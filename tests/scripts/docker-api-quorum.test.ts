@@ -57,7 +57,7 @@ test("a node whose promotion has not ended does not count", async () => {
   expect((await serve(host)).code).toBe(0);
 });
 
-test.each([
+test.each<["ready" | "down", RegExp]>([
   ["ready", /warning: the swarm shows two nodes with the hostname host-of-a\. Docker may have mixed up/],
   ["down", /^[^\n]* serves the Docker API on \d+\n$/],
 ])(
