@@ -11,6 +11,8 @@ export function unwrap(value: unknown, path: string, secrets: string[]): unknown
   if (Array.isArray(value)) return value.map((item, i) => unwrap(item, `${path}[${i}]`, secrets));
   if (typeof value !== "object" || value === null) return value;
   const fields = value as Record<string, unknown>;
+  // An asset's path is a promise or a string, depending on where the mocks hand it over.
+  if ("__pulumiAsset" in fields) return "<asset>";
   if (fields[SIGNATURE] === SECRET) {
     secrets.push(path);
     return unwrap(fields.value, path, secrets);
