@@ -96,11 +96,11 @@ test("the scripts' default time limits are those that the program assumes", () =
 
 describe("a command line", () => {
   test("says what it runs, as root, and ends it in time", () => {
-    expect(command("join", "web-0", 90)).toMatch(
-      /^cd swarm-steps\/[0-9a-f]{7} && flock .* && timeout 90 bash join\.sh web-0$/,
-    );
-    expect(command("leave", "a;reboot", 90, "ops")).toMatch(
-      /^cd \S+ && flock .* && sudo -n timeout 90 python3 -ES leave\.py 'a;reboot'$/,
+    const start = `cd ${PLACE} && flock -w 60 . sh -c '[ ! -e scripts.tar ] || tar -xmf scripts.tar && rm -f scripts.tar'`;
+    expect(PLACE).toMatch(/^swarm-steps\/[0-9a-f]{7}$/);
+    expect(command("join", "web-0", 90)).toBe(`${start} && timeout 90 bash join.sh web-0`);
+    expect(command("leave", "a;reboot", 90, "ops")).toBe(
+      `${start} && sudo -n timeout 90 python3 -ES leave.py 'a;reboot'`,
     );
   });
 
