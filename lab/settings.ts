@@ -55,7 +55,7 @@ export async function ensureSettings(choices: LabChoices): Promise<LabSettings> 
       throw differs(existing, existing.egress ? "egress" : "no egress");
     }
     if (choices.agentSeconds !== undefined && choices.agentSeconds !== existing.agentSeconds)
-      throw differs(existing, "another time for the agents");
+      throw differs(existing, "another value of --agent-seconds");
     return existing;
   }
   const index = await freeIndex(choices.name);

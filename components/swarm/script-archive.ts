@@ -15,7 +15,7 @@ export const SCRIPTS = path.join(__dirname, "..", "scripts");
 /** Name of the tar file on a host. */
 export const ARCHIVE = "scripts.tar";
 
-/** The same scripts give the same bytes on every machine. */
+/** The content of the tar file. The same scripts give the same bytes on every machine. */
 const BYTES = createTar(
   readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
@@ -36,7 +36,10 @@ export function scriptArchive(): pulumi.asset.FileAsset {
   return written;
 }
 
-/** Writes the file anew, at once: another program may be reading it, and a file that somebody else put there must not reach root. */
+/**
+ * Writes the file atomically, because another program may be reading it. An existing file is never reused: somebody else may have
+ * put it there, and root runs its content.
+ */
 function write(): string {
   const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${EDITION}.tar`);
   const fresh = `${file}.${randomUUID()}`;
