@@ -85,16 +85,17 @@ function load(file: string | undefined): State {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return EMPTY;
     throw error;
   }
+  const advice = "take the lab down with `npm run lab -- down --name NAME`, and start it again";
   let state: State;
   try {
     state = JSON.parse(text) as State;
   } catch {
     // JSON.parse quotes the text in its message, and the text holds user data.
-    throw new Error(`${file} is not a state of the lab: it is not JSON`);
+    throw new Error(`${file} is not a state of the lab, as it is not JSON: ${advice}`);
   }
   // The cast above checks nothing: the file may have another version, or may not be the lab's at all.
   if ((state as { version: unknown } | null)?.version !== 1) {
-    throw new Error(`${file} is not a state of this version of the lab`);
+    throw new Error(`${file} is not a state of this version of the lab: ${advice}`);
   }
   return state;
 }

@@ -8,6 +8,7 @@ import type { Client } from "ssh2";
 import { messageOf } from "../engine/errors";
 import { execute, login, NO_STATUS, type SshTarget } from "../ssh";
 import { type Handler, type Props, text } from "./entry";
+import { Unsupported } from "./unsupported";
 
 /** Receives the output of a Command, line by line. */
 export type Tell = (resource: string, line: string) => void;
@@ -21,7 +22,7 @@ interface Connection extends Omit<SshTarget, "user"> {
 /** Handles `command:remote:Command`. */
 export function command(tell: Tell): Handler {
   const perform = async (line: string | undefined, inputs: Props, name: string): Promise<Props> => {
-    if ("environment" in inputs) throw new Error("the rehearsal's Commands have no environment");
+    if ("environment" in inputs) throw new Unsupported("gives a Command no environment");
     if (line === undefined) return { stdout: "", stderr: "" };
     return loggedIn(inputs, client => run(client, line, inputs, name, tell));
   };
@@ -73,7 +74,7 @@ export const localCommand: Handler = {
   replaceOn: ["triggers"],
   create: (inputs, name) => {
     if (Object.keys(inputs).some(key => key !== "triggers"))
-      throw new Error("the rehearsal knows only local Commands that have nothing but triggers");
+      throw new Unsupported("knows only local Commands that have nothing but triggers");
     return Promise.resolve({ id: newId(name), outputs: {} });
   },
 };
@@ -87,7 +88,7 @@ const newId = (name: string) => `${name}${randomBytes(4).toString("hex")}`;
  */
 async function dial(connection: Connection): Promise<Client> {
   const { dialErrorLimit: limit = 10, perDialTimeout = 15, user = "root" } = connection;
-  if (connection.proxy) throw new Error("the rehearsal cannot connect through a bastion");
+  if (connection.proxy) throw new Unsupported("cannot connect through a bastion");
   const target = { ...connection, user };
   for (let tries = 1, wait = 100; ; tries++, wait = Math.min(wait * 1.5, 5000)) {
     try {

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 
 import type { Entry, Handler, Props } from "./entry";
+import { Unsupported } from "./unsupported";
 
 /** The step that a run takes for one resource, and the changed inputs that cause it. */
 export interface Decision {
@@ -29,7 +30,7 @@ export function withIgnored(wanted: Props, old: Props | undefined, ignored: read
   if (!old || ignored.length === 0) return wanted;
   if (ignored.includes("*")) return old;
   const nested = ignored.find(path => /[.[]/.test(path));
-  if (nested) throw new Error(`the rehearsal ignores changes of whole inputs only, not of ${nested}`);
+  if (nested) throw new Unsupported(`ignores changes of whole inputs only, not of ${nested}`);
   const rest = Object.entries(wanted).filter(([key]) => !ignored.includes(key));
   const kept = Object.entries(old).filter(([key]) => ignored.includes(key));
   return Object.fromEntries([...rest, ...kept]);

@@ -4,6 +4,7 @@ import { type ApiClient, POLL_MS, RequestFailed } from "../client";
 import { messageOf } from "../engine/errors";
 import { waitFor } from "../engine/wait";
 import { type Handler, type Props, text, texts } from "./entry";
+import { Unsupported } from "./unsupported";
 
 interface Droplet {
   readonly id: number;
@@ -63,7 +64,7 @@ export function droplet(api: ApiClient): Handler {
     },
     async update({ id, inputs: old, outputs }, inputs) {
       if (old.size !== inputs.size || Boolean(old.backups) !== Boolean(inputs.backups))
-        throw new Error("the rehearsal changes only the name and the tags of a droplet");
+        throw new Unsupported("changes only the name and the tags of a droplet");
       if (old.name !== inputs.name) await api.act(`droplets/${id}`, { type: "rename", name: inputs.name });
       const resources = [{ resource_id: id, resource_type: "droplet" }];
       for (const tag of missing(old.tags, inputs.tags))

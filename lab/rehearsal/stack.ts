@@ -12,6 +12,7 @@ import { type Function, functions } from "./functions";
 import type { Journal } from "./journal";
 import type { Registered, Registration } from "./registration";
 import { privateKey } from "./tls";
+import { Unsupported } from "./unsupported";
 
 /** The settings of a run. */
 export interface StackOptions {
@@ -150,7 +151,7 @@ export class Stack {
   /** Answers a call of a provider's function, also in a preview. */
   public async call(token: string, inputs: Props): Promise<Props> {
     const answer = this.functions[token];
-    if (!answer) throw new Error(`the rehearsal does not know the function ${token}`);
+    if (!answer) throw new Unsupported(`does not know the function ${token}`);
     return answer(inputs);
   }
 
@@ -258,7 +259,7 @@ export class Stack {
 
   private handlerOf(type: string): Handler {
     const handler = this.handlers[type];
-    if (!handler) throw new Error(`the rehearsal does not know resources of type ${type}`);
+    if (!handler) throw new Unsupported(`does not know resources of type ${type}`);
     return handler;
   }
 }

@@ -4,6 +4,7 @@ import { utils } from "ssh2";
 
 import { ecdsaKey } from "./certificates";
 import type { Handler } from "./entry";
+import { Unsupported } from "./unsupported";
 
 /**
  * Handles `tls:index/privateKey:PrivateKey`: ED25519 keys in OpenSSH's format for logins, and ECDSA keys in PEM for
@@ -19,7 +20,7 @@ export const privateKey: Handler = {
       return { id, outputs: { privateKeyPem } };
     }
     if (algorithm !== "ED25519")
-      throw new Error(`the rehearsal makes keys of ED25519 and ECDSA (P256) only, not ${String(algorithm)}`);
+      throw new Unsupported(`makes keys of ED25519 and ECDSA (P256) only, not ${String(algorithm)}`);
     const pair = generate();
     const bytes = Buffer.from(pair.public.split(" ")[1] ?? "", "base64");
     const sha256 = createHash("sha256").update(bytes).digest("base64").replace(/=+$/, "");

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { deleteInOrder } from "../../rehearsal/deletes";
+import { withIgnored } from "../../rehearsal/diff";
 import type { Entry } from "../../rehearsal/entry";
 import { Journal } from "../../rehearsal/journal";
 
@@ -22,6 +23,12 @@ function entry(seq: number, changes: Partial<Entry> = {}): Entry {
     ...changes,
   };
 }
+
+test("a path in `ignoreChanges` is refused, with the advice to install the CLI", () => {
+  expect(() => withIgnored({}, {}, ["connection.host"])).toThrow(
+    "the rehearsal ignores changes of whole inputs only, not of connection.host: install the Pulumi CLI",
+  );
+});
 
 describe("deleteInOrder", () => {
   async function order(entries: readonly Entry[], failing: readonly string[] = []): Promise<string[]> {
