@@ -15,6 +15,7 @@ import { parse } from "yaml";
 
 import {
   type Driver,
+  LONGEST_RUN,
   RunFailed,
   type RunOptions,
   type RunResult,
@@ -36,8 +37,6 @@ export interface Project {
 const ROOT = path.resolve(__dirname, "../..");
 /** This project. */
 export const CLUSTER: Project = { name: "digitalocean-swarm", main: path.join(ROOT, "index.ts") };
-/** The longest time that a run of `pulumi` may take, in seconds. */
-const LONGEST_RUN = 20 * 60;
 
 /** The CLI on PATH. It is asked for its version only once. */
 let cli: Promise<PulumiCommand> | undefined;
@@ -172,7 +171,7 @@ export class CliDriver implements Driver {
 
   private async run<Outcome>(
     verb: string,
-    { onOutput, kill, longest = LONGEST_RUN }: Pick<UpOptions, "onOutput" | "kill" | "longest">,
+    { onOutput, kill }: Pick<UpOptions, "onOutput" | "kill">,
     act: (common: Pick<AutomationOptions, "onOutput" | "onError" | "onEvent" | "color">) => Promise<Outcome>,
   ): Promise<RunResult & { readonly outcome: Outcome }> {
     const seen: Seen[] = [];
@@ -183,9 +182,9 @@ export class CliDriver implements Driver {
     };
     let failure = `pulumi ${verb} failed`;
     const timer = setTimeout(() => {
-      failure = `pulumi ${verb} took longer than ${longest} s`;
+      failure = `pulumi ${verb} took longer than ${LONGEST_RUN} s`;
       this.kill();
-    }, longest * 1000);
+    }, LONGEST_RUN * 1000);
     const killed = () => this.kill();
     kill?.addEventListener("abort", killed);
     const started = Date.now();

@@ -61,12 +61,13 @@ export interface RunOptions {
   readonly onOutput?: (text: string) => void;
 }
 
+/** The longest time that a run may take, in seconds. */
+export const LONGEST_RUN = 20 * 60;
+
 /** Options of one `up`. */
 export interface UpOptions extends RunOptions {
   /** Logical names of resources to replace although they have not changed, together with all resources that depend on them. */
   readonly replace?: readonly string[];
-  /** The time limit of the run, in seconds. Only for the CLI. @default 1200 */
-  readonly longest?: number;
   /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
   /** A signal that ends the run at once when it is aborted, as SIGKILL would. */

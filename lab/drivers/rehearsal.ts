@@ -7,6 +7,7 @@ import execa from "execa";
 import type { Report } from "../rehearsal/cli";
 import {
   type Driver,
+  LONGEST_RUN,
   RunFailed,
   type RunOptions,
   type RunResult,
@@ -22,8 +23,6 @@ const NODE_ARGS = [
   path.join(__dirname, "quick-start.js"),
   "--conditions=digitalocean-swarm-source",
 ];
-/** The longest time that a run may take, in ms: 20 minutes, as with the Pulumi CLI. */
-const LONGEST_RUN = 20 * 60_000;
 
 /** Runs the program without the Pulumi CLI: see `rehearsal/README.md`. Each run has its own process. */
 export class RehearsalDriver implements Driver {
@@ -100,7 +99,7 @@ export class RehearsalDriver implements Driver {
       cwd: path.resolve(__dirname, "../.."),
       all: true,
       reject: false,
-      timeout: LONGEST_RUN,
+      timeout: LONGEST_RUN * 1000,
       maxBuffer: 1 << 28,
       stdin: "ignore",
       env: options.env,
