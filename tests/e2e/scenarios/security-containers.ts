@@ -150,7 +150,10 @@ async function encrypted(world: World): Promise<void> {
         to: `a container on ${to.name}`,
         what: "80/tcp inside the network",
         intended: "nothing gets through",
-        seen: answer.code === 0 ? "open" : "nothing gets through",
+        // Any other failure, such as a container that does not start, says nothing about the network.
+        seen: /wget: .*(timed out|No route)/.test(answer.stderr)
+          ? "nothing gets through"
+          : answer.stderr || "open",
       },
     ]);
   } finally {
