@@ -93,7 +93,7 @@ test("if the control endpoint leads to no manager, the next one is asked", async
 test.each<[string, Readonly<Record<string, string>>, string]>([
   ["the last backup", { "digitalocean-swarm.backup": "2026-12-18T09:00:00Z" }, "2026-12-01T09:00:00Z"],
   ["a later schedule", { "digitalocean-swarm.backup": "2026-12-01T09:00:00Z" }, "2026-12-18T09:00:00Z"],
-  ["the schedule, where there was no backup", {}, "2026-12-18T09:00:00Z"],
+  ["the schedule, if there was no backup", {}, "2026-12-18T09:00:00Z"],
 ])(
   "a manager reports when the second scheduled backup is due, counted from %s",
   async (_, Labels, schedule) => {

@@ -52,9 +52,9 @@ test.each([
 
 test.each([
   ["a rule for another port", "iptables -A INPUT -p tcp --dport 23771 -j DROP"],
-  ["packets that belong to nothing", "iptables -A INPUT -m conntrack --ctstate INVALID -j DROP"],
-  ["what the guard drops", `sh ${SCRIPTS}/boot/guard.sh 2377 4789`],
-  ["what Docker forwards", "iptables -P FORWARD DROP"],
+  ["a rule for invalid packets", "iptables -A INPUT -m conntrack --ctstate INVALID -j DROP"],
+  ["the guard's rules", `sh ${SCRIPTS}/boot/guard.sh 2377 4789`],
+  ["Docker's policy for forwarding", "iptables -P FORWARD DROP"],
   [
     "the lab's cloud firewall",
     "nft -f - <<<'table inet cloud_firewall { chain inbound { type filter hook prerouting priority -150; drop; }; }'",

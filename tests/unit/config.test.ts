@@ -198,15 +198,15 @@ describe("faults", () => {
   });
 
   test.each<[string, Record<string, unknown>, string, string]>([
-    ["keys for a list", { tags: {} }, "tags", "it takes a list"],
+    ["an object in place of a list", { tags: {} }, "tags", "it takes a list"],
     [
-      "a wrong kind deep down",
+      "a wrong type in a nested key",
       { workers: { web: { count: 1, nodes: { "0": { size: ["s-1"] } } } } },
       "workers.web.nodes.0.size",
       "has several values; it takes text",
     ],
     [
-      "a word that there is not",
+      "an unknown value",
       { securityUpdates: "weekly" },
       "securityUpdates",
       'is "weekly"; it takes one of `image`, `on`, `off`',
@@ -224,7 +224,7 @@ describe("faults", () => {
       "is 1.1, which may not be what was written: put it in quotes",
     ],
     [
-      "text for a truth value",
+      "text for a boolean",
       { swarm: { autolock: "maybe" } },
       "swarm.autolock",
       'is "maybe"; it takes `true` or `false`',

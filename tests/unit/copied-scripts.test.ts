@@ -41,7 +41,7 @@ test.each<[string, Partial<SwarmClusterArgs>, State, string[]]>([
   ["a new cluster", {}, {}, WORKERS],
   ["a cluster that was made with this edition", {}, { ...joined("0 "), ...copied(COPY) }, WORKERS],
   ["an upgrade", {}, { ...joined("0 "), ...copied(OTHER) }, []],
-  ["what follows an upgrade", {}, joined("0 "), []],
+  ["the `up` after an upgrade", {}, joined("0 "), []],
   ["a cluster of 6a7ebbe", {}, joined(), []],
   ["another `reconcile`", { swarm: { reconcile: "1" } }, joined("0 "), WORKERS],
   ["the same `reconcile` in another edition", { swarm: { reconcile: "1" } }, joined("0 1"), []],

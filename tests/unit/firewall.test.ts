@@ -170,8 +170,8 @@ describe("in a preview, if a rule names a resource that does not exist yet", () 
   const outbound = [{ ports: "443", addresses: [late] }];
   const inbound = [{ ports: late, loadBalancers: [late] }];
   const each: Record<string, Partial<FirewallOptions>> = {
-    "who comes in": { sshFrom: [late], dockerApiFrom: [late], publish: [late], inbound },
-    "what nodes may reach": { outbound },
+    "inbound rules": { sshFrom: [late], dockerApiFrom: [late], publish: [late], inbound },
+    "outbound rules": { outbound },
     both: { sshFrom: [late], dockerApiFrom: [late], publish: [late], inbound, outbound },
   };
 

@@ -9,10 +9,10 @@ const HOST = "bastion.example.com";
 export const ACCESS_CASES: Record<string, Case[]> = {
   "SSH's port": [
     ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; it takes a whole number from 1 to 65535"],
-    ["the Docker API's", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node"],
-    ["the members' gossip's", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
+    ["the Docker API's port", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node"],
+    ["the gossip port", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
     [
-      "the managers' own",
+      "the managers' port",
       { ssh: { port: 2222 }, swarm: { listenPort: 2222 } },
       "swarm.listenPort",
       "is 2222, which is in use on every node",
@@ -26,8 +26,8 @@ export const ACCESS_CASES: Record<string, Case[]> = {
   ],
   "SSH's user": [
     ["nobody", { ssh: { user: "" } }, "ssh.user", /^"" is not a user's name: lower case letters/],
-    ["one that is code", { ssh: { user: "me$(reboot)" } }, "ssh.user", /is not a user's name/],
-    ["one with capitals", { ssh: { user: "Admin" } }, "ssh.user", /is not a user's name/],
+    ["a name with a shell command", { ssh: { user: "me$(reboot)" } }, "ssh.user", /is not a user's name/],
+    ["a name with capitals", { ssh: { user: "Admin" } }, "ssh.user", /is not a user's name/],
   ],
   "a bastion": [
     ["without an address", { ssh: { proxy: { host: "" } } }, "ssh.proxy.host", /^"" is neither an address/],

@@ -5,7 +5,7 @@ import type { Case } from "./validate-cases";
 export const HOST_CASES: Record<string, Case[]> = {
   daemon: [
     [
-      "a driver that is no word",
+      "a driver with a blank",
       { daemon: { logDriver: "json file" } },
       "daemon.logDriver",
       /^"json file" is not a driver's name such as `json-file`/,
@@ -35,7 +35,7 @@ export const HOST_CASES: Record<string, Case[]> = {
       /^"127\.0\.0\.1" is not an address with a port/,
     ],
     [
-      "a label's key with a sign of equality",
+      "a label's key with an equals sign",
       { daemon: { labels: { "a=b": "c" } } },
       "daemon.labels",
       /^"a=b" is not a label's key/,
@@ -54,7 +54,7 @@ export const HOST_CASES: Record<string, Case[]> = {
     ],
     ["TLS", { daemon: { raw: { tlsverify: true } } }, "daemon.raw.tlsverify", /`firewall\.dockerApiFrom`$/],
     [
-      "what has an option of its own",
+      "a key that has an option of its own",
       { daemon: { raw: { "log-driver": "local" } } },
       "daemon.raw.log-driver",
       "has an option of its own: use `daemon.logDriver`",
@@ -100,9 +100,9 @@ export const HOST_CASES: Record<string, Case[]> = {
       /^is no YAML: .*DUPLICATE_KEY$/,
     ],
     ["a list", { cloudInit: "#cloud-config\n- ls\n" }, "cloudInit", /^is no cloud-config: it has no keys/],
-    ["commands that are no list", config("runcmd: ls"), "cloudInit.runcmd", "is no list"],
-    ["a command that is no text", config("runcmd: [{a: 1}]"), "cloudInit.runcmd[0]", /^is neither text nor/],
-    ["files that are no list", config("write_files: {path: /a}"), "cloudInit.write_files", "is no list"],
+    ["commands that are not a list", config("runcmd: ls"), "cloudInit.runcmd", "is no list"],
+    ["a command that is not text", config("runcmd: [{a: 1}]"), "cloudInit.runcmd[0]", /^is neither text nor/],
+    ["files that are not a list", config("write_files: {path: /a}"), "cloudInit.write_files", "is no list"],
     ["a file without a path", config("write_files: [x]"), "cloudInit.write_files", /without a `path`/],
     [
       "a file of the program",

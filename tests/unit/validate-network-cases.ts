@@ -15,7 +15,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       /^is empty: this program reaches the nodes by SSH/,
     ],
     [
-      "an address that there is not",
+      "an invalid address",
       firewall({ sshFrom: ["192.0.2.7/32", "192.0.2.800"] }),
       "firewall.sshFrom[1]",
       /^"192.0.2.800\/32" is not a CIDR range/,
@@ -39,7 +39,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       /^opens the Docker API/,
     ],
     [
-      "a port that is none",
+      "a word for a port",
       firewall({ publish: ["80", "http"] }),
       "firewall.publish[1]",
       /^"http" is not a port such as/,
@@ -81,7 +81,12 @@ export const NETWORK_CASES: Record<string, Case[]> = {
     ["too large", { vpc: { range: "10.0.0.0/15" } }, "vpc.range", "is a /15; DigitalOcean takes /16 to /28"],
     ["too small", { vpc: { range: "10.0.0.0/29" } }, "vpc.range", "is a /29; DigitalOcean takes /16 to /28"],
     ["a public one", { vpc: { range: "192.0.2.0/24" } }, "vpc.range", /is not private \(RFC 1918/],
-    ["half a private one", { vpc: { range: "172.32.0.0/16" } }, "vpc.range", /is not private/],
+    [
+      "a range just above the private ones",
+      { vpc: { range: "172.32.0.0/16" } },
+      "vpc.range",
+      /is not private/,
+    ],
     ["host bits", { vpc: { range: "10.0.0.1/20" } }, "vpc.range", /has host bits set/],
     [
       "one that is reserved",
@@ -110,7 +115,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       /^there is no unlock key without `autolock`/,
     ],
     [
-      "certificates for no time",
+      "certificates for 0 days",
       { swarm: { certificateDays: 0 } },
       "swarm.certificateDays",
       /^is 0; it takes a whole number from 1 to 3650/,
@@ -167,7 +172,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "is empty; leave it out for the default",
     ],
     [
-      "a pool that is none",
+      "a pool that is not a range",
       { swarm: { addressPools: ["ten"] } },
       "swarm.addressPools[0]",
       /^"ten" is not an IPv4 CIDR range/,

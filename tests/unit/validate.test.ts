@@ -54,7 +54,7 @@ test.each<[string, Partial<SwarmClusterArgs>]>([
     "the Docker API for the world when it is wanted",
     firewall({ dockerApiFrom: ["::/0"], allowWorldDockerApi: true }),
   ],
-  ["a pool of nothing", web({ count: 0 })],
+  ["a pool without nodes", web({ count: 0 })],
   ["the largest VPC", { vpc: { range: "192.168.0.0/16" } }],
   ["a time for `reconcile`", { swarm: { reconcile: "2026-11-25T06:38:00.5", generation: 3 } }],
   ["the longest `reconcile`", { swarm: { reconcile: "r".repeat(64) } }],

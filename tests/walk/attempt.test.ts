@@ -3,7 +3,7 @@ import { StepFailed } from "./walk";
 
 test.each([
   [
-    "what a script said, where one failed",
+    "the script's error, if a script failed",
     "rehearsal up failed:\nworker-reconcile: exited with status 1\nworker-1: error: is unknown to the swarm\n",
     '"up" failed: worker-1: error: is unknown to the swarm',
   ],

@@ -14,7 +14,7 @@ test("each worker takes the next item when it is done with one", async () => {
 });
 
 test.each<[string, () => Promise<boolean>, unknown]>([
-  ["says that it is enough", async () => Promise.resolve(false), undefined],
+  ["returns false", async () => Promise.resolve(false), undefined],
   ["throws", async () => Promise.reject(new Error("no lab")), new Error("no lab")],
 ])("no item is begun after one that %s, and what is begun comes to its end", async (_, end, thrown) => {
   const events: string[] = [];

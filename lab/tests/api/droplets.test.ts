@@ -65,7 +65,7 @@ describe("many at once", () => {
 
 test.each([
   ["an empty name", { name: "" }],
-  ["a name that is no host name", { name: "node_1" }],
+  ["an invalid hostname", { name: "node_1" }],
   ["a name that ends in a dash", { name: "node-" }],
   ["a name of 256 characters", { name: "a".repeat(256) }],
   ["no name", { name: undefined }],

@@ -97,7 +97,7 @@ test.each([
   ["a certificate without TLS", { forwarding_rules: [{ ...HTTP, certificate_id: "x" }] }],
   ["https without one", { forwarding_rules: [{ ...TLS, tls_passthrough: false }] }],
   ["another protocol to the droplet", { forwarding_rules: [{ ...HTTP, target_protocol: "tcp" }] }],
-  ["a redirection to nothing", { redirect_http_to_https: true }],
+  ["a redirection without a rule for HTTPS", { redirect_http_to_https: true }],
   ["a tag that does not exist", { tag: "nobody" }],
   ["a droplet that does not exist", { droplet_ids: [7] }],
   ["a path that could end the line", { health_check: { path: "/ \n  server x" } }],

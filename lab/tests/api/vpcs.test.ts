@@ -53,7 +53,7 @@ test.each([
   ["less than /28", { ip_range: "10.0.0.0/29" }],
   ["bits after the prefix", { ip_range: "10.0.0.1/24" }],
   ["no range at all", { ip_range: "ten" }],
-  ["a range that DigitalOcean keeps", { ip_range: "10.244.8.0/24" }],
+  ["a range that DigitalOcean reserves", { ip_range: "10.244.8.0/24" }],
   ["an overlap", { ip_range: "10.140.4.0/24" }],
   ["an unknown region", { region: "mars1" }],
   ["a bad name", { name: "a b" }],
