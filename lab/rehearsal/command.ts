@@ -22,7 +22,7 @@ interface Connection extends Omit<SshTarget, "user"> {
 /** Handles `command:remote:Command`. */
 export function command(tell: Tell): Handler {
   const perform = async (line: string | undefined, inputs: Props, name: string): Promise<Props> => {
-    if ("environment" in inputs) throw new Unsupported("gives a Command no environment");
+    if ("environment" in inputs) throw new Unsupported("cannot pass an environment to a Command");
     if (line === undefined) return { stdout: "", stderr: "" };
     return loggedIn(inputs, client => run(client, line, inputs, name, tell));
   };
