@@ -211,7 +211,8 @@ export function input(values: Inputs[ScriptName]): string {
 }
 
 /**
- * Returns the command line that runs a script on a host.
+ * Returns the command that runs a script on a host. It has three short lines: a preview shows three lines of a value, and 150
+ * characters of each.
  *
  * @param about - The node, pool or place that the script's messages begin with.
  * @param seconds - Time limit. The script is ended after so many seconds.
@@ -221,13 +222,13 @@ export function command(name: ScriptName, about: string, seconds: number, user =
   const run = interpreter === "bash" ? `bash ${name}.sh` : `python3 -ES ${name}.py`;
   // `timeout` must be root itself to end a program of root.
   const asRoot = user === "root" ? "" : "sudo -n ";
-  return `cd ${PLACE} && ${UNPACK} && ${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
+  return `cd ${PLACE} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
 }
 
 /**
- * Returns the command line that runs a script when a Command is deleted. An earlier `up` wrote this line into the state. The
- * host may have joined later and have only other editions of the scripts, so the line falls back to the newest one.
+ * Returns the command that runs a script when a Command is deleted. An earlier `up` wrote it into the state. The host may
+ * have joined later and have only other editions of the scripts, so the command falls back to the newest one.
  */
 export function commandAtDeletion(...args: Parameters<typeof command>): string {
-  return command(...args).replace(" && ", ` 2>/dev/null || cd "$(ls -td ${FOLDER}/*/ | head -n 1)" && `);
+  return command(...args).replace(" &&", ` 2>/dev/null || cd "$(ls -td ${FOLDER}/*/ | head -n 1)" &&`);
 }

@@ -173,7 +173,7 @@ test.each([
   const world = await sharedCluster();
   for (const node of ["manager-0", "manager-1", "manager-2"]) {
     const { name, inputs, secrets } = world.get(`demo-${node}-${script}`);
-    expect(inputs.update).toMatch(new RegExp(` timeout 600 bash ${script}\\.sh ${node}$`));
+    expect(inputs.update).toMatch(new RegExp(`\ntimeout 600 bash ${script}\\.sh ${node}$`));
     expect(sentTo(world, name)).toEqual({ WANTED: "off", CHANGE: "demo-managers-settings-id", ...more });
     expect(secrets.includes("stdin")).toBe(isHidden);
   }

@@ -114,7 +114,7 @@ test("a preview makes the same resources, has the same outputs, and shows the co
   expect(preview.outputs.sshUser).toMatchObject({ known: true, value: "root" });
   for (const key of SECRETS) expect([key, preview.outputs[key]?.secret]).toEqual([key, true]);
   expect(preview.world.get("swarm-web-1-join").inputs).toMatchObject({
-    create: expect.stringMatching(/ timeout 1200 bash join\.sh web-1$/) as string,
+    create: expect.stringMatching(/\ntimeout 1200 bash join\.sh web-1$/) as string,
     stdin: "<unknown>",
   });
 });

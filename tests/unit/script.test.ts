@@ -96,13 +96,21 @@ test("the scripts' default time limits are those that the program assumes", () =
 
 describe("a command line", () => {
   test("says what it runs, as root, and ends it in time", () => {
-    const start = `cd ${PLACE} && flock -w 60 . sh -c '[ ! -e scripts.tar ] || tar -xmf scripts.tar && rm -f scripts.tar'`;
+    const start = `cd ${PLACE} &&\nflock -w 60 . sh -c '[ ! -e scripts.tar ] || tar -xmf scripts.tar && rm -f scripts.tar'`;
     expect(PLACE).toMatch(/^swarm-steps\/[0-9a-f]{7}$/);
-    expect(command("join", "web-0", 90)).toBe(`${start} && timeout 90 bash join.sh web-0`);
+    expect(command("join", "web-0", 90)).toBe(`${start} &&\ntimeout 90 bash join.sh web-0`);
     expect(command("leave", "a;reboot", 90, "ops")).toBe(
-      `${start} && sudo -n timeout 90 python3 -ES leave.py 'a;reboot'`,
+      `${start} &&\nsudo -n timeout 90 python3 -ES leave.py 'a;reboot'`,
     );
   });
+
+  test.each([command, commandAtDeletion])(
+    "fits the three lines of 150 characters that a preview shows",
+    of => {
+      const lines = of("reconcile-pool", "w".repeat(63), 100_000, "ops").split("\n");
+      expect(lines.map(line => line.length <= 150)).toEqual([true, true, true]);
+    },
+  );
 
   test("unpacks a new copy, even if others start at the same time, and runs nothing of an incomplete copy", async () => {
     const host = new FakeHost().manager().node("control-node", { Role: "manager" });
@@ -166,9 +174,10 @@ test("no command line holds a secret or an address: they are shown when a Comman
     const lines = [inputs.create, inputs.update, inputs.delete].filter(line => line !== undefined);
     expect([name, lines.length <= 1]).toEqual([name, true]);
     for (const line of lines) {
-      const parts = /^cd .*&& timeout \d+ (?:bash|python3 -ES) ([a-z-]+)\.(?:sh|py) [a-z0-9-]+$/.exec(
-        (line as string).replace("'control endpoint'", "control"),
-      );
+      const parts =
+        /^cd .*\nflock .*\ntimeout \d+ (?:bash|python3 -ES) ([a-z-]+)\.(?:sh|py) [a-z0-9-]+$/.exec(
+          (line as string).replace("'control endpoint'", "control"),
+        );
       expect([name, line, parts?.[1]]).toEqual([name, line, expect.any(String)]);
       ran.add(parts?.[1] ?? "");
     }

@@ -35,7 +35,7 @@ test("hosts behind a bastion are reached through it, with the given port and use
       port: 2222,
       proxy: { host: "192.0.2.1", port: 22, user: "jump", privateKey: "KEY" },
     });
-  expect(world.get("rack-a-join").inputs.create).toMatch(/ && sudo -n timeout /);
+  expect(world.get("rack-a-join").inputs.create).toMatch(/\nsudo -n timeout /);
 });
 
 test.each([
@@ -47,7 +47,7 @@ test.each([
   [
     "a misspelt argument, together with other faults",
     { optoins: {}, ssh: { privateKey: "KEY", port: 0 } },
-    /2 faults[^]* optoins: is no argument; did you mean options\?/,
+    /2 faults[^]* optoins: is not an argument; did you mean options\?/,
   ],
   ["a misspelt option", { options: { autolok: true } }, / options\.autolok: .* did you mean autolock\?/],
   [
