@@ -113,9 +113,14 @@ export class SwarmContext {
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     this.software = changeOf(args.rollout, first, this);
     this.cleanups = new Map(args.nodes.map(node => [node, cleanupOf(node, args, this.lastOf, parent)]));
-    this.copies = new Map(args.nodes.map(node => [node, this.copyTo(node)]));
-    const ofManagers = this.managers.map(node => this.copies.get(node) ?? []);
-    this.copiesOfManagers = pulumi.all(ofManagers).apply(all => all.flat());
+    const ofManagers = new Map(this.managers.map(node => [node, this.copyTo(node)]));
+    this.copiesOfManagers = pulumi.all([...ofManagers.values()]).apply(all => all.flat());
+    // Pulumi takes a few steps at a time, in the order in which they come. So the workers' copies wait for the first manager's:
+    // then they run beside the bootstrap, and not before it.
+    const isFirstCopied = pulumi.output(ofManagers.get(first)).apply(([copy] = []) => copy?.urn);
+    this.copies = new Map(
+      args.nodes.map(node => [node, ofManagers.get(node) ?? isFirstCopied.apply(() => this.copyTo(node))]),
+    );
   }
 
   /** Creates a Command. It does nothing, and opens no connection, before the moment that `at` names. */
