@@ -142,7 +142,7 @@ function objectsIn(value: unknown): Values[] {
   return [own, ...Object.values(own).flatMap(objectsIn)];
 }
 
-/** Returns whether an object has a text under each of these keys. An empty text does not count: it is no address and no key. */
+/** Returns whether an object has a text under each of these keys. An empty text does not count: it is neither an address nor a key. */
 function has(object: object, ...keys: readonly string[]): boolean {
   return keys.every(key => isText((object as Values)[key]));
 }

@@ -1,6 +1,6 @@
 /**
  * Finds droplets that have the cluster's tag and are not in the stack's state. A `pulumi up` that is killed while DigitalOcean
- * creates a droplet leaves one. It costs money and is no node.
+ * creates a droplet leaves one. It costs money and is not a node.
  */
 import type { Api } from "./api";
 import { CommandFailed } from "./process";
@@ -15,7 +15,7 @@ export interface Orphan {
 }
 
 /**
- * @param resources - All resources of the state. A droplet that is still to be deleted is no orphan.
+ * @param resources - All resources of the state. A droplet that is still to be deleted is not an orphan.
  * @throws CommandFailed if the state has no cluster.
  */
 export async function findOrphans(api: Api, resources: readonly StateResource[]): Promise<Orphan[]> {

@@ -81,7 +81,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const { subject, region, software, swarm: swarmSettings } = settings;
     warnOfSameNames(this);
     for (const path of settings.ignored)
-      void pulumi.log.warn(`${path} is no argument, and nothing reads it`, this);
+      void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, this);
     pulumi.output(args.firewall.sshFrom).apply(ranges => {
       if (ranges.some(isWorld))
         void pulumi.log.warn("firewall.sshFrom opens SSH to the world; your own address is enough", this);

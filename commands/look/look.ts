@@ -94,7 +94,7 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
   if (!engine?.Swarm) throw new Error("its Docker engine does not answer");
   const { LocalNodeState: state, ControlAvailable, Cluster } = engine.Swarm;
   if (state === "locked") throw new Error("it is locked");
-  if (!ControlAvailable) throw new Error(`it is no manager of a swarm (state: ${state})`);
+  if (!ControlAvailable) throw new Error(`it is not a manager of a swarm (state: ${state})`);
   const list = (name: string): readonly unknown[] => {
     const answer = json(told, name) as readonly unknown[] | { readonly message: string } | undefined;
     if (answer && !("message" in answer)) return answer;

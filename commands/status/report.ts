@@ -165,7 +165,7 @@ function headOf({ nodes, raft, backup, snapshots }: StatusReport, now: Date): st
 
 function quorum({ voters, reachable, mayFail }: Raft): string {
   const margin =
-    mayFail < 0 ? "that is no majority" : mayFail === 0 ? "none may fail" : `${mayFail} may fail`;
+    mayFail < 0 ? "that is not a majority" : mayFail === 0 ? "none may fail" : `${mayFail} may fail`;
   return reachable === voters && voters === 1
     ? "A single manager, which must not fail."
     : `${reachable} of ${voters} managers reach each other, ${margin}.`;

@@ -64,7 +64,7 @@ class Reading {
       const meant = absent.find(one => isNearly(key, one));
       if (meant === undefined) this.ignore(below(path, key), Object.keys(table));
       else {
-        this.reader.fault(below(path, key), `is no argument; did you mean ${meant}?`);
+        this.reader.fault(below(path, key), `is not an argument; did you mean ${meant}?`);
         misspelt.add(meant);
       }
       return [];

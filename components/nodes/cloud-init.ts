@@ -128,7 +128,7 @@ function parseConfig(text: string, report: Report): Extra {
   }
   if (document.contents === null) return none;
   if (!isMap(document.contents)) {
-    report("is no cloud-config: it has no keys such as `write_files` or `runcmd`");
+    report("is not a cloud-config: it has no keys such as `write_files` or `runcmd`");
     return none;
   }
   const { runcmd, ...config } = document.toJS() as Record<string, unknown>;
@@ -147,7 +147,7 @@ function parseConfig(text: string, report: Report): Extra {
 function listOf(config: Readonly<Record<string, unknown>>, key: string, report: Report): readonly unknown[] {
   const value = config[key] ?? [];
   if (Array.isArray(value)) return value as unknown[];
-  report("is no list", `.${key}`);
+  report("is not a list", `.${key}`);
   return [];
 }
 

@@ -76,7 +76,7 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
     here = look_at_engine().get("Swarm", {})
     is_itself = here.get("NodeID") == node_id
     if is_itself and not here.get("ControlAvailable"):
-        say(node, "is no manager any more, and its host goes")
+        say(node, "is no longer a manager, and its host is being removed")
         return None
     if is_itself and noted_generation() > generation:
         say(node, "its place in the swarm was taken by this host, which began with a backup")

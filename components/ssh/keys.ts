@@ -20,7 +20,7 @@ const FINGERPRINT = /^([0-9a-f]{2}:){15}[0-9a-f]{2}$/i;
 const TYPES = ["rsa", "ecdsa", "ed25519"];
 const PRIVATE_FORMS = "an RSA, ECDSA or Ed25519 key in OpenSSH's or PEM form";
 const LISTED = "`doctl compute ssh-key list` shows them";
-const NO_PAIR_OF_ACCOUNT = "is another key than `privateKey`: the two are no pair";
+const NO_PAIR_OF_ACCOUNT = "is another key than `privateKey`: the two are not a pair";
 const fromFile = (path: string) =>
   `give the key itself: \`pulumi config set --secret --path ${path} < FILE\``;
 
@@ -45,7 +45,7 @@ export function keyFaults({ publicKey, privateKey, existingKey }: KnownKeys): Fa
   if (secret && open && !isPair(secret, open))
     faults.push({
       path: "ssh.publicKey",
-      reason: "is not the public key of `privateKey`: the two are no pair",
+      reason: "is not the public key of `privateKey`: the two are not a pair",
     });
   if (existingKey === undefined) return faults;
   if (!isFingerprint(existingKey) && !/^\d+$/.test(String(existingKey)))
@@ -85,7 +85,7 @@ export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
 export function unknownToAccount({ existingKey, privateKey = "" }: KnownKeys, publicKey?: string): Fault[] {
   const path = "ssh.existingKey";
   if (publicKey === undefined)
-    return [{ path, reason: `${String(existingKey)} is no key of the account: ${LISTED}` }];
+    return [{ path, reason: `${String(existingKey)} is not a key of the account: ${LISTED}` }];
   const [open, secret] = [readPublic(publicKey), readPrivate(privateKey)];
   const fits = typeof open !== "string" && typeof secret !== "string" && isPair(secret, open);
   return fits ? [] : [{ path, reason: NO_PAIR_OF_ACCOUNT }];
@@ -113,8 +113,8 @@ function readPrivate(text: string, path = "ssh.privateKey"): Sshpk.PrivateKey | 
   // The provider finds this header only at the start of a line.
   if (!/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/m.test(text))
     return text.includes("-----BEGIN") || text.trim().includes("\n")
-      ? `is no private key, or its lines were changed: it takes ${PRIVATE_FORMS}; ${fromFile(path)}`
-      : `is no key, but perhaps the path of one: ${fromFile(path)}`;
+      ? `is not a private key, or its lines were changed: it takes ${PRIVATE_FORMS}; ${fromFile(path)}`
+      : `is not a key, but perhaps the path of one: ${fromFile(path)}`;
   try {
     const key = sshpk().parsePrivateKey(text, "auto");
     return TYPES.includes(key.type) ? key : `is of type ${key.type.toUpperCase()}: it takes ${PRIVATE_FORMS}`;
@@ -130,7 +130,7 @@ function readPublic(text: string): Sshpk.Key | string {
   if (text.includes("PRIVATE KEY")) return "is a private key, where the public one belongs";
   const form = "it takes one line such as `ssh-ed25519 AAAA... comment`";
   if (!/^(ssh|ecdsa)-\S+ +\S+/.test(text.trim()) || text.trim().includes("\n"))
-    return `is no public key in OpenSSH's form: ${form}`;
+    return `is not a public key in OpenSSH's form: ${form}`;
   try {
     const key = sshpk().parseKey(text.trim(), "ssh");
     return TYPES.includes(key.type)

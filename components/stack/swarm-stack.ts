@@ -47,7 +47,8 @@ export class SwarmStack extends pulumi.ComponentResource {
     reader.faults.push(...deadAgent());
     reader.raise();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
-    for (const path of ignored) void pulumi.log.warn(`${path} is no argument, and nothing reads it`, this);
+    for (const path of ignored)
+      void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, this);
 
     const context: StackContext = {
       name,

@@ -54,7 +54,7 @@ test("a schedule that systemd does not accept is refused, and the error names th
   const here = host().write("fail-systemd-analyze", "");
   const { code, stderr } = await run(here);
   expect(code).toBe(1);
-  expect(stderr).toMatch(/error: backup.schedule: "daily" is no time that systemd knows/);
+  expect(stderr).toMatch(/error: backup.schedule: "daily" is not a time that systemd knows/);
   expect(existsSync(here.path(SETTINGS))).toBe(false);
 });
 

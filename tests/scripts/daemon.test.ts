@@ -40,7 +40,7 @@ test("an empty file gets the defaults", async () => {
 
 test.each([
   ["{", /daemon\.json, which the image has, is not what an engine takes: /],
-  ["[]", /it is no object/],
+  ["[]", /it is not an object/],
   ['{"live-restore": true}', /says "live-restore", with which no engine of a swarm starts: take it out/],
 ])("%s is refused, and left as it is", async (there, reason) => {
   const { exitCode, stdout, stderr, target } = await merge({ labels: [] }, there);

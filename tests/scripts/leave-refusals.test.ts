@@ -18,7 +18,7 @@ describe("refusals", () => {
     expect(await host.run("leave", VARIABLES)).toEqual({
       code: 0,
       stdout: "",
-      stderr: "web-0: is no manager any more, and its host goes\n",
+      stderr: "web-0: is no longer a manager, and its host is being removed\n",
     });
   });
 

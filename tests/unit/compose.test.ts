@@ -50,7 +50,7 @@ test.each([
 });
 
 test.each([
-  ["enviroment: {}", "enviroment: is no key that a swarm knows; did you mean environment?"],
+  ["enviroment: {}", "enviroment: is not a key that a swarm knows; did you mean environment?"],
   ["ports: ['127.0.0.1:5432:5432']", "ports[0].host_ip: a swarm publishes a port on all addresses"],
   ["ports: ['1-3:80']", "ports[0]: takes ports such as"],
   ["volumes: ['./src:/app']", "volumes[0]: is a path of this machine"],

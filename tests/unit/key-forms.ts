@@ -59,18 +59,18 @@ export const UNUSABLE: Readonly<Record<string, readonly [text: string, reason: R
   ],
   "a path": [
     "/home/me/.ssh/id_ed25519",
-    /^is no key, but perhaps the path of one: give the key itself: `pulumi/,
+    /^is not a key, but perhaps the path of one: give the key itself: `pulumi/,
   ],
-  "a path with a tilde": ["~/.ssh/id_ed25519\n", /^is no key, but perhaps the path of one/],
+  "a path with a tilde": ["~/.ssh/id_ed25519\n", /^is not a key, but perhaps the path of one/],
   nothing: [" \n", /^is empty/],
   "half of it": [ED25519.privateKey.slice(0, 200), /^cannot be read: it is damaged/],
   "its lines joined": [ED25519.privateKey.replaceAll("\n", " "), /^cannot be read|its lines were changed/],
   "its lines indented": [
     ED25519.privateKey.replaceAll(/^/gm, "  "),
-    /^is no private key, or its lines were changed/,
+    /^is not a private key, or its lines were changed/,
   ],
   "a certificate": [
     "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n",
-    /^is no private key, or its lines were changed/,
+    /^is not a private key, or its lines were changed/,
   ],
 };

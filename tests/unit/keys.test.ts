@@ -30,17 +30,17 @@ describe("public keys", () => {
   });
 
   test.each<[string, string, RegExp]>([
-    ["of another pair", OTHER.publicKey, /^is not the public key of `privateKey`: the two are no pair/],
+    ["of another pair", OTHER.publicKey, /^is not the public key of `privateKey`: the two are not a pair/],
     ["of another type", ECDSA.publicKey, /^is not the public key of `privateKey`/],
     ["that is the private one", privateKey, /^is a private key, where the public one belongs/],
-    ["that is a path", "~/.ssh/id_ed25519.pub", /^is no public key in OpenSSH's form/],
+    ["that is a path", "~/.ssh/id_ed25519.pub", /^is not a public key in OpenSSH's form/],
     ["that is damaged", publicKey.slice(0, 40), /^cannot be read: it takes one line such as/],
-    ["with options of authorized_keys", `no-pty ${publicKey}`, /^is no public key in OpenSSH's form/],
-    ["of two lines", `${publicKey}${OTHER.publicKey}`, /^is no public key in OpenSSH's form/],
+    ["with options of authorized_keys", `no-pty ${publicKey}`, /^is not a public key in OpenSSH's form/],
+    ["of two lines", `${publicKey}${OTHER.publicKey}`, /^is not a public key in OpenSSH's form/],
     [
       "in PEM",
       "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----",
-      /^is no public key in OpenSSH's/,
+      /^is not a public key in OpenSSH's/,
     ],
   ])("one %s is a fault", (_, key, reason) => {
     expect(keyFaults({ publicKey: key, privateKey })).toEqual([
@@ -58,7 +58,7 @@ describe("an existing key", () => {
     ["laptop", /^is neither the id of a key of the account, such as 512190, nor its fingerprint/],
     ["SHA256:abc", /^is neither the id/],
     [-1, /^is neither the id/],
-    [OTHER.fingerprint, /^is another key than `privateKey`: the two are no pair/],
+    [OTHER.fingerprint, /^is another key than `privateKey`: the two are not a pair/],
   ])("%j is a fault", (existingKey, reason) => {
     expect(keyFaults({ existingKey, privateKey })).toEqual([
       { path: "ssh.existingKey", reason: expect.stringMatching(reason) as string },
@@ -94,7 +94,9 @@ describe("a key of the account", () => {
     const keys = { existingKey: 512190, privateKey };
     const reasons = (publicKey?: string) => unknownToAccount(keys, publicKey).map(({ reason }) => reason);
     expect(reasons(publicKey)).toEqual([]);
-    expect(reasons()).toEqual(["512190 is no key of the account: `doctl compute ssh-key list` shows them"]);
-    expect(reasons(OTHER.publicKey)).toEqual(["is another key than `privateKey`: the two are no pair"]);
+    expect(reasons()).toEqual([
+      "512190 is not a key of the account: `doctl compute ssh-key list` shows them",
+    ]);
+    expect(reasons(OTHER.publicKey)).toEqual(["is another key than `privateKey`: the two are not a pair"]);
   });
 });

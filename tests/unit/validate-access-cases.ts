@@ -43,7 +43,7 @@ export const ACCESS_CASES: Record<string, Case[]> = {
       "with the path of a key",
       { ssh: { proxy: { host: HOST, privateKey: "~/.ssh/id" } } },
       "ssh.proxy.privateKey",
-      /^is no key, but perhaps the path of one: .*--path ssh\.proxy\.privateKey < FILE`$/,
+      /^is not a key, but perhaps the path of one: .*--path ssh\.proxy\.privateKey < FILE`$/,
     ],
     [
       "with a public key for a private one",

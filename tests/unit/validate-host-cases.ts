@@ -99,10 +99,15 @@ export const HOST_CASES: Record<string, Case[]> = {
       "cloudInit",
       /^is no YAML: .*DUPLICATE_KEY$/,
     ],
-    ["a list", { cloudInit: "#cloud-config\n- ls\n" }, "cloudInit", /^is no cloud-config: it has no keys/],
-    ["commands that are not a list", config("runcmd: ls"), "cloudInit.runcmd", "is no list"],
+    ["a list", { cloudInit: "#cloud-config\n- ls\n" }, "cloudInit", /^is not a cloud-config: it has no keys/],
+    ["commands that are not a list", config("runcmd: ls"), "cloudInit.runcmd", "is not a list"],
     ["a command that is not text", config("runcmd: [{a: 1}]"), "cloudInit.runcmd[0]", /^is neither text nor/],
-    ["files that are not a list", config("write_files: {path: /a}"), "cloudInit.write_files", "is no list"],
+    [
+      "files that are not a list",
+      config("write_files: {path: /a}"),
+      "cloudInit.write_files",
+      "is not a list",
+    ],
     ["a file without a path", config("write_files: [x]"), "cloudInit.write_files", /without a `path`/],
     [
       "a file of the program",

@@ -97,7 +97,10 @@ test("no resource puts its name in front of the faults", () => {
 
 /** Returns the cluster's arguments with other keys, as a program without types may give them. */
 const withKeys = (keys: object) => ({ ...CLUSTER, ...keys });
-const slip = (path: string, meant: string) => ({ path, reason: `is no argument; did you mean ${meant}?` });
+const slip = (path: string, meant: string) => ({
+  path,
+  reason: `is not an argument; did you mean ${meant}?`,
+});
 
 test("each argument is recognised despite a missing, added, wrong or swapped letter, or another way to join its words", () => {
   for (const key of Object.keys(SHAPE).filter(word => word.length > 3)) {

@@ -37,7 +37,7 @@ def read(file: str):
     except ValueError as error:
         sys.exit(f"{file}, which the image has, is not what an engine takes: {error}")
     if there is not None and not isinstance(there, dict):
-        sys.exit(f"{file}, which the image has, is not what an engine takes: it is no object")
+        sys.exit(f"{file}, which the image has, is not what an engine takes: it is not an object")
     return there
 
 

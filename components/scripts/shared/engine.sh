@@ -24,7 +24,7 @@ add_docker_repository() {
   remove_docker_repositories
   patiently install_requirements
   install -d -m 0755 /etc/apt/keyrings
-  # The key takes the same way as the packages. The proxy's address may have a password, so it is no argument.
+  # The key takes the same way as the packages. The proxy's address may have a password, so it is not an argument.
   proxy=$(apt-config dump --format '%v%n' "Acquire::${DOCKER_MIRROR%%:*}::Proxy" | sed -n '1{/^http/p}')
   ALL_PROXY=$proxy patiently curl --fail --silent --show-error --location --connect-timeout 20 --max-time 60 \
     "$DOCKER_MIRROR/linux/$ID/gpg" -o "$key"

@@ -71,7 +71,7 @@ def closed_ports(name: str, address: str, ports: list[int], question: str) -> li
 
 def answers_udp(address: str, port: int, question: str) -> bool:
     """Returns whether port-responder.sh answers on the host. If nobody has the port, the host's kernel also
-    refuses the question. That is no answer, as a firewall may do the same."""
+    refuses the question. That does not count, as a firewall may do the same."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asking:
         asking.settimeout(1)
         try:

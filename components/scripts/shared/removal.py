@@ -6,7 +6,7 @@ from shared.swarm import change_node, find_node, is_manager, look_at_node, node_
 
 
 def demote(who: str, node_id: str) -> None:
-    """Demotes a node. Returns when it is no manager any more."""
+    """Demotes a node. Returns when it is no longer a manager."""
     try:
         change_node(who, node_id, lambda spec: {**spec, "Role": "worker"})
     except EngineError as error:

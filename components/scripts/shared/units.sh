@@ -13,7 +13,7 @@ enable_unit() {
 
 # require_schedule ARGUMENT SCHEDULE
 require_schedule() {
-  systemd-analyze calendar "$2" >/dev/null 2>&1 || fail "$1: \"$2\" is no time that systemd knows; see 'man systemd.time'"
+  systemd-analyze calendar "$2" >/dev/null 2>&1 || fail "$1: \"$2\" is not a time that systemd knows; see 'man systemd.time'"
 }
 
 # start_timer NAME SCRIPT SCHEDULE INPUT [LINE]: runs the Python script with its input. LINE is added to the service.

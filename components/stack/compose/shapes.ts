@@ -99,7 +99,7 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
     if (value === null || value === undefined || key.startsWith("x-")) return undefined;
     const meant = Object.keys(table).find(known => isNearly(key, known));
     const unknown = refused(
-      `is no key that a swarm knows; ${meant ? `did you mean ${meant}?` : "remove it"}`,
+      `is not a key that a swarm knows; ${meant ? `did you mean ${meant}?` : "remove it"}`,
     );
     return (table[key] ?? unknown)(value, at, complain);
   }, what) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;

@@ -68,7 +68,7 @@ const powerOff: Operation = ({ machines }, droplet) => {
   return () => machines.powerOff(droplet);
 };
 
-/** Shuts a droplet down. At DigitalOcean it is no error if the droplet is already off. */
+/** Shuts a droplet down. At DigitalOcean it is not an error if the droplet is already off. */
 const shutdown: Operation =
   ({ machines }, droplet) =>
   async () => {

@@ -44,7 +44,7 @@ export function tagRoutes(app: App, context: Context): void {
   };
 
   app.post("/v2/tags", { schema: { body: Type.Object({ name: Type.String() }) } }, (request, reply) => {
-    // The provider creates a tag each time that it tags a droplet, so it is no error if the tag exists.
+    // The provider creates a tag each time that it tags a droplet, so it is not an error if the tag exists.
     const tag = ensureTag(store, request.body.name);
     return reply.code(201).send({ tag: tagShape(context, tag) });
   });

@@ -33,12 +33,12 @@ export const ACCESS: readonly Scenario[] = [
       const again = await world.upFails({ ...SMALL, ssh: { publicKey, privateKey } });
       assert.match(again, /SSH Key is already in use on your account/);
       const unknown = await world.upFails({ ...SMALL, ssh: { existingKey: 1, privateKey } });
-      assert.match(unknown, /ssh\.existingKey: 1 is no key of the account/);
+      assert.match(unknown, /ssh\.existingKey: 1 is not a key of the account/);
       const other = await world.upFails({
         ...SMALL,
         ssh: { existingKey: key.id, privateKey: pair().privateKey },
       });
-      assert.match(other, /ssh\.existingKey: is another key than `privateKey`: the two are no pair/);
+      assert.match(other, /ssh\.existingKey: is another key than `privateKey`: the two are not a pair/);
       assert.deepEqual(await world.lab.droplets(), []);
 
       const config = { ...SMALL, ssh: { existingKey: key.id, privateKey } };

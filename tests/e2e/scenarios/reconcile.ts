@@ -10,7 +10,7 @@ import { faulty } from "./faulty";
 const GROWN = { managers: managers(3), workers: workers(3) };
 const reconciled = (value: string) => ({ ...GROWN, swarm: { reconcile: value } });
 
-/** Demotes a manager, and waits until it is no manager any more. */
+/** Demotes a manager, and waits until it is no longer a manager. */
 async function demoted(world: World, name: string): Promise<void> {
   const by = world.node(name === "manager-0" ? "manager-1" : "manager-0");
   const { nodeId } = world.node(name);
