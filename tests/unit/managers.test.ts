@@ -73,7 +73,7 @@ describe("the Docker API", () => {
     for (const name of NAMES) {
       const { create, update, delete: remove, triggers } = world.get(name).inputs;
       expect(create).toContain(
-        ` timeout 600 bash docker-api.sh ${name.slice("demo-".length, -"-docker-api".length)}`,
+        `\ntimeout 600 bash docker-api.sh ${name.slice("demo-".length, -"-docker-api".length)}`,
       );
       // Without an `update` of its own a Command that has changed runs its `create` again.
       expect([name, update, remove]).toEqual([name, undefined, undefined]);
