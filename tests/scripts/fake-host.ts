@@ -15,6 +15,7 @@ import * as path from "node:path";
 
 import { PLACE } from "../../components/swarm/copied-scripts";
 import { type BOUNDS, command, input, type Inputs, type ScriptName } from "../../components/swarm/script";
+import { SCRIPTS } from "../../components/swarm/script-archive";
 import { nodeOf, type NodeState } from "./engine-objects";
 import { FakeEngine } from "./fake-engine";
 import { gossip, routesText } from "./machine";
@@ -23,8 +24,8 @@ import { gossip, routesText } from "./machine";
 const TOOLS =
   "awk base64 bash cat chmod cp cut date dirname env flock grep gzip head install ln ls mkdir mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq";
 
-/** The scripts, as they are copied to hosts. */
-export const SCRIPTS = path.join(__dirname, "../../components/scripts");
+export { SCRIPTS };
+
 /**
  * The clock that Bash reads before a script. Time passes only when the script sleeps, one second for each sleep. So the number
  * of tries within a time limit does not depend on the machine.

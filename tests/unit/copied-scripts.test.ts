@@ -73,6 +73,12 @@ test("another edition is copied to managers again, beside the earlier one", asyn
   expect(ignoreChanges).not.toContain("source");
 });
 
+test("workers get their copies after the first manager, so that the bootstrap does not queue behind them", async () => {
+  const world = await makeCluster({}, { slow: ["demo-manager-0-scripts"] });
+  const { finished } = world.get("demo-manager-0-scripts");
+  for (const node of WORKERS) expect(finished).toBeLessThan(world.get(`demo-${node}-scripts`).started);
+});
+
 const BASTION = { ssh: { proxy: { host: "192.0.2.9" } } };
 const CHANGED = {
   ...joined("0 "),
