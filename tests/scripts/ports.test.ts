@@ -34,7 +34,8 @@ describe("a UDP port of a new node", () => {
   });
 
   asRoot("answers only its own cluster", () => {
-    // The IDs of two swarms have the same length, so the kernel's filter lets both through.
+    expect(check("another-cluster", "47890").stdout).toBe("closed\n");
+    // This ID is as long as the responder's own, so it passes the kernel's filter.
     expect(check("one-cluster", "47890").stdout).toBe("closed\n");
   });
 });

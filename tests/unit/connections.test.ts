@@ -15,7 +15,7 @@ describe("connections", () => {
       expect(way.proxy).toEqual({ ...PROXY, perDialTimeout, dialErrorLimit });
       expect(one.secrets).toContain("connection");
       const lines = ["create", "update", "delete"].flatMap(when => one.inputs[when] ?? []);
-      for (const line of lines) expect(line).toMatch(/\nsudo -n timeout \d+ /);
+      for (const line of lines) expect(line).toMatch(/ &&\nsudo -n timeout \d+ /);
     }
     const { cluster } = world;
     expect(await valueOf(cluster.dockerHost)).toBe("ssh://ops@198.51.100.1:2222");
@@ -27,13 +27,13 @@ describe("connections", () => {
     const late = <T>(value: T) => pulumi.output(Promise.resolve(value));
     const world = await makeCluster({ ssh: { user: late("ops"), proxy: { host: late("192.0.2.1") } } });
     expect(world.get("demo-web-0-join").inputs).toMatchObject({
-      create: expect.stringMatching(/\nsudo -n timeout 1200 bash join\.sh web-0$/) as string,
+      create: expect.stringMatching(/ &&\nsudo -n timeout 1200 bash join\.sh web-0$/) as string,
       connection: {
         user: "ops",
         proxy: { host: "192.0.2.1", port: 22, user: "root", privateKey: "PRIVATE-demo-ssh\n" },
       },
     });
-    expect(world.get("demo-web-0-leave").inputs.delete).toMatch(/\nsudo -n timeout /);
+    expect(world.get("demo-web-0-leave").inputs.delete).toMatch(/ &&\nsudo -n timeout /);
     expect(String(world.get("demo-web-0").inputs.userData)).toContain('"name":"ops"');
   });
 

@@ -175,7 +175,7 @@ test("no command line holds a secret or an address: they are shown when a Comman
     expect([name, lines.length <= 1]).toEqual([name, true]);
     for (const line of lines) {
       const parts =
-        /^cd .*\nflock .*\ntimeout \d+ (?:bash|python3 -ES) ([a-z-]+)\.(?:sh|py) [a-z0-9-]+$/.exec(
+        /^cd .*&&\nflock .*&&\ntimeout \d+ (?:bash|python3 -ES) ([a-z-]+)\.(?:sh|py) [a-z0-9-]+$/.exec(
           (line as string).replace("'control endpoint'", "control"),
         );
       expect([name, line, parts?.[1]]).toEqual([name, line, expect.any(String)]);

@@ -35,7 +35,7 @@ test("hosts behind a bastion are reached through it, with the given port and use
       port: 2222,
       proxy: { host: "192.0.2.1", port: 22, user: "jump", privateKey: "KEY" },
     });
-  expect(world.get("rack-a-join").inputs.create).toMatch(/\nsudo -n timeout /);
+  expect(world.get("rack-a-join").inputs.create).toMatch(/ &&\nsudo -n timeout /);
 });
 
 test.each([
