@@ -49,6 +49,7 @@ export const NEEDS = {
   /** Needed to run the project's tests. */
   tests: [
     { command: "shellcheck", package: "shellcheck", why: "checks the shell scripts" },
+    { command: "/usr/share/doc/python3-venv", package: "python3-venv", why: "installs ruff and mypy" },
     { command: "ssh-keygen", package: "openssh-client", why: "makes keys for the droplets" },
     { command: "iptables", package: "iptables", why: "makes host firewalls for the tests" },
     { command: "nft", package: "nftables", why: "makes host firewalls for the tests" },

@@ -27,12 +27,3 @@ test.each(files)("%s has no long line", file => {
   const lines = readFileSync(path.join(SCRIPTS, file), "utf8").split("\n");
   expect(lines.filter(line => line.length > 110)).toEqual([]);
 });
-
-const pyflakes = spawnSync("python3", ["-m", "pyflakes", "--version"]).status === 0;
-(pyflakes ? test : test.skip)("pyflakes finds nothing", () => {
-  const { status, stdout } = spawnSync("python3", ["-m", "pyflakes", ...files], {
-    cwd: SCRIPTS,
-    encoding: "utf8",
-  });
-  expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
-});

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Checks the Python files for `npm run check`. With --format, it formats them. It installs its tools below node_modules.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+HERE=tools/python
+TOOLS=$PWD/node_modules/.cache/python-tools
+
+if ! cmp --silent $HERE/requirements.txt "$TOOLS/requirements.txt"; then
+  python3 -m venv --clear "$TOOLS"
+  "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --requirement $HERE/requirements.txt
+  cp $HERE/requirements.txt "$TOOLS"
+fi
+PATH=$TOOLS/bin:$PATH
+export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts
+
+files() { git ls-files --cached --others --exclude-standard "$1"; }
+checked() { files "$1" | { grep --invert-match --line-regexp --fixed-strings --file $HERE/unchecked.txt || true; }; }
+
+if [[ ${1-} == --format ]]; then
+  checked '*.py' | xargs -r ruff check --quiet --config $HERE/ruff.toml --select I --fix
+  checked '*.py' | xargs -r ruff format --quiet --config $HERE/ruff.toml
+  exit
+fi
+files 'components/*.py' | xargs pyflakes
+checked '*.py' | xargs -r ruff check --quiet --config $HERE/ruff.toml
+checked '*.py' | xargs -r ruff format --quiet --config $HERE/ruff.toml --diff
+checked 'components/*.py' |
+  xargs -r mypy --strict --python-version 3.9 --explicit-package-bases --follow-imports silent --no-error-summary
