@@ -69,9 +69,10 @@ export function sentBefore(
     return `${key.toLowerCase()}=${JSON.stringify(word)}`;
   });
   const nodes = values.ROSTER.map(({ name, labels, availability }) => [name, labels, availability]);
+  const call = sent.slice(sent.lastIndexOf("\nrun(main"));
   const isSame =
     (!noted?.triggers || isDeepStrictEqual(noted.triggers.slice(2), nodes)) &&
-    words.every(word => sent.includes(word));
+    words.every(word => call.includes(`, ${word}, `) || call.includes(`, ${word})\n`));
   return isSame ? sent : undefined;
 }
 
