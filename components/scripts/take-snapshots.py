@@ -5,6 +5,7 @@ In: cluster: the swarm's ID. endpoint, token: of DigitalOcean's API. keep: how m
     stay. volumes: their ids by name.
 """
 
+import calendar
 import json
 import re
 import sys
@@ -19,6 +20,9 @@ from shared.swarm import change_node, labels_of, list_nodes, require_manager_of
 
 # On each manager: when all volumes last got a snapshot.
 SNAPSHOTS_LABEL = "digitalocean-swarm.snapshots"
+# https://docs.digitalocean.com/products/snapshots/details/limits/
+MOST_SNAPSHOTS, LEAST_GAP_SECONDS = 25, 600
+TOO_SOON = "DigitalOcean takes one snapshot of a volume in 10 minutes, and the last one is younger"
 
 
 class Api(NamedTuple):
@@ -27,16 +31,19 @@ class Api(NamedTuple):
 
     def ask(self, method: str, path: str, body: Optional[Json] = None) -> Json:
         content = json.dumps(body).encode() if body else None
-        headers = {"Content-Type": "application/json"} if body else {}
+        # Cloudflare refuses Python's own User-Agent.
+        headers = {"User-Agent": "digitalocean-swarm"}
+        if body:
+            headers["Content-Type"] = "application/json"
         request = urllib.request.Request(f"{self.endpoint}/v2/{path}", content, headers, method=method)
         request.add_unredirected_header("Authorization", f"Bearer {self.token}")
         try:
             with urllib.request.urlopen(request, timeout=120) as answer:
                 return dict(json.loads(answer.read() or "{}"))
         except urllib.error.HTTPError as error:
-            raise OSError(
-                f"{method} {path}: {error.code} {error.read(300).decode(errors='replace')}"
-            ) from None
+            said = f"{method} {path}: {error.code} {error.read(300).decode(errors='replace')}"
+            advice = "; check volumeSnapshots.token and its scopes" if error.code in (401, 403) else ""
+            raise OSError(said if "limit" in said else said + advice) from None
 
 
 def main(node: str, cluster: str, endpoint: str, token: str, keep: int, volumes: dict[str, str]) -> None:
@@ -48,16 +55,14 @@ def main(node: str, cluster: str, endpoint: str, token: str, keep: int, volumes:
     faults = []
     for name, volume in volumes.items():
         try:
-            earlier = own_snapshots(api, name, volume)
+            listed = api.ask("GET", f"volumes/{volume}/snapshots?per_page=200")["snapshots"] or []
             if not is_check:
-                renew(api, name, volume, earlier[keep - 1 :])
+                renew(api, name, volume, listed, keep)
                 say(node, f"took a snapshot of {name}")
         except OSError as error:
             faults.append(f"{name} ({error})")
     if faults:
-        fail(
-            node, f"cannot keep snapshots of {', '.join(faults)}. Check volumeSnapshots.token and its scopes"
-        )
+        fail(node, f"cannot keep snapshots of {', '.join(faults)}")
     if not is_check:
         label = {SNAPSHOTS_LABEL: time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
         for one in managers():
@@ -74,19 +79,29 @@ def is_leader(node: str, cluster: str) -> bool:
     return any(one["ID"] == own and one["ManagerStatus"].get("Leader") for one in managers())
 
 
-def own_snapshots(api: Api, name: str, volume: str) -> list[Json]:
-    """Returns the snapshots that this script took of a volume, the newest first."""
-    listed = api.ask("GET", f"volumes/{volume}/snapshots?per_page=200")["snapshots"] or []
+def renew(api: Api, name: str, volume: str, listed: list[Json], keep: int) -> None:
+    """Takes a snapshot, and then deletes the oldest ones that this script took. If the volume has no room for
+    another one, the oldest goes first, unless it is the last."""
     own = [one for one in listed if re.fullmatch(rf"{re.escape(name)}-scheduled-[\d-]{{15}}", one["name"])]
-    return sorted(own, key=lambda one: str(one["name"]), reverse=True)
-
-
-def renew(api: Api, name: str, volume: str, surplus: list[Json]) -> None:
-    """Takes a snapshot. Only if that has succeeded, it deletes the surplus ones."""
+    own.sort(key=lambda one: str(one["name"]), reverse=True)
+    if len(listed) >= MOST_SNAPSHOTS:
+        if len(own) < 2:
+            raise OSError(f"a volume has at most {MOST_SNAPSHOTS} snapshots; delete some that you took")
+        if is_recent(listed):
+            raise OSError(TOO_SOON)
+        api.ask("DELETE", f"volumes/snapshots/{own.pop()['id']}")
     moment = time.strftime("%Y%m%d-%H%M%S", time.gmtime())
-    api.ask("POST", f"volumes/{volume}/snapshots", {"name": f"{name}-scheduled-{moment}"})
-    for one in surplus:
-        api.ask("DELETE", f"snapshots/{one['id']}")
+    try:
+        api.ask("POST", f"volumes/{volume}/snapshots", {"name": f"{name}-scheduled-{moment}"})
+    except OSError as error:
+        raise OSError(f"{error}; {TOO_SOON}" if is_recent(listed) else error) from None
+    for one in own[keep - 1 :]:
+        api.ask("DELETE", f"volumes/snapshots/{one['id']}")
+
+
+def is_recent(snapshots: list[Json]) -> bool:
+    taken = [calendar.timegm(time.strptime(one["created_at"][:19], "%Y-%m-%dT%H:%M:%S")) for one in snapshots]
+    return time.time() - max(taken, default=0) < LEAST_GAP_SECONDS
 
 
 run_step(main)

@@ -31,6 +31,8 @@ export interface BehaviourSettings {
    * @default false
    */
   readonly reuseAddresses: boolean;
+  /** The least time between two snapshots of a volume, in milliseconds. @default 600000 */
+  readonly snapshotGapMs: number;
 }
 
 const USUAL: BehaviourSettings = {
@@ -41,6 +43,7 @@ const USUAL: BehaviourSettings = {
   membersMs: 3000,
   dropletLimit: 25,
   reuseAddresses: false,
+  snapshotGapMs: 600_000,
 };
 
 /** The current behaviour of a lab. */

@@ -53,7 +53,7 @@ export interface VolumeSnapshotOptions {
   readonly token: pulumi.Input<string>;
   /** When to take them: a time in the format of systemd's `OnCalendar`, by the managers' clocks. @default "daily" */
   readonly schedule?: pulumi.Input<string>;
-  /** How many snapshots of each volume stay, 1 to 24. Those that you took yourself do not count, and always stay. @default 7 */
+  /** How many snapshots of each volume stay, 1 to 24. Those that you took yourself always stay, and count toward the limit of 25. @default 7 */
   readonly keep?: number;
   /** Address at which the managers reach DigitalOcean's API. They send the token there. @default "https://api.digitalocean.com" */
   readonly apiEndpoint?: pulumi.Input<string>;

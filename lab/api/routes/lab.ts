@@ -39,6 +39,7 @@ const BehaviourBody = Type.Partial(
     membersMs: Milliseconds,
     dropletLimit: Type.Integer({ minimum: 0 }),
     reuseAddresses: Type.Boolean(),
+    snapshotGapMs: Milliseconds,
   }),
   { additionalProperties: false },
 );

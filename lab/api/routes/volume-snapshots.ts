@@ -15,7 +15,7 @@ import { VolumeParams as params } from "./volumes";
 const MOST_PER_VOLUME = 25;
 
 /** Serves snapshots of volumes: create, list, get, delete. */
-export function volumeSnapshotRoutes(app: App, { store, hosts }: Context): void {
+export function volumeSnapshotRoutes(app: App, { store, hosts, behaviour }: Context): void {
   const of = (id: string): VolumeSnapshotRecord[] =>
     store.volumeSnapshots.all().filter(({ volumeId }) => volumeId === id);
   const find = (id: string): VolumeSnapshotRecord => existing(store.volumeSnapshots.get(id));
@@ -27,6 +27,10 @@ export function volumeSnapshotRoutes(app: App, { store, hosts }: Context): void 
     if (of(volumeId).some(other => other.name === name)) throw new ApiError(409, "snapshot already exists");
     if (of(volumeId).length >= MOST_PER_VOLUME)
       throw new ApiError(403, "volume/snapshot capacity limit exceeded");
+    if (
+      of(volumeId).some(({ createdAt }) => Date.now() - Date.parse(createdAt) < behaviour.now.snapshotGapMs)
+    )
+      throw new ApiError(429, "a snapshot of this volume was taken a moment ago");
     const snapshot = {
       id: randomUUID(),
       name,
@@ -52,12 +56,13 @@ export function volumeSnapshotRoutes(app: App, { store, hosts }: Context): void 
     snapshot: shape(find(request.params.id)),
   }));
 
-  app.delete("/v2/snapshots/:id", { schema: { params } }, async (request, reply) => {
-    await hosts.removeVolume(find(request.params.id).id);
-    store.volumeSnapshots.delete(request.params.id);
-    store.changed();
-    return reply.code(204).send();
-  });
+  for (const path of ["/v2/snapshots/:id", "/v2/volumes/snapshots/:id"])
+    app.delete(path, { schema: { params } }, async (request, reply) => {
+      await hosts.removeVolume(find(request.params.id).id);
+      store.volumeSnapshots.delete(request.params.id);
+      store.changed();
+      return reply.code(204).send();
+    });
 }
 
 function shape({ id, name, volumeId, region, size, createdAt }: VolumeSnapshotRecord): Shape {

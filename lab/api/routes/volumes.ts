@@ -69,7 +69,8 @@ async function create(context: Context, body: Static<typeof CreateBody>): Promis
     size: body.size_gigabytes,
     filesystem,
     label: body.filesystem_label ?? "",
-    ...(snapshot ? { filesystem: snapshot.filesystem, label: snapshot.label } : {}),
+    // A copy has the size of its snapshot, whatever is asked for.
+    ...(snapshot ? { size: snapshot.size, filesystem: snapshot.filesystem, label: snapshot.label } : {}),
   };
   checkVolume(wanted);
   checkRoom(context, wanted);

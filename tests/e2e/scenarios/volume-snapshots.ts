@@ -41,8 +41,19 @@ export const VOLUME_SNAPSHOTS: readonly Scenario[] = [
           await world.upFails(cluster({ data: other }, "r2")),
           /data\.\w+ would replace a volume that exists/,
         );
-      const all = { data, yesterday: { snapshot }, old: { existing: volume.id } };
-      await world.up(cluster(all, "r2"));
+      const all = {
+        data,
+        yesterday: { snapshot },
+        old: { existing: volume.id },
+        larger: { snapshot, size: 3 },
+      };
+      assert.match(
+        (await world.up(cluster(all, "r2"))).log,
+        /larger has the 1 GiB of its snapshot. Run `pulumi up` again/,
+      );
+      assert.doesNotMatch((await world.up(cluster(all, "r2"))).log, /GiB of its snapshot/);
+      const sizes = (await ask<{ volumes: { size_gigabytes: number }[] }>(world, "GET", "volumes")).volumes;
+      assert.equal(Math.max(...sizes.map(one => one.size_gigabytes)), 3);
       assert.equal(await onDb("cat /mnt/{data,yesterday,old}/note"), "today\nyesterday\nyesterday");
       await ask(world, "DELETE", `snapshots/${snapshot}`);
       await world.unchanged(cluster(all, "r2"));
@@ -66,6 +77,9 @@ async function saves(world: World, volume: string, apiEndpoint: string): Promise
   const refuse = (method: string) =>
     world.lab.setFault({ method, path: "/snapshots", status: 403, times: 1000 });
   await ask(world, "POST", path, { name: "by-hand" });
+  // The token lacks the scope for all snapshots of the account.
+  const refuseOthers = () =>
+    world.lab.setFault({ method: "DELETE", path: "^/v2/snapshots/", status: 403, times: 1000 });
   const config = {
     ...cluster({ data }),
     volumeSnapshots: { token: TOKEN, schedule: "*:*:0/5", keep: 2, apiEndpoint },
@@ -74,7 +88,15 @@ async function saves(world: World, volume: string, apiEndpoint: string): Promise
   const refused = await world.upFails(config);
   assert.match(refused, /manager-0: error: cannot keep snapshots of swarm-db-0-data-.*403/);
   await world.lab.clearFaults();
+  await refuseOthers();
   const { log } = await world.up(config);
+  await world.eventually(60, "a snapshot to be refused as too soon", async () =>
+    assert.match(
+      await world.onControl(`journalctl --unit ${UNIT}`),
+      /429.*one snapshot of a volume in 10 minutes/,
+    ),
+  );
+  await world.lab.behave({ snapshotGapMs: 0 });
   const seen = new Set<string>();
   await world.eventually(120, "a third snapshot on schedule", async () => {
     for (const { id } of await list()) seen.add(id);
