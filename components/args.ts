@@ -87,6 +87,15 @@ export interface SwarmClusterArgs {
   readonly backup?: BackupOptions;
   /** Snapshots of all `volumes` on a schedule. @default none */
   readonly volumeSnapshots?: VolumeSnapshotOptions;
+  /**
+   * Names of data that may be lost: Docker volumes (`shop_rows`), paths on nodes (`/srv/files`) and block volumes
+   * (`db-0-data`). `pulumi up` refuses an edit that would lose any other data, and its error has the name. A name deletes
+   * nothing by itself. Take it out afterwards, as it also covers the next data of that name. @default []
+   *
+   * @example
+   * deleteData: ["shop_rows", "db-0-data"]
+   */
+  readonly deleteData?: string[];
   /** Removal of old images from the nodes. @default after 14 days */
   readonly imageCleanup?: ImageCleanupOptions;
   /**

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
-import { checkTrigger, integer, Reader, type Report } from "./common/reader";
+import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
 import { type NetworkSettings, resolveNetwork } from "./network/resolve";
 import type { WantedNode } from "./nodes/node";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
@@ -32,6 +32,8 @@ export interface ClusterSettings {
   readonly region: pulumi.Input<string>;
   /** The nodes of all pools, the managers first. */
   readonly nodes: readonly WantedNode[];
+  /** The ids in `existing` of all pools, also of those without nodes. */
+  readonly existingVolumes: readonly pulumi.Input<string>[];
   readonly network: NetworkSettings;
   readonly swarm: SwarmSettings;
   readonly ssh: SshSettings;
@@ -101,6 +103,9 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     ignored,
     region,
     nodes,
+    existingVolumes: Object.values(args.workers ?? {})
+      .flatMap(({ volumes = {} }) => Object.values(volumes))
+      .flatMap(({ existing }) => (existing === undefined ? [] : [map(existing, id => id.toLowerCase())])),
     network,
     swarm,
     backup,

@@ -1,5 +1,5 @@
 /**
- * The format of the stack's state that this program leaves: 1 in 6a7ebbe, 2 in 05cfbd2. Raise it with a change that an
+ * The format of the stack's state that this program leaves: 1 in 6a7ebbe, 2 in 05cfbd2, 3 in 730d06d. Raise it with a change that an
  * older version of the program would undo or damage.
  */
 import * as pulumi from "@pulumi/pulumi";
@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "./common/faults";
 import { lastStackOutputs } from "./common/last-state";
 
-export const STATE_FORMAT = 3;
+export const STATE_FORMAT = 4;
 
 /**
  * Refuses a stack that a newer version of this program has changed, before anything is registered.

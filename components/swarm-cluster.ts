@@ -6,10 +6,13 @@ import { Network } from "./network/network";
 import { vpcOf } from "./network/vpc";
 import { warningOf } from "./nodes/daemon";
 import { warnOfSameNames } from "./nodes/droplet-names";
+import { lostDroplets } from "./nodes/lost-droplets";
+import { checkVolumes, handOver } from "./nodes/lost-volumes";
 import type { NodeOutput, SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
 import type { HostSoftware } from "./nodes/user-data";
+import { hasLastingVolumes } from "./nodes/volumes";
 import { outputsOf } from "./outputs";
 import { resolve } from "./resolve";
 import { type AccessOutput, CLUSTERS_BY_ACCESS } from "./ssh/access";
@@ -107,6 +110,15 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const sshKeys = pulumi
       .all([ssh.fingerprint, args.ssh?.additionalKeys ?? []])
       .apply(([own, others]) => [own, ...others.map(String)]);
+    const { deleteData = [] } = args;
+    const checked = checkVolumes({
+      cluster: name,
+      nodes: settings.nodes,
+      existing: settings.existingVolumes,
+      deleteData,
+    });
+    let permit: (value: unknown) => void = () => undefined;
+    const permitted = new Promise(resolve => (permit = resolve));
     const pool = ([key, ofPool]: [string, HostSoftware]) =>
       new NodePool(
         `${name}-${key}`,
@@ -121,10 +133,13 @@ export class SwarmCluster extends pulumi.ComponentResource {
           ports: swarmSettings.ports,
           user: settings.ssh.user,
           firewall: network.firewall,
+          checked,
+          permitted,
         },
         child,
       );
     const [managers, ...workers] = Object.entries(software).map(pool) as [NodePool, ...NodePool[]];
+    handOver(checked, managers);
     if (settings.project !== undefined)
       assignToProject(name, settings.project, [managers, ...workers], child);
     // `resolve` refuses a cluster without managers.
@@ -144,6 +159,13 @@ export class SwarmCluster extends pulumi.ComponentResource {
         snapshots: settings.snapshots && {
           ...settings.snapshots,
           volumes: workers.flatMap(({ volumes }) => volumes),
+        },
+        deleteData,
+        data: {
+          unmatched: checked.unmatched,
+          findLost: ids => lostDroplets(ids, child),
+          withLastingVolumes: settings.nodes.filter(hasLastingVolumes).map(node => node.name),
+          onPermitted: ({ urn }) => void urn.apply(permit),
         },
         imageCleanup: settings.imageCleanup,
         settings: swarmSettings,
@@ -171,7 +193,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.access = pulumi.secret({
       // A preview knows URNs and the reserved IP, so it shows no change of a stack when nodes come and go.
       host: pulumi
-        .all(swarm.settled.map(({ urn }) => urn))
+        .all([...swarm.settled, swarm.recorded].map(({ urn }) => urn))
         .apply(() => pulumi.output(swarm.context.controlAddress)),
       port: this.sshPort,
       user: this.sshUser,
@@ -179,7 +201,12 @@ export class SwarmCluster extends pulumi.ComponentResource {
       hostKey: this.sshHostKey,
       ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
     });
-    CLUSTERS_BY_ACCESS.set(this.access, this);
+    CLUSTERS_BY_ACCESS.set(this.access, {
+      resource: this,
+      privateKey: ssh.privateKey,
+      ports: swarmSettings.ports,
+      generation: swarmSettings.generation,
+    });
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;

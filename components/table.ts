@@ -68,6 +68,7 @@ export const CLUSTER = {
   ssh: SSH,
   swarm: SWARM.options,
   backup: SWARM.backup,
+  deleteData: SWARM.deleteData,
   volumeSnapshots: keys({
     token: needed(text, "see docs/backups.md"),
     ...all(text, "schedule", "apiEndpoint"),

@@ -6,6 +6,13 @@ const PAUSE_MS = 100;
 
 type Values = Readonly<Record<string, unknown>>;
 
+/** A resource of the last state. */
+export interface LastResource<Outputs> {
+  readonly urn: string;
+  readonly name: string;
+  readonly outputs: Outputs;
+}
+
 /** Returns the outputs of the stack; none if there was no `up` yet. */
 export async function lastStackOutputs(): Promise<Values> {
   return ask("readStackOutputs", "name");
@@ -16,14 +23,43 @@ export async function lastOutputs(type: string, name: string): Promise<Values | 
   return (await lastResources())(type, name);
 }
 
-/** Returns a {@link lastOutputs} for many resources that asks the engine only once, as its answer is as large as the state. */
+/** Returns a {@link lastOutputs} for many resources. */
 export async function lastResources(): Promise<(type: string, name: string) => Values | undefined> {
-  const resources = Object.entries(await ask("readStackResourceOutputs", "stackName"));
-  return (type, name) => {
-    const found = resources.find(([urn]) => urn.endsWith(`$${type}::${name}`));
-    return (found?.[1] as { readonly outputs: Values } | undefined)?.outputs;
+  const all = await resources();
+  // The type may begin with those of the resource's parents.
+  return (type, name) =>
+    all.get(ownType(type))?.find(one => one.name === name && one.urn.endsWith(`$${type}::${name}`))?.outputs;
+}
+
+/** Returns all resources of a type. Those that were replaced and are still to be deleted are not among them. */
+export async function lastOfType<Outputs>(type: string): Promise<readonly LastResource<Outputs>[]> {
+  return ((await resources()).get(type) ?? []) as LastResource<Outputs>[];
+}
+
+/** Returns a function that makes a value once in each run of a program. One process may see several runs, as in tests. */
+export function ofThisRun<Value>(make: () => Value): () => Value {
+  const made = new WeakMap<object, Value>();
+  return () => {
+    const run = pulumi.runtime.getMonitor() ?? made;
+    if (!made.has(run)) made.set(run, make());
+    return made.get(run) as Value;
   };
 }
+
+/** The resources by type. They are read once and early: the answer is as large as the state, which the running `up` rewrites. */
+const resources = ofThisRun(async () => {
+  const byType = new Map<string, LastResource<Values>[]>();
+  for (const [urn, resource] of Object.entries(await ask("readStackResourceOutputs", "stackName"))) {
+    const [, , types = "", ...name] = urn.split("::");
+    const type = ownType(types);
+    const { outputs = {} } = resource as { readonly outputs?: Values };
+    if (!byType.has(type)) byType.set(type, []);
+    byType.get(type)?.push({ urn, name: name.join("::"), outputs });
+  }
+  return byType;
+});
+
+const ownType = (types: string): string => types.slice(types.lastIndexOf("$") + 1);
 
 async function ask(what: string, key: string): Promise<Values> {
   const stack = pulumi.getStack();

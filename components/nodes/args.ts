@@ -119,6 +119,17 @@ export interface VolumeOptions {
    * to no other droplet. It is never formatted or deleted. A change takes effect with the next `revision`. @default none
    */
   readonly existing?: pulumi.Input<string>;
+  /**
+   * Whether the node keeps Docker's volumes on this one, in its folder `docker-volumes`. The named volumes of a compose file
+   * then outlive the node, and are in the snapshots. One volume of a pool can have it. A change takes effect with the next
+   * `revision`. @default false
+   */
+  readonly docker?: boolean;
+  /**
+   * The name that the volume has had so far. With it, a renamed volume keeps its data. Its folder in `/mnt` gets the new name
+   * with the next `revision`. @default none
+   */
+  readonly formerName?: string;
 }
 
 /** A pool of workers. */
@@ -129,8 +140,8 @@ export interface WorkerPoolOptions extends PoolOptions {
    * leaves and its droplet is shut down before the new droplet is created. If some nodes of the pool must keep running,
    * replace the nodes one after the other, by the `revision` of each in `nodes`.
    *
-   * Volumes belong to a node number. If you scale that node away, or rename the volume or the pool, the volume is deleted
-   * with its data. On running nodes a new volume takes effect with the next `revision`. But if a pool has a `revision` and
+   * Volumes belong to a node number. An edit that would delete one, such as a lower `count`, is refused unless
+   * `deleteData` names the volume. On running nodes a new volume takes effect with the next `revision`. But if a pool has a `revision` and
    * no `volumes`, adding them replaces all its nodes at once. To remove a volume, change `revision` in the same edit; `{}`
    * removes all volumes. @default none
    */
@@ -145,6 +156,11 @@ export interface WorkerPoolOptions extends PoolOptions {
    * has joined. A change is applied in place. If you turn it off or scale the node away, the address is lost. @default false
    */
   readonly reservedIps?: boolean;
+  /**
+   * The name that the pool has had so far. With it, a renamed pool keeps its droplets, volumes and addresses, and its nodes get
+   * their new names in place. You may remove it after the `pulumi up`. @default none
+   */
+  readonly formerName?: string;
 }
 
 /** The pool of managers. */

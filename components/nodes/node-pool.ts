@@ -2,10 +2,11 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
+import { lastOutputs } from "../common/last-state";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SwarmPorts } from "../network/ports";
 import { KEPT, warnOfIgnoredEdits } from "./ignored-edits";
-import type { SwarmNode, WantedNode } from "./node";
+import { DROPLET_TYPE, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
 import { type Disk, makeVolumes } from "./volumes";
@@ -30,6 +31,10 @@ export interface NodePoolArgs {
   readonly user: pulumi.Input<string>;
   /** The firewall. It is created before the droplets and deleted after them, so that none is ever without it. */
   readonly firewall: pulumi.Resource;
+  /** Fails if an edit would lose a block volume. Until then a pool with volumes creates nothing. */
+  readonly checked: pulumi.Output<unknown>;
+  /** Is fulfilled when the swarm knows `deleteData`. Until then no droplet with volumes is replaced, as its node leaves first. */
+  readonly permitted: Promise<unknown>;
 }
 
 /** The droplets of one pool, and the SSH host key that they share. */
@@ -49,7 +54,16 @@ export class NodePool extends pulumi.ComponentResource {
 
   public constructor(name: string, args: NodePoolArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
-    const key = new tls.PrivateKey(`${name}-host-key`, { algorithm: "ED25519" }, { parent: this });
+    const { volumes: wanted, formerPool } = args.nodes[0] ?? {};
+    // Each child has its own alias. It would inherit none if a refused `up` has left this component in the state.
+    const formerly = (end: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${end}` }] : []);
+    const child = { parent: this, ...(wanted ? { dependsOn: args.checked.apply(() => []) } : {}) };
+    const key = new tls.PrivateKey(
+      `${name}-host-key`,
+      { algorithm: "ED25519" },
+      { ...child, aliases: formerly("host-key") },
+    );
+    const dockerVolumes = Object.keys(wanted ?? {}).find(one => wanted?.[one]?.docker);
     this.hostKey = key.publicKeyOpenssh;
     const dataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
@@ -57,22 +71,33 @@ export class NodePool extends pulumi.ComponentResource {
         pulumi
           .all([key.privateKeyOpenssh, key.publicKeyOpenssh, pulumi.output(args.software), args.user, mounts])
           .apply(([hostPrivateKey, hostPublicKey, software, user, volumes]) =>
-            userData({ ...software, ports: args.ports, user, hostPrivateKey, hostPublicKey, volumes }),
+            userData({
+              ...software,
+              ports: args.ports,
+              user,
+              hostPrivateKey,
+              hostPublicKey,
+              volumes,
+              dockerVolumes,
+            }),
           ),
       );
     };
     const common = dataWith([]);
     const droplets = args.nodes.map(node => {
-      const disks = makeVolumes(node, args, { parent: this });
+      const disks = makeVolumes(node, args, child);
       const volumes = disks.map(({ volume }) => volume);
       const droplet = this.droplet(node, args, disks.length > 0 ? dataWith(disks) : common, volumes);
       const address = node.hasReservedIp
-        ? reserveAddress(`${name}-${node.index}`, args.region, droplet, this)
+        ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
+            parent: this,
+            aliases: formerly(String(node.index)),
+          })
         : undefined;
       return { node, disks, volumes, droplet, address };
     });
-    this.nodes = droplets.map(({ node, droplet, address }) =>
-      withAddress(this.onDroplet(node, droplet), address),
+    this.nodes = droplets.map(({ node, droplet, disks, address }) =>
+      withAddress(this.onDroplet(node, droplet, disks), address),
     );
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
@@ -84,15 +109,16 @@ export class NodePool extends pulumi.ComponentResource {
     this.registerOutputs({ hostKey: this.hostKey });
   }
 
-  private onDroplet(node: WantedNode, droplet: digitalocean.Droplet): SwarmNode {
-    const { name, role, pool, labels, availability, volumes } = node;
+  private onDroplet(node: WantedNode, droplet: digitalocean.Droplet, disks: readonly Disk[]): SwarmNode {
+    const { name, formerName, role, pool, labels, availability, volumes } = node;
     return {
       name,
       role,
       pool,
       labels,
       availability,
-      ...(volumes ? { leavesFirst: true } : {}),
+      ...(formerName ? { formerName } : {}),
+      ...(volumes ? { leavesFirst: true, lastingPaths: foldersOf(node, droplet, disks) } : {}),
       hostKey: this.hostKey,
       identity: droplet.id,
       host: droplet.id.apply(dropletId =>
@@ -142,7 +168,8 @@ export class NodePool extends pulumi.ComponentResource {
       },
       {
         parent: this,
-        dependsOn: [args.firewall],
+        dependsOn: hasVolumes ? mayLeave(node, args) : [args.firewall],
+        aliases: node.formerName ? [{ name: `${args.cluster}-${node.formerName}` }] : [],
         ignoreChanges: IGNORED,
         customTimeouts: SLOW_DELETES,
         // If the revision is part of the name, a change of it makes another droplet anyway.
@@ -153,4 +180,30 @@ export class NodePool extends pulumi.ComponentResource {
     warnOfIgnoredEdits(node, droplet, volumes);
     return droplet;
   }
+}
+
+/** Returns what a droplet with volumes depends on, once its node may be asked to leave. A new node need not wait. */
+async function mayLeave(
+  { name, formerName = name }: WantedNode,
+  args: NodePoolArgs,
+): Promise<pulumi.Resource[]> {
+  const last = await Promise.all(
+    [name, formerName].map(one => lastOutputs(DROPLET_TYPE, `${args.cluster}-${one}`)),
+  );
+  if (last.some(Boolean)) await args.permitted;
+  return [args.firewall];
+}
+
+/** Returns the folders of the volumes that a droplet has. A renamed volume keeps its folder until the droplet is replaced. */
+function foldersOf(
+  { volumes = {} }: WantedNode,
+  droplet: digitalocean.Droplet,
+  disks: readonly Disk[],
+): pulumi.Output<string[]> {
+  return pulumi.all([droplet.volumeIds, disks.map(({ volume }) => volume.id)]).apply(([attached, ids]) =>
+    disks
+      .filter((_, i) => attached.includes(ids[i] ?? ""))
+      .flatMap(({ name }) => [name, volumes[name]?.formerName ?? []].flat())
+      .map(name => `/mnt/${name}`),
+  );
 }

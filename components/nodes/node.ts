@@ -3,6 +3,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Availability, NodeOptions, VolumeOptions } from "./args";
 import type { DROPLET } from "./table";
 
+/** Pulumi's type of a droplet. */
+export const DROPLET_TYPE = "digitalocean:index/droplet:Droplet";
+
 /** Role of a node in the swarm. */
 export type Role = "manager" | "worker";
 
@@ -26,6 +29,8 @@ export interface NodeSpec {
   readonly availability: pulumi.Input<Availability>;
   /** Whether the node leaves before its replacement joins, as a node with volumes must. @default false */
   readonly leavesFirst?: boolean;
+  /** The name that the node has had so far. With it, a renamed node stays in the swarm. @default none */
+  readonly formerName?: string;
 }
 
 /** Name and addresses of a host. */
@@ -72,6 +77,11 @@ export interface SwarmNode extends NodeSpec {
   readonly host: pulumi.Output<HostFacts>;
   /** OpenSSH public key (ed25519) that the host is verified by. Without it, any host key is accepted. */
   readonly hostKey?: pulumi.Input<string>;
+  /**
+   * Folders whose content the node's next host gets. Data in them does not keep the node from leaving.
+   * @default ["/mnt"] with `leavesFirst`, else none
+   */
+  readonly lastingPaths?: pulumi.Input<string[]>;
 }
 
 /** Volumes by name. */
@@ -87,6 +97,8 @@ export interface WantedNode extends NodeSpec {
   readonly index: number;
   /** Settings that are passed to its droplet unchanged. A truth value that is left out is false. */
   readonly droplet: DropletSettings;
+  /** The former name of its pool. @default none */
+  readonly formerPool?: string;
   /** Its volumes by name. @default none */
   readonly volumes?: Volumes;
   /** Whether its number has a reserved IP. @default false */

@@ -19,12 +19,12 @@ export function reserveAddress(
   name: string,
   region: pulumi.Input<string>,
   droplet: digitalocean.Droplet,
-  parent: pulumi.Resource,
+  opts: Pick<pulumi.CustomResourceOptions, "parent" | "aliases">,
 ): ReservedAddress {
   const { ipAddress } = new digitalocean.ReservedIp(
     name,
     { region },
-    { parent, ignoreChanges: ["dropletId", "region"] },
+    { ...opts, ignoreChanges: ["dropletId", "region"] },
   );
   return {
     ip: ipAddress,
@@ -33,7 +33,7 @@ export function reserveAddress(
         name,
         { ipAddress, dropletId: droplet.id.apply(Number) },
         // An assignment ends with the next one or with its address. Deleting it fails if the droplet is gone.
-        { parent, dependsOn: [...after], retainOnDelete: true },
+        { ...opts, dependsOn: [...after], retainOnDelete: true },
       );
     },
   };

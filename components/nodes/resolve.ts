@@ -11,7 +11,7 @@ import {
 } from "./args";
 import type { DropletSettings, Role, WantedNode } from "./node";
 import { DROPLET } from "./table";
-import { checkLengths, resolveVolumes } from "./volumes";
+import { checkFormerName, checkLengths, resolveVolumes } from "./volumes";
 
 /** Name of the managers' pool. */
 export const MANAGERS = "manager";
@@ -54,6 +54,7 @@ export function resolveNodes(
     );
     if (other !== undefined)
       reader.fault(path, `its nodes would be taken for those of the pool "${other}"; choose another name`);
+    checkFormerName(reader, path, pool, args.workers ?? {}, [MANAGERS]);
     const workers = resolvePool(reader, path, pool, "worker", poolArgs);
     checkHostnames(reader, path, cluster, workers);
     checkLengths(reader, `${path}.volumes`, cluster, workers.at(-1));
@@ -113,10 +114,13 @@ export function resolvePool(
   const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);
   return numbers.map(index => {
     const { droplet, labels, availability, revision = common.revision } = own.get(index) ?? {};
+    // With volumes, the name has no revision: a droplet with a new name would be created while the volumes are still
+    // attached to the old one.
+    const nameIn = (one: string) =>
+      [one, index, ...(revision === undefined || volumes ? [] : [revision])].join("-");
     return {
-      // With volumes, the name has no revision: a droplet with a new name would be created while the volumes are still
-      // attached to the old one.
-      name: [pool, index, ...(revision === undefined || volumes ? [] : [revision])].join("-"),
+      name: nameIn(pool),
+      ...(args.formerName ? { formerName: nameIn(args.formerName), formerPool: args.formerName } : {}),
       role,
       pool,
       index,

@@ -57,9 +57,15 @@ export const POOL = {
   skip: now(list(now(number))),
   nodes: names(keys(NODE)),
 } satisfies Keys<PoolOptions>;
-const VOLUME = { size: number, ...all(text, "snapshot", "existing") } satisfies Keys<VolumeOptions>;
+const VOLUME = {
+  size: number,
+  ...all(text, "snapshot", "existing"),
+  docker: now(truth),
+  formerName: now(text),
+} satisfies Keys<VolumeOptions>;
 export const WORKERS = {
   ...POOL,
   volumes: names(keys(VOLUME)),
   ...all(now(truth), "publicAddress", "reservedIps"),
+  formerName: now(text),
 } satisfies Keys<WorkerPoolOptions>;

@@ -31,6 +31,8 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
   readonly user: string;
   /** The droplet's volumes, each as `FOLDER=VOLUME`. @default none */
   readonly volumes?: readonly string[];
+  /** The folder of the volume that gets Docker's volumes. @default none */
+  readonly dockerVolumes?: string;
   /** The host's SSH key, ed25519 in OpenSSH's form. As it is known beforehand, the host can be verified at the first login. */
   readonly hostPrivateKey: string;
   readonly hostPublicKey: string;
@@ -127,6 +129,7 @@ export function userData(args: UserData): string {
           DAEMON,
           EXTRA: script && EXTRA,
           VOLUMES: volumes.join(" "),
+          DOCKER_VOLUMES: args.dockerVolumes ?? "",
           LISTEN_PORT: args.ports.listen,
           DATA_PATH_PORT: args.ports.dataPath,
         }),

@@ -8,6 +8,8 @@ import { SLOW_DELETES } from "../common/slow-deletes";
 import type { VolumeOptions } from "./args";
 import type { Volumes, WantedNode } from "./node";
 
+/** Pulumi's type of a block volume. */
+export const VOLUME_TYPE = "digitalocean:index/volume:Volume";
 /** The form of a volume's name. It becomes a folder's name, and the label of an ext4 file system, which has at most 16 bytes. */
 const VOLUME = /^[a-z]([a-z0-9-]{0,14}[a-z0-9])?$/;
 /** Largest size in GiB: https://docs.digitalocean.com/products/volumes/details/limits/ */
@@ -29,16 +31,36 @@ export function resolveVolumes(
   const entries = Object.entries(volumes);
   if (entries.length > MOST_VOLUMES)
     reader.fault(path, `are ${entries.length}; a droplet has at most ${MOST_VOLUMES}`);
+  if (entries.filter(([, { docker }]) => docker).length > 1)
+    reader.fault(path, "have `docker` more than once; Docker keeps all its volumes in one place");
   return Object.fromEntries(
     entries.map(([name, volume]) => {
+      checkFormerName(reader, `${path}.${name}`, name, volumes);
       if (!VOLUME.test(name))
         reader.fault(
           `${path}.${name}`,
           `"${name}" cannot be a volume's name: lower case letters, digits and hyphens, starting with a letter, at most 16`,
         );
-      return [name, resolveVolume(reader, `${path}.${name}`, volume, count)];
+      return [name, { ...volume, ...resolveVolume(reader, `${path}.${name}`, volume, count) }];
     }),
   );
+}
+
+/** Reports a `formerName` of a pool or a volume that one of its kind has or claims, too. */
+export function checkFormerName(
+  reader: Reader,
+  path: string,
+  name: string,
+  all: Readonly<Record<string, { readonly formerName?: string }>>,
+  reserved: readonly string[] = [],
+): void {
+  const former = all[name]?.formerName;
+  const others = Object.entries(all).flatMap(([key, one]) => (key === name ? [key] : [key, one.formerName]));
+  if (former !== undefined && [...others, ...reserved].includes(former))
+    reader.fault(
+      `${path}.formerName`,
+      `"${former}" is still in use as a name; remove \`formerName\`, or rename one at a time`,
+    );
 }
 
 function resolveVolume(
@@ -95,6 +117,11 @@ export function checkLengths(
   }
 }
 
+/** Returns whether a node is to keep Docker's volumes on a block volume. */
+export function hasLastingVolumes({ volumes = {} }: WantedNode): boolean {
+  return Object.values(volumes).some(({ docker }) => docker);
+}
+
 /** The cluster and the region of a node's volumes. */
 export interface VolumeSite {
   readonly cluster: string;
@@ -110,19 +137,39 @@ export interface Disk {
   readonly isOwn: boolean;
 }
 
+/** The parts of a node that say which volumes it has. */
+export type VolumesOfNode = Pick<
+  WantedNode,
+  "name" | "formerName" | "pool" | "formerPool" | "index" | "volumes"
+>;
+
+/** Returns the name of a volume's resource, then those that it had before it or its pool was renamed. */
+export function volumeNames(cluster: string, node: VolumesOfNode, name: string): [string, ...string[]] {
+  const { pool, formerPool = pool, index, volumes = {} } = node;
+  const { formerName = name } = volumes[name] ?? {};
+  const nameOf = (inPool: string, own: string) => `${cluster}-${inPool}-${index}-${own}`;
+  const own = nameOf(pool, name);
+  const former = new Set([
+    nameOf(pool, formerName),
+    nameOf(formerPool, name),
+    nameOf(formerPool, formerName),
+  ]);
+  return [own, ...[...former].filter(one => one !== own)];
+}
+
 /** Creates the volumes of one node. They belong to its number in the pool, so that a new droplet for the node gets them. */
 export function makeVolumes(
-  { pool, index, volumes = {} }: WantedNode,
+  node: WantedNode,
   { cluster, region }: VolumeSite,
   opts: pulumi.CustomResourceOptions,
 ): Disk[] {
-  return Object.entries(volumes).map(([name, { size, snapshot, existing }]) => {
-    const resource = `${cluster}-${pool}-${index}-${name}`;
-    const path = `workers.${pool}.volumes.${name}`;
+  return Object.entries(node.volumes ?? {}).map(([name, { size, snapshot, existing }]) => {
+    const names = volumeNames(cluster, node, name);
+    const [resource, ...former] = names;
+    const path = `workers.${node.pool}.volumes.${name}`;
     if (existing !== undefined) {
-      const id = pulumi.all([existing, lastVolume(resource)]).apply(([wanted, last]) => {
-        if ((last?.initialFilesystemType ?? last?.snapshotId) && last.id !== wanted)
-          refuseLoss(`${path}.existing`);
+      const id = pulumi.all([existing, lastVolume([resource])]).apply(([wanted, last]) => {
+        if (last && isOwn(last) && last.id !== wanted) refuseLoss(`${path}.existing`);
         return wanted;
       });
       return { name, isOwn: false, volume: digitalocean.Volume.get(resource, id, {}, opts) };
@@ -132,7 +179,7 @@ export function makeVolumes(
         ? { size: size ?? 0, initialFilesystemType: "ext4", initialFilesystemLabel: name }
         : {
             snapshotId: snapshot,
-            size: pulumi.all([snapshot, lastVolume(resource)]).apply(([id, last]) => {
+            size: pulumi.all([snapshot, lastVolume(names)]).apply(([id, last]) => {
               if (last && last.snapshotId !== id) refuseLoss(`${path}.snapshot`);
               // The snapshot is read only once, as it may be deleted later.
               return pulumi.output(
@@ -140,21 +187,49 @@ export function makeVolumes(
               );
             }),
           };
-    const own = { ...opts, ignoreChanges: REPLACING, customTimeouts: SLOW_DELETES };
-    return { name, isOwn: true, volume: new digitalocean.Volume(resource, { region, ...content }, own) };
+    const volume = new digitalocean.Volume(
+      resource,
+      { region, ...content },
+      {
+        ...opts,
+        ignoreChanges: REPLACING,
+        customTimeouts: SLOW_DELETES,
+        aliases: former.map(one => ({ name: one })),
+      },
+    );
+    if (snapshot !== undefined && size !== undefined) warnIfSmaller(path, volume, size);
+    return { name, isOwn: true, volume };
   });
 }
 
-/** A volume in the last state. One that the cluster has created has `snapshotId` or `initialFilesystemType`. */
-interface LastVolume {
+/** DigitalOcean gives a volume the size of its snapshot, whatever is asked for. The next `up` finds the difference. */
+function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>): void {
+  pulumi.all([volume.size, size]).apply(([has, wanted]) => {
+    if (has < wanted)
+      void pulumi.log.warn(
+        `${path} has the ${has} GiB of its snapshot. Run \`pulumi up\` again to give it ${wanted} GiB; its file system grows with the next \`revision\``,
+        volume,
+      );
+  });
+}
+
+/** A volume in the last state. */
+export interface LastVolume {
   readonly id?: string;
+  readonly name?: string;
   readonly size?: number;
   readonly snapshotId?: string;
   readonly initialFilesystemType?: string;
 }
 
-function lastVolume(name: string): Promise<LastVolume | undefined> {
-  return lastOutputs("digitalocean:index/volume:Volume", name);
+/** Returns whether the cluster has created a volume, and would delete it. */
+export function isOwn({ initialFilesystemType, snapshotId }: LastVolume): boolean {
+  return [initialFilesystemType, snapshotId].some(Boolean);
+}
+
+/** Returns the volume that had the first of these names. */
+async function lastVolume(names: readonly string[]): Promise<LastVolume | undefined> {
+  return (await Promise.all(names.map(name => lastOutputs(VOLUME_TYPE, name)))).find(Boolean);
 }
 
 function refuseLoss(path: string): never {

@@ -2,19 +2,25 @@
 
 compose: the file for `docker stack deploy`. contents: its configs and secrets, in base64. hidden: values
 that no message may show. owner: the URN of the SwarmStack. seconds: its timeoutSeconds. The other values
-are its arguments of the same names."""
+are its arguments of the same names. On the command line, the stack's name is followed by those of the stacks
+that this `pulumi up` removes."""
 
 import fcntl
 import json
 import os
+import sys
 
+from data.pins import pin_services
+from data.survey import Survey
 from shared.engine import EngineError, Json, look_at_engine
 from shared.progress import fail, run_step, wait_until
 from shared.swarm import HERE
 from stack.checks import obstacles
 from stack.client import docker_stack_deploy
 from stack.contents import create_versions, remove_unused_versions
-from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, Stack, is_job, label, ports_of
+from stack.homes import Homes
+from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, STACK_LABEL, Stack, is_job, label, ports_of
+from stack.renames import renamed_stacks, renamed_volumes
 from stack.watch import Watch
 
 
@@ -37,14 +43,25 @@ def main(
             stack.who,
             f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info'",
         )
-    take_turn(stack, 2 * seconds)
+    take_turn(stack, 2 * seconds, ".")
+    wanted = {f"{name}_{service}" for service in compose["services"]}
+    # Two stacks that share a new volume must choose the same node for it.
+    turn = take_turn(stack, 2 * seconds, "..")
+    found = obstacles(stack, compose, stack.services(), owner)
+    homes = Homes(Survey(stack.who) if found else pin_running(stack), name, compose)
     before = stack.services()
-    found = obstacles(stack, compose, before, owner)
+    replaced = [service for key, service in before.items() if prune or key in wanted]
+    if not found:
+        found = [*homes.obstacles, *renamed_volumes(homes, replaced)]
+        found += renamed_stacks(homes, name, compose, [] if before else sys.argv[2:])
     if found:
         lines = "".join(f"\n  - {one}" for one in found)
         fail(stack.who, f"the swarm cannot run this stack, and nothing was changed:{stack.hide(lines)}")
+    homes.pin(compose)
+    os.close(turn)
+    for warning in homes.warnings:
+        stack.say(f"warning: {warning}")
 
-    wanted = {f"{name}_{service}" for service in compose["services"]}
     leaving = [before[service] for service in sorted(before.keys() - wanted)] if prune else []
     for service in compose["services"].values():
         labels = service.setdefault("deploy", {}).setdefault("labels", {})
@@ -59,6 +76,9 @@ def main(
     except EngineError as error:
         failures = [str(error)]
     if failures:
+        Survey(stack.who).record_services().save()
+        if rollback:
+            homes.forget_unused()
         outcome = roll_back(stack, before, seconds) if rollback else ["Nothing was rolled back."]
         remove_unused_versions(stack)
         now = [f"  {one['name']}: {one['replicas']} of {one['image']}" for one in describe(stack)]
@@ -66,15 +86,24 @@ def main(
             [*failures, *outcome, "These tasks run now:" if now else "Nothing of the stack runs now.", *now]
         )
         fail(stack.who, f"the deployment failed.\n{stack.hide(lines)}")
+    pin_running(stack)
     for service in leaving:
         stack.remove(service)
     remove_unused_versions(stack)
     print(json.dumps(describe(stack)))
 
 
-def take_turn(stack: Stack, seconds: int) -> None:
-    """Locks the stack's folder until this script ends. The script of an interrupted `up` may still run."""
-    folder = os.open(".", os.O_RDONLY)
+def pin_running(stack: Stack) -> Survey:
+    """Records where the services have their data, and pins those of this stack there."""
+    survey = Survey(stack.who).record_services()
+    pin_services(survey, lambda service: label(service, STACK_LABEL) == stack.name)
+    return survey
+
+
+def take_turn(stack: Stack, seconds: int, path: str) -> int:
+    """Locks a folder until this script ends, or closes the descriptor that is returned. The script of an
+    interrupted `up` may still run."""
+    folder = os.open(path, os.O_RDONLY)
 
     def lock() -> bool:
         try:
@@ -87,6 +116,7 @@ def take_turn(stack: Stack, seconds: int) -> None:
         stack.say("waits for an earlier deployment to end")
         if not wait_until(stack.who, seconds, "its turn", lock):
             fail(stack.who, "another deployment of this stack has not ended; try again later")
+    return folder
 
 
 def free_ports(stack: Stack, leaving: list[Json], compose: Json) -> None:

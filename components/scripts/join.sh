@@ -7,10 +7,12 @@
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
 #     KNOWN is what the managers know of this host: "ID:ROLE ..." or "nothing"; empty if they were not asked. It is "manager" for
 #       the first manager, whose own engine must say that it is one.
-# Out: the node's ID.
+#     PATHS are the paths that services have as data, a line each.
+# Out: the lines of report_data, then the node's ID.
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/port-responder.sh
+. shared/disk.sh
 . shared/expired.sh
 . shared/api-server.sh
 . shared/units.sh
@@ -21,6 +23,8 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   local -r asked_for="$GENERATION $RECONCILE"
   local is_new=''
+  # A host that has never been a member has nobody's data at a path, whatever `cloudInit` has put there.
+  [[ -e $MEMBERSHIP ]] || PATHS=''
   if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$asked_for" ]]; then
     check_membership
     note_membership "$asked_for"
@@ -50,6 +54,7 @@ main() {
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
     fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. Take it out with 'docker swarm leave --force', then run the update again"
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
+  report_data "${PATHS-}"
   printf '%s\n' "$SWARM_NODE"
 }
 

@@ -1,5 +1,6 @@
 """Removes a node from the swarm before its host is deleted: drains, demotes and removes it. Runs on the
-control endpoint. If a service would be worse off without the node, the node stays and gets its tasks back.
+control endpoint. If the node has data, or a service would be worse off without it, the node stays with its
+tasks.
 
 In: cluster: the swarm's ID. generation: the swarm's generation when the node joined. node_id: the node's ID.
     drain_seconds: the limit for each wait for tasks. leaves_first: "true" if the node leaves before its
@@ -11,6 +12,9 @@ import os
 import time
 from typing import NoReturn, Optional
 
+from data.leaving import data_in_the_way, tied_services, volumes_of_global_services
+from data.pins import pin_services, start_anew
+from data.survey import Survey
 from shared.engine import EngineError, Json, look_at_engine
 from shared.listing import reachability
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
@@ -46,7 +50,8 @@ def main(
     with membership_lock(node):
         if os.path.exists(STAYS) and os.path.getmtime(STAYS) > began:
             stay(node, node_id, kept, "another node that was to leave before it could not be spared")
-        lost = drain(node, node_id, drain_seconds, kept, leaves_first == "true")
+        lost = refuse_loss(node, node_id, kept, leaves_first == "true")
+        lost = lost or drain(node, node_id, drain_seconds, kept, leaves_first == "true")
         if lost:
             with open(STAYS, "w", encoding="utf-8"):
                 pass
@@ -62,6 +67,9 @@ def main(
         if was_manager:
             demote(node, node_id)
         remove(node, node_id)
+        # The successor of a node that leaves first is not there yet: record-data.py does this then.
+        if not leaves_first:
+            start_anew(Survey(node))
         # If the leader left, its successor knows the state of a node only when the node has reported.
         if was_manager:
             wait_until(node, WAIT_SECONDS, "the nodes to report to the leader", all_reported)
@@ -101,6 +109,27 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
             " manager, then run the update again",
         )
     return seen
+
+
+def refuse_loss(node: str, node_id: str, kept: Json, leaves_first: bool) -> list[str]:
+    """Fails if the node has data that must not be lost. Returns the services that are tied to it."""
+    survey = wait_until(node, WAIT_SECONDS, "the swarm to list its services", lambda: Survey(node))
+    if not survey:
+        fail(node, "could not be drained: the swarm does not answer")
+    pin_services(survey.record_services())
+    seen = survey.node(node_id)
+    if not seen:
+        return []
+    reason = data_in_the_way(survey, seen, leaves_first)
+    if reason:
+        stay(node, node_id, kept, reason)
+    tied = tied_services(survey, seen, leaves_first)
+    if tied and not may_be_lost():
+        return tied
+    going = survey.at_stake(seen) + volumes_of_global_services(survey, seen)
+    if going:
+        say(node, f"these go with its droplet: {', '.join(going)}")
+    return []
 
 
 def is_spare(node_id: str) -> bool:

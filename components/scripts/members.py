@@ -4,10 +4,14 @@ host takes itself for.
 In: cluster: the swarm's ID. asked: swarm.generation and swarm.reconcile; another value asks again.
     join_seconds: how long a first manager that joins again may take.
 Out: JSON, for each node its id, role (manager or worker, as it is now), hostname, and name (its label).
+    Before that a line of JSON with the paths that services are pinned to, if there are any.
 """
 
 import json
 
+from data.labels import pins_of
+from data.mounts import is_path
+from data.survey import Survey
 from shared.listing import hostname_of
 from shared.progress import WAIT_SECONDS, fail, run_step, wait_until
 from shared.swarm import list_nodes, look_at_swarm, name_of, require_manager_of
@@ -28,6 +32,9 @@ def main(node: str, cluster: str, asked: str, join_seconds: int) -> None:
         }
         for one in nodes
     ]
+    paths = {name for one in Survey(node).services for name in pins_of(one["Spec"]) if is_path(name)}
+    if paths:
+        print(json.dumps({"paths": sorted(paths)}))
     print(json.dumps(members))
 
 

@@ -6,10 +6,11 @@ Nodes that remain of lost hosts are removed: see leftovers.py.
 
 In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nodes to be ready. listen_port:
     the managers' port. data_path_port: 0 if it is not to be checked. reconcile: another value puts back what
-    was changed by hand. roster: for each node id, name, availability and labels. The rest is for managers:
-    see settings.py.
+    was changed by hand. roster: for each node id, name, availability and labels, and former_name if its
+    pool was renamed. The rest is for managers: see settings.py.
 """
 
+from data.pins import announce_drains, require_pins
 from shared.engine import Json
 from shared.leftovers import remove_dead, remove_nameless
 from shared.listing import reachability
@@ -44,6 +45,9 @@ def main(
     others = pool.others
     look_at_newcomers(pool, cluster, data_path_port)
     remove_dead(pool, others)
+    drained = pool.to_be_drained()
+    if drained:
+        announce_drains(require_pins(node, drained), drained)
     if role == "manager":
         # Checked before the settings: if the swarm were locked and this failed, its unlock key would be in no
         # output.

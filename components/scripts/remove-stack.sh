@@ -21,11 +21,24 @@ remove_all() {
 }
 # Only a node itself can remove its volumes, so a job does it there.
 remove_volumes() {
-  timeout "$LIMIT" docker service create --quiet --name "${STACK}_remove-volumes" --mode global-job \
+  timeout "$LIMIT" docker service create --quiet --name "${STACK}_remove-volumes" --mode global-job --log-driver json-file \
     --label "${OF_STACK#label=}" --label "digitalocean-swarm.owner=$OWNER" --mount type=bind,source=/,target=/host busybox:1.37 \
     chroot /host sh -c "docker volume ls --quiet --filter $OF_STACK | xargs -r docker volume rm" ||
     fail "not all nodes removed the stack's volumes; see 'docker service ps --no-trunc ${STACK}_remove-volumes'"
+  forget_volumes
   docker service rm "${STACK}_remove-volumes"
+}
+# Takes the records of the removed volumes, which are in the job's log, off the nodes that have run it.
+forget_volumes() {
+  local removed node volume key labels
+  removed=$(timeout "$LIMIT" docker service logs --raw "${STACK}_remove-volumes")
+  for node in $(docker service ps --quiet "${STACK}_remove-volumes" | xargs docker inspect --format '{{.NodeID}}'); do
+    labels=$(docker node inspect --format '{{json .Spec.Labels}}' "$node")
+    for volume in $removed; do
+      key=digitalocean-swarm.data.volume.$volume
+      [[ $labels != *\"$key\":* ]] || docker node update --label-rm "$key" "$node"
+    done
+  done
 }
 
 main() {

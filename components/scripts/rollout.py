@@ -11,11 +11,12 @@ In: cluster: the swarm's ID. names: the nodes of the next batch, as words; empty
 import json
 from typing import Optional
 
+from data.pins import announce_drains, require_pins
 from shared.engine import Json
 from shared.listing import is_ready, reachability
 from shared.ports import GOSSIP_PORT, answers
 from shared.progress import WAIT_SECONDS, fail, retry, run_step, say, wait_until
-from shared.settings import update_swarm
+from shared.settings import label_swarm
 from shared.swarm import AVAILABILITY_LABEL, DAEMON_LABEL, MAINTENANCE_LABEL, change_node, is_manager
 from shared.swarm import labels_of, list_nodes, look_at_node, look_at_swarm, membership_lock, name_of
 from shared.swarm import POOL_DAEMON_LABEL, require_manager_of, update_node, without_label
@@ -59,15 +60,19 @@ def main(
         ids = [one["ID"] for one in batch]
         changed = [one for one in list_nodes() if ROLLOUT_LABEL in labels_of(one["Spec"])]
         take_back([one for one in changed if one["ID"] not in ids], ready_seconds, drain_seconds)
+        if batch:
+            survey = require_pins(node)
+            if not changed:
+                announce_drains(survey)
         for one in batch:
             drain(one, drain_seconds)
         # Forgets the last change while this one runs. Some hosts have had this one by now: if somebody asks
         # for the last one again, they need it again.
         if is_asked_for and batch and any(noted.get(one, one in own) for one in others):
-            note(node, dict.fromkeys(others, ""), [])
+            label_swarm(node, dict.fromkeys(others, ""))
         # An empty word is noted, too: nodes that join while it is empty have not had the last change.
         if (others or former) and not names:
-            note(node, others, former)
+            label_swarm(node, {**dict.fromkeys(former), **others})
 
 
 def latest(names: list[str]) -> list[Json]:
@@ -268,15 +273,6 @@ def require_all_managers(name: str) -> None:
             f"its host is not updated, as managers are not reachable: {', '.join(unreachable())}. Bring them"
             " back or replace them, then run the update again",
         )
-
-
-def note(node: str, words: dict[str, str], removed: list[str]) -> None:
-    def change() -> None:
-        swarm = look_at_swarm()
-        kept = {label: word for label, word in labels_of(swarm["Spec"]).items() if label not in removed}
-        update_swarm(swarm, {**swarm["Spec"], "Labels": {**kept, **words}})
-
-    retry(node, change)
 
 
 run_step(main)

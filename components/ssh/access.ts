@@ -1,5 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { SwarmPorts } from "../network/ports";
+
 /** Address and login of a cluster's control endpoint: the `cluster` of a `SwarmStack`, or the `connection` of a Command. */
 export interface AccessOutput {
   /** The control endpoint. */
@@ -31,7 +33,14 @@ export interface BastionOutput {
 }
 
 /** A cluster of this program. */
-export type OwnCluster = pulumi.Resource & { readonly sshPrivateKey: pulumi.Output<string> };
+export interface OwnCluster {
+  readonly resource: pulumi.Resource;
+  /** The key for SSH. Unlike `access`, it does not depend on the pools. */
+  readonly privateKey: pulumi.Output<string>;
+  readonly ports: SwarmPorts;
+  /** `swarm.generation`. Another one may have no services, or those of a backup. */
+  readonly generation: number;
+}
 
 /** The clusters of this program by their `access`. A stack waits for its cluster, and needs no removal if that is deleted. */
 export const CLUSTERS_BY_ACCESS = new WeakMap<object, OwnCluster>();

@@ -21,6 +21,11 @@ import {
 export interface SwarmStackArgs {
   /** The swarm: `cluster.access`, `clusterFromStack(reference).access`, or the login of any swarm's manager. */
   readonly cluster: pulumi.Input<ClusterAccess>;
+  /**
+   * The stack's name in the swarm, with which the names of its services and volumes begin: letters, digits, "-" and "_", at most
+   * 40. Set it to the old name if you rename the `SwarmStack` in your program. @default the name of the `SwarmStack`
+   */
+  readonly name?: string;
   /** Path of the compose file, from the program's folder. A value of several lines, or in JSON, is the file's text. */
   readonly compose: pulumi.Input<string>;
   /** Further compose files, each merged over those before it, as by `docker compose --file`. @default [] */
@@ -121,5 +126,5 @@ export const STACK = {
   redeploy: text,
   ...all(now(truth), "prune", "rollback", "removeVolumes"),
   timeoutSeconds: now(number),
-  formerCommand: now(text),
+  ...all(now(text), "name", "formerCommand"),
 } satisfies Keys<SwarmStackArgs>;

@@ -3,13 +3,18 @@ import * as pulumi from "@pulumi/pulumi";
 import type { OwnCluster } from "../ssh/access";
 import { type Connection, patienceFor } from "../swarm/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
+import type { StackHistory } from "./former-stacks";
 
 /** How long to try to reach the manager. It has booted long before. */
 const SSH_SECONDS = 60;
 
 /** The values that the resources of a stack share. */
 export interface StackContext {
+  /** The name of the `SwarmStack`, with which those of its resources begin. */
+  readonly stem: string;
+  /** The stack's name in the swarm. */
   readonly name: string;
+  readonly history: Promise<StackHistory>;
   readonly args: SwarmStackArgs;
   readonly parent: pulumi.Resource;
   /** The URN of the `SwarmStack`. Each service has it as a label. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import type { OwnCluster } from "../ssh/access";
 import { lastCommands } from "../swarm/last-commands";
 import { ARCHIVE, scriptArchive } from "../swarm/script-archive";
 import type { Compose } from "./compose/compose";
@@ -25,7 +26,7 @@ export function deploy(
   { real, shown }: Plan,
   removal: pulumi.Resource,
 ): remote.Command {
-  const { name, args, parent, connection, seconds } = context;
+  const { stem, name, args, parent, connection, seconds } = context;
   const { registries = [], redeploy = "", prune = true, rollback = true } = args;
   const settings = { redeploy, prune, rollback, seconds };
   const stdin = pulumi.jsonStringify({
@@ -37,22 +38,28 @@ export function deploy(
     registries,
   });
   // `access` depends on the pools. In the triggers it would deploy the stack again with each change of a pool.
-  const key = context.cluster?.sshPrivateKey ?? pulumi.output(args.cluster).privateKey;
+  const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
     pulumi.output({ key, real, shown, stdin }).apply(known => {
       const versionOf: VersionOf = value =>
         createHmac("sha256", known.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
-      return { all: versionOf(known.stdin), parts: hiddenParts(known.real, known.shown, versionOf) };
+      return {
+        all: versionOf(known.stdin + placeOf(context)),
+        parts: hiddenParts(known.real, known.shown, versionOf),
+      };
     }),
   );
-  const attempt = attemptOf(name, versions.all);
+  const attempt = attemptOf(stem, versions.all);
   const copied = copyScripts(context, attempt);
   return new remote.Command(
-    `${name}-stack-deploy`,
+    `${stem}-stack-deploy`,
     {
       connection,
       // A deployment and its rollback, after those of an `up` that was interrupted.
-      create: `cd ${folderOf(name)} && tar -xmf ${ARCHIVE} && timeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${name}`,
+      create: context.history.then(({ removed }) => {
+        const names = [name, ...removed.map(one => one.name)].join(" ");
+        return `cd ${folderOf(name)} &&\ntar -xmf ${ARCHIVE} &&\ntimeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${names}`;
+      }),
       stdin,
       // One secret hides all of stdin, so `pulumi preview --diff` shows the changes here.
       triggers: [shown.file, { versions: versions.parts, ...settings }, attempt],
@@ -64,9 +71,16 @@ export function deploy(
       protect: false,
       dependsOn: [removal, copied],
       deleteBeforeReplace: true,
-      replaceOnChanges: ["stdin", "create", ...onMove(context.cluster)],
+      // That another stack goes, or has gone, is no reason to deploy this one.
+      ignoreChanges: ["create"],
+      replaceOnChanges: ["stdin", ...onMove(context.cluster)],
     },
   );
+}
+
+/** Returns what else deploys a stack again: another name in the swarm, and another generation. Both are empty by default. */
+function placeOf({ stem, name, cluster }: StackContext): string {
+  return `${name === stem ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
 }
 
 /** Returns a version for each config and secret, and for each service that has a secret value. */
@@ -84,7 +98,7 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
  * Returns the inputs that show a move to another swarm. With a cluster of this program the key does, in the triggers: Pulumi
  * takes its connection for changed whenever a pool changes.
  */
-const onMove = (cluster?: pulumi.Resource): string[] => (cluster ? [] : ["connection"]);
+const onMove = (cluster?: OwnCluster): string[] => (cluster ? [] : ["connection"]);
 
 /** Each stack has its own folder of scripts, as one may be copied while another one runs. */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
@@ -103,17 +117,17 @@ function attemptOf(stack: string, version: pulumi.Output<string>): pulumi.Output
 
 /** Copies the scripts before each attempt: the address may lead to another manager by now. */
 function copyScripts(
-  { name, parent, cluster, connection }: StackContext,
+  { stem, name, parent, cluster, connection }: StackContext,
   attempt: pulumi.Output<string>,
 ): pulumi.Resource {
   return new remote.CopyToRemote(
-    `${name}-stack-scripts`,
+    `${stem}-stack-scripts`,
     {
       connection,
       source: scriptArchive(),
       remotePath: `${folderOf(name)}/${ARCHIVE}`,
       triggers: [attempt],
     },
-    { parent, protect: false, dependsOn: cluster, replaceOnChanges: onMove(cluster) },
+    { parent, protect: false, dependsOn: cluster?.resource, replaceOnChanges: onMove(cluster) },
   );
 }

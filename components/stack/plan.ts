@@ -7,6 +7,7 @@ import { type Compose, readCompose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import { HIDDEN } from "./compose/variables";
 import type { StackContext } from "./context";
+import { reservedPorts } from "./ports";
 
 /** The stack that the program asks for. */
 export interface Plan {
@@ -17,7 +18,7 @@ export interface Plan {
 }
 
 /** Returns the plan. Its Outputs fail with an InvalidArgsError that lists every fault of the files. */
-export function planOf(subject: string, { name, args }: StackContext): Plan {
+export function planOf(subject: string, { name, args, cluster }: StackContext): Plan {
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
@@ -28,7 +29,7 @@ export function planOf(subject: string, { name, args }: StackContext): Plan {
   });
   const both = sources.apply(({ secret, ...asked }) => {
     const real = readCompose(asked);
-    raise(subject, real.faults);
+    raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {})]);
     const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const shown = readCompose({ ...asked, variables, hides: true });
     // With `POSTGRES_USER=postgres`, messages are still to name the image `postgres`.
@@ -40,7 +41,14 @@ export function planOf(subject: string, { name, args }: StackContext): Plan {
     );
     return { real: { ...real, hidden }, shown };
   });
-  return { real: pulumi.secret(both.real), shown: both.shown };
+  // The login of another project's cluster may be unknown in a preview, which is to find all other faults even so.
+  const real = cluster
+    ? both.real
+    : pulumi.all([both.real, args.cluster]).apply(([compose, { port = 22 }]) => {
+        raise(subject, reservedPorts(compose, { ssh: port }));
+        return compose;
+      });
+  return { real: pulumi.secret(real), shown: both.shown };
 }
 
 /** Returns the names of the secret variables. Of variables that come as one Output, all are secret or none. */

@@ -5,9 +5,11 @@ import { integer, Reader } from "../common/reader";
 import { CLUSTERS_BY_ACCESS } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
 import { answerOf } from "../swarm/answer";
+import { relayWarnings } from "../swarm/warnings";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
+import { historyOf } from "./former-stacks";
 import type * as Plans from "./plan";
 import { removal } from "./removal";
 
@@ -34,14 +36,15 @@ export class SwarmStack extends pulumi.ComponentResource {
   public readonly services: pulumi.Output<ServiceOutput[]>;
 
   /**
-   * @param name - The stack's name in the swarm: letters, digits, "-" and "_".
+   * @param name - The resource's name, and the stack's name in the swarm unless `args.name` is another one.
    * @throws InvalidArgsError that lists every fault, before anything runs on the swarm.
    */
   public constructor(name: string, args: SwarmStackArgs, opts?: pulumi.ComponentResourceOptions) {
     const reader = new Reader(`SwarmStack "${name}"`);
     const ignored: string[] = [];
     const read = readArguments(reader, args, STACK, path => ignored.push(path));
-    if (!/^[a-z\d][\w-]{0,39}$/i.test(name))
+    const inSwarm = read.name ?? name;
+    if (!/^[a-z\d][\w-]{0,39}$/i.test(inSwarm))
       reader.fault("name", 'a stack\'s name has letters, digits, "-" and "_", at most 40');
     integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
     reader.faults.push(...deadAgent());
@@ -51,7 +54,9 @@ export class SwarmStack extends pulumi.ComponentResource {
       void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, this);
 
     const context: StackContext = {
-      name,
+      stem: name,
+      name: inSwarm,
+      history: historyOf(inSwarm),
       args: read,
       parent: this,
       // With `this.urn` itself, each child would wait for all others.
@@ -64,6 +69,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
     const deployed = deploy(context, planOf(reader.subject, context), removal(context));
+    relayWarnings(deployed);
     this.services = pulumi
       .unsecret(answerOf(deployed, "list of services"))
       .apply(answer => JSON.parse(answer) as ServiceOutput[]);

@@ -38,6 +38,8 @@ export interface SwarmHosts {
    * order. When it is deleted, no host is contacted any more.
    */
   readonly deletedWith: pulumi.Resource;
+  /** Names of volumes and paths whose data may be lost with a node, as for `SwarmCluster`. @default [] */
+  readonly deleteData?: string[];
   /** The managers' Docker API over TLS. @default none */
   readonly dockerApi?: {
     /** Change the number to replace the certificate authority and all certificates. */

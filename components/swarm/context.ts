@@ -18,6 +18,18 @@ import { command, commandAtDeletion, type ScriptName } from "./script";
 import { type Copies, copiesFor } from "./script-copies";
 import { changeOf, type RolloutSettings, type SoftwareChange } from "./software";
 
+/** What a `SwarmCluster` knows about data beyond a `Swarm` on any hosts. */
+interface ClusterData {
+  /** The names in `deleteData` that are no block volumes. */
+  readonly unmatched: pulumi.Output<string[]>;
+  /** Returns those of some former hosts, by their identities, that no longer exist. */
+  readonly findLost: (identities: readonly string[]) => Promise<string[]>;
+  /** The names of the nodes that are to have Docker's volumes on a block volume. */
+  readonly withLastingVolumes: readonly string[];
+  /** Gets the Command that writes `deleteData`. A node that leaves before it is replaced has to wait for it. */
+  readonly onPermitted: (command: pulumi.Resource) => void;
+}
+
 /** Arguments of a `Swarm` that another component has already checked. */
 export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly ssh: SshSettings & { readonly privateKey: pulumi.Input<string> };
@@ -30,6 +42,7 @@ export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly imageCleanup?: CleanupSettings;
   /** Whether the cluster has no host yet, so that the reserved IP leads nowhere. @default false */
   readonly isNew?: pulumi.Output<boolean>;
+  readonly data?: ClusterData;
   /** Value of `firewall.sshFrom`, if there is such a firewall. */
   readonly sshFrom?: pulumi.Input<readonly string[]>;
 }

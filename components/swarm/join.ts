@@ -43,7 +43,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
   const stdin = (files?: ServerFiles) =>
     admission.apply(({ clusterId, token, peers: addresses }) =>
       node.host.apply(facts =>
-        known(node).apply(KNOWN => {
+        known(node).apply(membership => {
           const engine = engineAddresses(facts, settings);
           const others = addresses.filter(address => address !== engine.advertise);
           return input({
@@ -59,7 +59,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
             JOIN_SECONDS: timeouts.join,
             GENERATION: settings.generation,
             RECONCILE: settings.reconcile,
-            KNOWN,
+            ...membership,
             ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
             ...files,
           } satisfies Inputs["join"]);

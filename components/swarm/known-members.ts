@@ -5,11 +5,16 @@ import { answerOf } from "./answer";
 import type { SwarmContext } from "./context";
 import { input, type Inputs } from "./script";
 
-/**
- * Returns what the managers know about a host, as `join.sh` takes it: `ID:ROLE ...`, `nothing`, or an empty text if they were
- * not asked.
- */
-export type MembershipOf = (node: SwarmNode) => pulumi.Output<string>;
+/** What the managers know about a host, as `join.sh` takes it. */
+export interface Membership {
+  /** `ID:ROLE ...`, `nothing`, or an empty text if they were not asked. */
+  readonly KNOWN: string;
+  /** The paths that services have as data, a line each. Left out if there are none. */
+  readonly PATHS?: string;
+}
+
+/** Returns what the managers know about a host. */
+export type MembershipOf = (node: SwarmNode) => pulumi.Output<Membership>;
 
 /** Time for a replaced first manager to boot and to join again. */
 const JOIN_SECONDS = 900;
@@ -20,7 +25,7 @@ const JOIN_SECONDS = 900;
  */
 export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<string>): MembershipOf {
   const { generation, reconcile } = context.settings;
-  if (generation === 0 && reconcile === "") return () => pulumi.output("");
+  if (generation === 0 && reconcile === "") return () => pulumi.output({ KNOWN: "" });
   const asked = context.apply({
     name: "members",
     script: "members",
@@ -35,8 +40,16 @@ export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<str
     ),
     seconds: JOIN_SECONDS + 240,
   });
-  const list = answerOf(asked, "list of nodes");
-  return ({ name, host }) => list.apply(text => host.apply(({ hostname }) => knownOf(text, hostname, name)));
+  const list = pulumi.all([answerOf(asked, "list of nodes"), asked.stdout.apply(pathsIn)]);
+  return ({ name, host }) =>
+    list.apply(([text, paths]) =>
+      host.apply(({ hostname }) => ({ KNOWN: knownOf(text, hostname, name), ...paths })),
+    );
+}
+
+function pathsIn(stdout: string): Pick<Membership, "PATHS"> {
+  const [line] = /\{"paths".*\}$/m.exec(stdout) ?? [];
+  return line ? { PATHS: (JSON.parse(line) as { paths: string[] }).paths.join("\n") } : {};
 }
 
 /** A node as `members.py` lists it. */

@@ -4,6 +4,7 @@ import { lastResources } from "../common/last-state";
 export interface LastCommand {
   readonly create?: string;
   readonly update?: string;
+  readonly delete?: string;
   readonly stdin?: string;
   readonly triggers?: readonly string[];
   /** Target folder, if the Command copies files. */

@@ -1,14 +1,22 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmContext } from "./context";
+import { beforeLeave } from "./data";
 import type { Member } from "./join";
 import { BOUNDS, input, type Inputs } from "./script";
 
 /**
  * Creates the Command that takes a node out of the swarm. It runs when Pulumi deletes it: when the node is removed, or when its
  * host was replaced and the new one is reconciled. It does not run if the whole cluster is deleted.
+ *
+ * @param recorded - The Command that records data.
  */
-export function leave(context: SwarmContext, { node, id }: Member, clusterId: pulumi.Output<string>): void {
+export function leave(
+  context: SwarmContext,
+  { node, id }: Member,
+  clusterId: pulumi.Output<string>,
+  recorded: pulumi.Resource,
+): void {
   const { generation, timeouts } = context.settings;
   const { drain } = timeouts;
   context.run(
@@ -32,6 +40,10 @@ export function leave(context: SwarmContext, { node, id }: Member, clusterId: pu
       seconds: BOUNDS.LOCK_SECONDS + 2 * drain + 300,
       triggers: [node.identity, id],
     },
-    { deletedWith: context.args.deletedWith },
+    {
+      deletedWith: context.args.deletedWith,
+      dependsOn: beforeLeave(context, node, recorded),
+      ...(node.formerName ? { aliases: [{ name: `${context.stem}-${node.formerName}-leave` }] } : {}),
+    },
   );
 }

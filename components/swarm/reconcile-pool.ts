@@ -29,8 +29,8 @@ export function reconcilePool(
 ): remote.Command {
   const { settings } = context;
   const wide = role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
-  const roster = members.map(({ node: { name, labels, availability }, id }) =>
-    pulumi.output({ name, labels, availability, id }),
+  const roster = members.map(({ node: { name, labels, availability, formerName }, id }) =>
+    pulumi.output({ name, labels, availability, id, former_name: formerName }),
   );
   const last = [
     context.lastOf(`${name}-reconcile`),

@@ -7,6 +7,7 @@ import type { Member } from "./join";
 import type { Pool } from "./reconcile-pool";
 import { BOUNDS, input, type Inputs } from "./script";
 import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange, softwareText } from "./software";
+import { relayWarnings } from "./warnings";
 
 /** Time to fetch and install packages, and for the engine to start. */
 const UPDATE_SECONDS = 1200;
@@ -66,11 +67,13 @@ function drain(
 ): remote.Command {
   const [first] = batch;
   const name = first ? `${first.node.name}-rollout` : "rollout-end";
-  return updateCommand(context, rollout, after, {
+  const made = updateCommand(context, rollout, after, {
     name,
     ...leading(context, rollout.clusterId, batch, rollout.change),
     triggers: [batch.map(({ node }) => node.name).join(" ")],
   });
+  relayWarnings(made, context.lastOf(name));
+  return made;
 }
 
 /** Returns the script that the managers run for a batch. */

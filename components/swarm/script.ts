@@ -9,6 +9,17 @@ export interface ServerFiles {
   readonly KEY: string;
 }
 
+/** What is known of a node's disks, as `record-data.py` takes it. */
+export interface DiskReport {
+  readonly id: string;
+  /** The paths that outlive its host, and `volumes` if Docker's volumes do. */
+  readonly lasting: readonly string[];
+  /** The volumes and paths that its join has found. */
+  readonly found: readonly string[];
+  /** Empty unless its pool was renamed. */
+  readonly former_name: string;
+}
+
 /** The values that each script takes besides its node's name. The first lines of a script explain them. */
 export interface Inputs {
   readonly bootstrap: {
@@ -61,6 +72,7 @@ export interface Inputs {
     readonly RECONCILE: string;
     readonly KNOWN: string;
     readonly IMAGE_DAYS?: number;
+    readonly PATHS?: string;
   } & Partial<ServerFiles>;
   readonly "image-cleanup": { readonly IMAGE_DAYS: number };
   readonly "clean-images": { readonly DAYS: number };
@@ -74,6 +86,17 @@ export interface Inputs {
     readonly RECONCILE: string;
     readonly ROSTER: readonly RosterEntry[];
   } & Partial<SwarmWide>;
+  readonly "permit-deletion": { readonly CLUSTER: string; readonly NAMES: readonly string[] };
+  readonly "record-data": {
+    readonly CLUSTER: string;
+    readonly MEMBERS: readonly string[];
+    readonly ASKED: string;
+    readonly DISKS: readonly DiskReport[];
+    readonly GONE: readonly string[];
+    readonly UNGUARDED: readonly string[];
+    readonly UNMATCHED: readonly string[];
+    readonly START_SECONDS: number;
+  };
   readonly leave: {
     readonly CLUSTER: string;
     readonly GENERATION: number;
@@ -176,6 +199,8 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   "take-snapshots": "python3",
   members: "python3",
   "reconcile-pool": "python3",
+  "permit-deletion": "python3",
+  "record-data": "python3",
   leave: "python3",
   rollout: "python3",
   "update-host": "bash",

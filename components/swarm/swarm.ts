@@ -14,6 +14,7 @@ import { bootstrap } from "./bootstrap";
 import { type ResolvedSwarmArgs, SwarmContext } from "./context";
 import { leadToFirstManager } from "./control-endpoint";
 import { joinTokens, unlockKey } from "./credentials";
+import { permitDeletion, recordData } from "./data";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
 import { changeImageCleanup } from "./image-cleanup";
 import { join, type Member } from "./join";
@@ -61,6 +62,8 @@ export class Swarm extends pulumi.ComponentResource {
    * One Command for each pool, the managers' first. Once it is done, the pool's nodes have their role, labels and availability.
    */
   public readonly settled: readonly pulumi.Resource[];
+  /** The Command after which the swarm knows where data is. It follows those of `settled`. Deploy services after it. */
+  public readonly recorded: pulumi.Resource;
   /** Creates Commands that run on the swarm's hosts. */
   public readonly context: SwarmContext;
   /** The host of the first manager, known when it is in the swarm. From then on it may have the control address. */
@@ -103,7 +106,7 @@ export class Swarm extends pulumi.ComponentResource {
     // at the control address what the managers know about it, because that address is about to lead to itself.
     const firstMember = join(context, first, {
       admission: admission(context, bootstrapped, this.managerToken),
-      known: () => pulumi.output("manager"),
+      known: () => pulumi.output({ KNOWN: "manager" }),
       asked,
       server: api.filesOf(first),
     });
@@ -135,11 +138,16 @@ export class Swarm extends pulumi.ComponentResource {
     for (const pool of pools) {
       const reconciled = reconcilePool(context, pool, this.clusterId, firstMember.joined);
       allReconciled.push(reconciled);
-      for (const member of pool.members) {
-        leave(context, member, this.clusterId);
-        outputs[pool.role].push(nodeOutput(member, reconciled));
-      }
+      for (const member of pool.members) outputs[pool.role].push(nodeOutput(member, reconciled));
     }
+    // Nodes leave at the control address, so it must lead to the manager that is told. None leaves a new cluster.
+    const leadsThere = isNew
+      .apply(is => (is ? pulumi.output("") : this.controlAddress))
+      .apply(() => [firstMember.joined]);
+    const permitted = permitDeletion(context, this.clusterId, leadsThere);
+    resolved.data?.onPermitted(permitted);
+    const recorded = recordData(context, members, this.clusterId, [...allReconciled, permitted]);
+    for (const member of members) leave(context, member, this.clusterId, recorded);
     this.managers = pulumi.output(outputs.manager);
     this.workers = pulumi.output(outputs.worker);
     const [managersReconciled] = allReconciled;
@@ -147,13 +155,14 @@ export class Swarm extends pulumi.ComponentResource {
       this.unlockKey = unlockKey(context, this.clusterId, managersReconciled);
     // No engine is restarted while nodes are being joined and reconciled.
     this.settled = allReconciled;
+    this.recorded = recorded;
     const { backup, snapshots, dockerApi } = resolved;
     const change = context.note("managers", [
       dockerApi?.renewal ?? "off",
       ...(backup ? [backup.schedule, backup.recipient, backup.storage] : ["off"]),
       ...(snapshots ? [snapshots.schedule, snapshots.keep, snapshots.token, snapshots.apiEndpoint] : []),
     ]);
-    const served = api.reconcile(change, allReconciled, this.unlockKey);
+    const served = api.reconcile(change, [...allReconciled, recorded], this.unlockKey);
     const cleanups = changeImageCleanup(context, members);
     backUp(context, this.clusterId, change, allReconciled);
     if (context.software)
@@ -163,7 +172,7 @@ export class Swarm extends pulumi.ComponentResource {
         parallel: resolved.rollout?.parallel,
         clusterId: this.clusterId,
         isNew,
-        after: cleanups.apply(made => [...served, ...made]),
+        after: cleanups.apply(made => [...served, ...made, recorded]),
         unlockKey: this.unlockKey,
       });
     if (api.output) this.dockerApi = whenServed(api.output, served);

@@ -51,5 +51,6 @@ export const SWARM = {
     } satisfies Keys<RestoreOptions>),
   } satisfies Keys<BackupOptions>),
   timeouts: keys(all(now(number), "ssh", "boot", "join", "drain") satisfies Keys<Timeouts>),
+  deleteData: now(list(now({ ...text, form: written => written.replace(/(?<=.)\/+$/, "") }))),
   dockerApi: keys({ renewal: now(number) }),
 } satisfies Keys<SwarmArgs>;

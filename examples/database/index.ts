@@ -7,8 +7,9 @@ const cluster = new SwarmCluster("swarm", {
   region: config.get("region") ?? "fra1",
   managers: { count: 1 },
   workers: {
+    // With `docker`, the node keeps Docker's volumes on its block volume, and new volumes go to this node.
     // Another revision replaces the node. Its new droplet gets the volume, with the data on it.
-    db: { count: 1, volumes: { data: { size: 10 } }, revision: config.get("revision") },
+    db: { count: 1, volumes: { data: { size: 10, docker: true } }, revision: config.get("revision") },
   },
   firewall: { sshFrom: [config.require("sshFrom")] },
 });

@@ -36,11 +36,11 @@ export function functions(api: ApiClient): Record<string, Function> {
       return { dropletsCount: tag.resources.droplets.count };
     },
     "digitalocean:index/getDroplets:getDroplets": async ({ filters }) => {
-      const [tags] = filters as [{ readonly values: unknown }];
+      const [tags] = (filters ?? []) as { readonly values: unknown }[];
       const droplets = await api.list<Droplet>("droplets", "droplets");
       return {
         droplets: droplets
-          .filter(droplet => texts(tags.values).some(tag => droplet.tags.includes(tag)))
+          .filter(droplet => !tags || texts(tags.values).some(tag => droplet.tags.includes(tag)))
           .map(({ vpc_uuid: vpcUuid, ...droplet }) => ({ ...droplet, vpcUuid })),
       };
     },

@@ -5,7 +5,7 @@ export interface EngineNode {
   readonly CreatedAt: string;
   Version: { Index: number };
   Spec: NodeSpec;
-  Description: { Hostname: string; Engine: { EngineVersion: string }; TLSInfo: object };
+  Description: { Hostname: string; Engine: { EngineVersion: string }; TLSInfo: object; Resources?: object };
   Status: { State: "ready" | "down" | "unknown"; Message?: string; Addr: string };
   ManagerStatus?: { Reachability: string; Addr: string };
 }
@@ -56,6 +56,7 @@ export function differences(before: object, after: object): string[] {
 /** Returns a swarm that has just been initialised. */
 export const newSwarm = () => ({
   ID: "",
+  CreatedAt: "2026-01-01T00:00:00Z",
   Version: { Index: 1 },
   Spec: {
     Name: "default",
@@ -82,6 +83,8 @@ export interface NodeState {
   readonly Reachability?: string;
   /** The version of its engine. */
   readonly version?: string;
+  /** Its memory in bytes. @default 2 GiB */
+  readonly memory?: number;
   readonly CreatedAt?: string;
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -98,6 +101,7 @@ export function nodeOf(ID: string, state: NodeState, TLSInfo: object): EngineNod
       Hostname: state.Hostname ?? "",
       Engine: { EngineVersion: state.version ?? "28.5.1" },
       TLSInfo,
+      Resources: { MemoryBytes: state.memory ?? 2 ** 31 },
     },
     Status: {
       State: state.State ?? "ready",

@@ -1,5 +1,6 @@
 import { refuse } from "./engine-objects";
 import type { FakeEngine } from "./fake-engine";
+import { stackDeploy } from "./fake-stacks";
 
 /** A call that the fake does not implement. */
 export class UnknownCall extends Error {}
@@ -8,6 +9,10 @@ export class UnknownCall extends Error {}
 export function docker(engine: FakeEngine, args: readonly string[], input: string): string {
   const line = args.join(" ");
   if (line === "version --format {{.Server.Version}}") return `${engine.version}\n`;
+  if (line === "--version") return `Docker version ${engine.version}\n`;
+  if (line.startsWith("stack deploy")) return stackDeploy(engine, args.at(-1) ?? "", input);
+  if (line.startsWith("volume ls")) return lines(engine.volumes.map(one => one.split(" ")[0] ?? ""));
+  if (line.startsWith("volume inspect")) return lines(engine.volumes);
   if (args[0] === "info") return `${info(engine, args[2] ?? "")}\n`;
   if (line.startsWith("swarm init")) return init(engine, line);
   if (line === "network rm ingress") {

@@ -14,6 +14,7 @@ import {
 } from "./engine-objects";
 import { remove, updateNode, updateSwarm } from "./fake-changes";
 import { docker, UnknownCall } from "./fake-docker";
+import { FakeServices } from "./fake-services";
 import { isLocked } from "./machine";
 
 /** An action that runs before a request is answered. If it returns a refusal, that is the answer. `times` counts from 1. */
@@ -53,6 +54,10 @@ export class FakeEngine {
   public readonly serviceTasks: Record<string, readonly object[]> = {};
   /** The states of tasks, by node. A state may be followed by the task's service: `running web`. */
   public tasks: Record<string, string[]> = {};
+  /** Further services, with whole specs and tasks that follow them. */
+  public readonly specs = new FakeServices(this.nodes, what => this.changed(what));
+  /** The local volumes, each as a line of `docker volume inspect` in disk.sh. */
+  public volumes: string[] = [];
   /** All requests: `GET /swarm`, `docker info --format ...`. */
   public readonly asked: string[] = [];
   /** All changes. One that was made under the membership lock begins with `locked`. */
@@ -162,6 +167,7 @@ export class FakeEngine {
     const [method = "", path = ""] = what.split(" ");
     if (path === "/_ping") return "OK";
     if (path === "/info") return this.info();
+    if (path === "/volumes") return { Volumes: this.volumes.map(() => ({ Mountpoint: "" })) };
     if (what === "POST /swarm/join") return this.join(body);
     if (what === "POST /swarm/init") return this.goOn(body);
     this.requireManager();
@@ -173,8 +179,11 @@ export class FakeEngine {
     }
     if (what === "GET /swarm/unlockkey") return { UnlockKey: this.unlockKey };
     if (what === "GET /nodes") return [...this.nodes.values()];
-    if (what === "GET /services") return this.listServices(query);
-    if (what === "GET /tasks") return this.listTasks(query);
+    if (what === "GET /services") return [...this.listServices(query), ...this.specs.list(query)];
+    if (what === "GET /tasks")
+      return this.specs.all.size > 0 ? this.specs.listTasks(query) : this.listTasks(query);
+    if (top === "services") return this.specs.route(method, id ?? "", query, body);
+    if (/^GET \/(networks|configs|secrets)$/.test(what)) return [];
     const node = top === "nodes" ? this.nodes.get(decodeURIComponent(id ?? "")) : undefined;
     if (top === "nodes" && !node) throw refuse(`node ${id ?? ""} not found`, 404);
     if (node && method === "GET") return node;
@@ -246,8 +255,8 @@ export class FakeEngine {
   }
 
   private listTasks(query: URLSearchParams): readonly object[] {
-    const { node, service } = JSON.parse(query.get("filters") ?? "") as {
-      node: [string];
+    const { node = [""], service } = JSON.parse(query.get("filters") ?? "") as {
+      node?: [string];
       service?: [string];
     };
     if (service)

@@ -38,7 +38,11 @@ const EVERYTHING = {
       nodes: {
         "1": { size: "s-2", image: "a", labels: { b: "c" }, availability: "drain", revision: "x" },
       },
-      volumes: { data: { size: 10, snapshot: "an-id" }, old: { existing: "an-id" } },
+      volumes: {
+        data: { size: 10, snapshot: "an-id" },
+        old: { existing: "an-id", docker: true, formerName: "older" },
+      },
+      formerName: "front",
       publicAddress: true,
       reservedIps: true,
     },
@@ -46,6 +50,7 @@ const EVERYTHING = {
   reservedIp: "192.0.2.20",
   volumeSnapshots: { token: "TOKEN", apiEndpoint: "https://api.example", keep: 3 },
   imageCleanup: { days: 30 },
+  deleteData: ["shop_rows"],
   firewall: {
     sshFrom: ["192.0.2.7/32"],
     dockerApiFrom: ["192.0.2.8/32"],

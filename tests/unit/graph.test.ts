@@ -14,6 +14,8 @@ test("a cluster of 3 managers and 2 workers consists of exactly these resources"
   const world = await sharedCluster();
   expect(world.tree()).toEqual([
     "Command demo-bootstrap < Swarm demo",
+    "Command demo-data < Swarm demo",
+    "Command demo-delete-data < Swarm demo",
     "Command demo-manager-0-backup < Swarm demo",
     "Command demo-manager-0-docker-api < DockerApi demo-docker-api",
     "Command demo-manager-0-join < Swarm demo",

@@ -31,7 +31,7 @@ describe("another value of `reconcile`", () => {
     "checks all members and all pools against the program, and touches nothing else: %j, %j",
     async (...options) => {
       expect(await changed(...options)).toEqual(
-        ["manager-reconcile", "members", "web-reconcile", ...JOINS].sort(),
+        ["data", "manager-reconcile", "members", "web-reconcile", ...JOINS].sort(),
       );
     },
   );
@@ -64,7 +64,9 @@ describe("another generation", () => {
   });
 
   test("is sent to every join and every leave", async () => {
-    expect(await changed({}, options.swarm)).toEqual(["members", ...JOINS, ...LEAVES].sort());
+    expect(await changed({}, options.swarm)).toEqual(
+      ["data", "delete-data", "members", ...JOINS, ...LEAVES].sort(),
+    );
     const world = await sharedCluster(options);
     expect(sent(world, "members").ASKED).toBe("2 ");
     for (const name of ["bootstrap-g2", ...JOINS, ...LEAVES])

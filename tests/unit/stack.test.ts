@@ -53,9 +53,9 @@ test.each([
 
 test("a stack waits for the whole cluster if both are in one program, and is deleted with it", async () => {
   const world = await preview(() => ({ cluster: new SwarmCluster("demo", CLUSTER).access }));
-  expect(world.get("shop-stack-remove").deletedWith).toBe("SwarmCluster demo");
+  expect(world.get("shop-stack-remove-shop").deletedWith).toBe("SwarmCluster demo");
   expect(world.get("shop-stack-scripts").dependencies).toContain("Command demo-web-0-join");
-  expect(world.get("shop-stack-deploy").dependencies).toContain("Command shop-stack-remove");
+  expect(world.get("shop-stack-deploy").dependencies).toContain("Command shop-stack-remove-shop");
 });
 
 test("faults in the arguments are named at once", () => {

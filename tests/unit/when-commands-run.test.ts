@@ -71,7 +71,14 @@ describe.each<[string, Partial<SwarmClusterArgs>, number]>([
 test("a new cluster runs only the Commands that form it; those for backups and the Docker API wait for a change", async () => {
   const world = await sharedCluster();
   expect(at(world, "create")).toEqual(
-    ["bootstrap", "manager-reconcile", "web-reconcile", ...nodes(world).map(node => `${node}-join`)].sort(),
+    [
+      "bootstrap",
+      "data",
+      "delete-data",
+      "manager-reconcile",
+      "web-reconcile",
+      ...nodes(world).map(node => `${node}-join`),
+    ].sort(),
   );
   expect(at(world, "update")).toEqual(
     [0, 1, 2].flatMap(i => [`manager-${i}-backup`, `manager-${i}-docker-api`]).sort(),
@@ -87,6 +94,8 @@ test("nodes leave, tokens rotate and members are listed through the control addr
   const world = await makeCluster(args);
   expect(Object.fromEntries(world.commands().map(one => [short(one), hostOf(one)]))).toEqual({
     bootstrap: FIRST,
+    data: FIRST,
+    "delete-data": FIRST,
     rotation: CONTROL,
     "unlock-key": CONTROL,
     members: CONTROL,

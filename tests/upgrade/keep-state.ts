@@ -14,8 +14,9 @@ import { labConfig, RunFailed } from "../../lab/drivers";
 import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
 import type { Lab } from "../../lab/lab";
 import { withCleanup, withLab } from "../../lab/with-lab";
+import { inProject } from "../e2e/with-stacks";
 import { KEPT_STACK, KEPT_STATES, toKeep } from "./kept-state";
-import { clustersOf, releasedProgram } from "./released-program";
+import { clustersOf, programFor, releasedProgram } from "./released-program";
 
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 const OPERATOR = "198.18.0.0/15";
@@ -32,15 +33,15 @@ async function main(): Promise<void> {
   const keep = async (lab: Lab) => {
     // A region's first VPC becomes its default one, which is never deleted.
     await lab.seed();
-    const main = releasedProgram(commit, path.join(dir, "program"));
+    releasedProgram(commit, path.join(dir, "program"));
     const base = await labConfig(lab.endpoint);
     await mkdir(KEPT_STATES, { recursive: true });
     for (const [name, edits] of Object.entries(clustersOf(commit, OPERATOR))) {
+      const main = programFor(edits[0], path.join(dir, "program"));
       const driver = new CliDriver(path.join(dir, name), KEPT_STACK, { ...CLUSTER, main });
       let config = base;
       for (const edit of edits) {
-        const own = Object.entries(edit).map(([key, value]) => [`digitalocean-swarm:${key}`, value]);
-        config = { ...base, ...(Object.fromEntries(own) as object) };
+        config = { ...base, ...inProject(edit) };
         await driver.up(config, { onOutput: text => void process.stderr.write(text) });
       }
       const file = path.join(KEPT_STATES, `${commit}-${name.replaceAll(/\W+/g, "-")}.json.gz`);

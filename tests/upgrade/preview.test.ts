@@ -6,8 +6,9 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { STATE_FORMAT } from "../../components/state-format";
-import { CliDriver } from "../../lab/drivers/cli";
+import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
+import { programFor } from "./released-program";
 
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
 const NODES = [...MANAGERS, "worker-0", "worker-1"];
@@ -16,15 +17,18 @@ const NODES = [...MANAGERS, "worker-0", "worker-1"];
 const RUNS_AGAIN = MANAGERS.flatMap(node => [`${node}-backup`, `${node}-docker-api`]);
 /** The Commands that change only in the state. Each runs when its node is removed. */
 const RUNS_LATER = [
-  ...NODES.map(node => `${node}-leave`),
+  ...[...NODES, "db-0"].map(node => `${node}-leave`),
+  ...["shop-stack-remove-shop", "shop-stack-scripts"],
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
 ];
 /** The Command that may be replaced, which only reads. No pool is reconciled, because one of its nodes may be off. */
 const RUNS_ANEW = ["unlock-key"];
+/** The copies of the scripts, which each version replaces. */
+const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
 /** The resources that are new. A preview assumes that all workers are on; `up` leaves out those that are off. */
 const MADE = [
-  ...["default", "docker-api", "managers-settings", "rotation"],
+  ...["default", "docker-api", "managers-settings", "rotation", "data", "delete-data"],
   ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
   // 6a7ebbe gave nodes no names.
   ...["manager-reconcile", "worker-reconcile"],
@@ -32,6 +36,8 @@ const MADE = [
 
 /** The resources that are no longer needed. Nothing runs when they are deleted. */
 const GONE = [
+  // Workers get the scripts again when something is to run there.
+  ...["worker-0", "worker-1", "db-0"].map(node => `${node}-scripts`),
   ...["control", "manager-settle", "manager-token", "worker-settle", "worker-token"],
   ...["backup", "docker-api", "manager-pool", "worker-pool"].map(name => `${name}-settings`),
   ...["ca-rotation", "manager-token-rotated", "members", "worker-token-rotated"],
@@ -94,7 +100,7 @@ async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   // The state has the API's address, too.
   const { config, state } = JSON.parse(JSON.stringify(kept).replaceAll(lab, here)) as KeptState;
   ({ resources } = state.deployment as { resources: Resource[] });
-  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK);
+  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, { ...CLUSTER, main: programFor(config) });
   await driver.importState(state);
   const names: Record<string, string[]> = {};
   for (const { op, urn } of (await driver.preview(config)).steps) (names[op] ??= []).push(nameOf(urn));
@@ -112,7 +118,7 @@ const cli = spawnSync("pulumi", ["version"]).status === 0;
 (cli ? describe : describe.skip).each(keptStates())("the cluster of %s", (_name, kept) => {
   test("is taken over: nothing is replaced, and no node joins again", async () => {
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
-    expect(RUNS_ANEW).toEqual(expect.arrayContaining(Object.values(others).flat()));
+    expect([...RUNS_ANEW, ...COPIES]).toEqual(expect.arrayContaining(Object.values(others).flat()));
     expect(GONE).toEqual(expect.arrayContaining(gone));
     // No deletion may run a script: 6a7ebbe's would turn the Docker API off, or refuse the deletion of a rotation.
     const runAtDeletion = resources.filter(({ inputs }) => inputs?.delete).map(({ urn }) => nameOf(urn));
@@ -120,9 +126,10 @@ const cli = spawnSync("pulumi", ["version"]).status === 0;
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
     expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
     expect([...RUNS_AGAIN, ...RUNS_LATER]).toEqual(expect.arrayContaining(update));
-    const kinds = ["bootstrap", "Firewall swarm", "ReservedIp control", "ReservedIpAssignment control"];
-    const hosts = NODES.flatMap(node => [`Droplet ${node}`, `${node}-join`]);
-    expect(same).toEqual(expect.arrayContaining([...kinds, ...hosts]));
+    const lasting = /^(Droplet|Volume|Firewall|ReservedIp\w*) |^bootstrap$|-join$|-stack-deploy$/;
+    const names = resources.map(({ urn }) => nameOf(urn)).filter(name => lasting.test(name));
+    expect(names).toEqual(expect.arrayContaining(["bootstrap", "Droplet worker-1", "worker-1-join"]));
+    expect(same).toEqual(expect.arrayContaining(names));
   });
 });
 

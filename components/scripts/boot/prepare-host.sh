@@ -10,7 +10,7 @@
 #     MAINTENANCE: the last one that was asked for (update-host.sh), which a new host does not need; empty for none.
 #     DAEMON: file with the wanted daemon.json, as daemon.py takes it.
 #     EXTRA: the user's program, which runs before Docker is installed, until it has succeeded once; empty for none.
-#     VOLUMES: its block storage volumes, as volumes.sh takes them; empty for none.
+#     VOLUMES, DOCKER_VOLUMES: its block storage volumes, as volumes.sh takes them; empty for none.
 #     PATIENCE: seconds from the start for which it retries temporary failures: apt's and dpkg's locks, which agents and apt-daily
 #       hold at the first boot, or a repository that does not answer.
 # Out: MARKER, which the first Command reads: "ok", or the reason of the failure. Until then PROGRESS says what is being done, or

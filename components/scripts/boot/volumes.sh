@@ -2,10 +2,12 @@
 # Mounts the block storage volumes that a new droplet came with, now and at each boot, before the Docker engine starts.
 # The engine does not start without them: tasks would write to the droplet's own disk.
 # In: FOLDER=VOLUME for each: the volume with that name at DigitalOcean is mounted at /mnt/FOLDER.
+#     DOCKER_VOLUMES: the FOLDER that gets the engine's volumes; empty for none. DAEMON: the file with the engine's settings.
 set -euo pipefail
 DEVICES=${DEVICES:-/dev/disk/by-id}
 FSTAB=${FSTAB:-/etc/fstab}
 MNT=${MNT:-/mnt}
+DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
 PATIENCE=${PATIENCE:-60}
 OPTIONS=noatime,nofail,x-systemd.before=docker.service,x-systemd.required-by=docker.service
 
@@ -30,6 +32,21 @@ main() {
   for folder in "${@%%=*}"; do
     mountpoint -q "$MNT/$folder" || mount "$MNT/$folder"
   done
+  [[ -z ${DOCKER_VOLUMES:-} ]] || hold_docker_volumes "$MNT/$DOCKER_VOLUMES"
+}
+
+# hold_docker_volumes FOLDER: mounts a folder below it in the place of the engine's volumes.
+hold_docker_volumes() {
+  local root
+  root=$({ cat "${DAEMON:-}" "$DAEMON_JSON" 2>/dev/null || true; } | sed -n 's/.*"data-root": *"\([^"]*\)".*/\1/p' | sed -n 1p)
+  local -r source=$1/docker-volumes target=${root:-/var/lib/docker}/volumes
+  ! mountpoint -q "$target" || return 0
+  # The engine of an image that has one runs already.
+  ! systemctl cat docker.service &>/dev/null || systemctl stop docker.service docker.socket || ! systemctl is-active --quiet docker.service
+  mkdir -p "$source" "$target"
+  grep -q " $target " "$FSTAB" || echo "$source $target none bind,x-systemd.requires-mounts-for=$1,${OPTIONS#*,} 0 0" >>"$FSTAB"
+  systemctl daemon-reload
+  mount "$target"
 }
 
 wait_or_fail() {
@@ -43,7 +60,7 @@ mount_points() { findmnt --noheadings --output TARGET --source "$(readlink -f "$
 # grow DEVICE: grows the file system to its volume's size, after the check that resize2fs requires.
 grow() {
   local size
-  size=$(dumpe2fs -h "$1" 2>/dev/null | awk -F: '/^Block count:/ { n = $2 } /^Block size:/ { printf "%d", n * $2 }')
+  size=$(dumpe2fs -h "$1" 2>/dev/null | awk -F: '/^Block count:/ { n = $2 } /^Block size:/ { printf "%.0f", n * $2 }')
   # Volumes grow by whole GiB; a smaller difference is the file system's rounding.
   (($(blockdev --getsize64 "$1") - size >= 2 ** 29)) || return 0
   # 1: errors were corrected.

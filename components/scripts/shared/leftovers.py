@@ -8,6 +8,7 @@ joined by hand have other hostnames, and stay.
 import re
 from typing import Optional
 
+from data.survey import Survey
 from shared.engine import Json
 from shared.listing import hostname_of, reachability
 from shared.pool import Pool
@@ -23,7 +24,8 @@ def remove_dead(pool: Pool, others: list[Json]) -> None:
     a manager until it is removed, so that a restart of one more could cost the quorum. An update of the hosts
     would wait for a node that was lost in it.
 
-    leave.py removes living nodes, when the pool is reconciled with their successors.
+    leave.py removes living nodes, when the pool is reconciled with their successors. It also decides about
+    nodes with data, as a droplet that is off still has its disk. These are only demoted here.
     """
     addresses = {node["Status"].get("Addr", "") for node in pool.seen.values()} - {""}
     for node in others:
@@ -31,8 +33,19 @@ def remove_dead(pool: Pool, others: list[Json]) -> None:
         if not pool.had(name) or not is_manager(node) and node["Status"]["State"] != "down":
             continue
         what = f"node {node_id}, which the program has no more, to be seen as up or down"
-        if wait_until(name, WAIT_SECONDS, what, lambda: fate(look_at_node(node_id), addresses)) == "dead":
+        if wait_until(name, WAIT_SECONDS, what, lambda: fate(look_at_node(node_id), addresses)) != "dead":
+            continue
+        if not has_data(name, node_id):
             take_out(name, node_id, "whose host is lost")
+        elif is_manager(node):
+            with membership_lock(name):
+                demote(name, node_id)
+
+
+def has_data(who: str, node_id: str) -> bool:
+    survey = Survey(who).record_services().save()
+    node = survey.node(node_id)
+    return node is not None and bool(survey.at_stake(node))
 
 
 def fate(node: Optional[Json], addresses: set[str]) -> Optional[str]:
@@ -63,6 +76,8 @@ def remove_nameless(pool: Pool, others: list[Json]) -> None:
             if wait_until(hostname, WAIT_SECONDS, what, lambda: not is_up(node_id)):
                 take_out(hostname, node_id, "which a failed join had left")
         elif is_gone(pool.name, stem_of(hostname), stems, node["Status"]["State"]):
+            if has_data(hostname, node_id):
+                continue
             drain(hostname, node_id)
             take_out(hostname, node_id, "whose droplet the program has no more")
     remove_unheard(pool.name, {node["ID"] for node in nameless if not hostname_of(node)})

@@ -21,6 +21,7 @@ class Wanted(NamedTuple):
     name: str
     availability: str
     labels: dict[str, str]
+    former_name: str = ""
 
 
 def wanted_spec(spec: Json, wanted: Wanted, role: str, reconcile: str) -> Json:
@@ -89,7 +90,7 @@ class Pool:
         listed = list_nodes()
         seen = {node["ID"]: node for node in listed if node["ID"] in self.nodes}
         for node_id, node in seen.items():
-            if name_of(node) not in ("", self.nodes[node_id].name):
+            if name_of(node) not in ("", self.nodes[node_id].name, self.nodes[node_id].former_name):
                 refuse_id_of(name_of(node), self.nodes[node_id].name)
         self.seen = seen
         self.others = [node for node in listed if node["ID"] not in self.nodes]
@@ -119,6 +120,16 @@ class Pool:
         """Returns whether this value of swarm.reconcile is new to a node."""
         given = labels_of(self.seen[node.id]["Spec"]).get(AVAILABILITY_LABEL, "")
         return self.reconcile != "" and given.partition(" ")[2] != self.reconcile
+
+    def to_be_drained(self) -> set[str]:
+        """Returns the IDs of the nodes that `update` will drain."""
+        specs = {node_id: node["Spec"] for node_id, node in self.seen.items()}
+        return {
+            node_id
+            for node_id, spec in specs.items()
+            if spec["Availability"] != "drain"
+            and wanted_spec(spec, self.nodes[node_id], self.role, self.reconcile)["Availability"] == "drain"
+        }
 
     def update(self) -> None:
         """Gives the nodes their labels and availability, and managers their role."""

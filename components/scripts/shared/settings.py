@@ -1,10 +1,10 @@
 """The settings of the swarm that can be changed while it lives."""
 
-from typing import Any
+from typing import Any, Optional
 
 from shared.engine import EngineError, Json, ask
 from shared.progress import fail, retry, say
-from shared.swarm import labels_of, look_at_swarm, without_label
+from shared.swarm import labels_of, look_at_swarm, with_labels, without_label
 
 # On the swarm: nodes may leave even if services then lack replicas (leave.py).
 MISSING_LABEL = "digitalocean-swarm.allow-missing-replicas"
@@ -13,6 +13,18 @@ MISSING_LABEL = "digitalocean-swarm.allow-missing-replicas"
 def update_swarm(swarm: Json, spec: Json, **rotate: Any) -> None:
     """Changes the swarm. The engine refuses the spec if the swarm has changed since `swarm` was read."""
     ask("POST", "/swarm/update", spec, version=swarm["Version"]["Index"], **rotate)
+
+
+def label_swarm(who: str, changes: dict[str, Optional[str]]) -> None:
+    """Sets labels of the swarm. None removes one."""
+
+    def change() -> None:
+        swarm = look_at_swarm()
+        spec = with_labels(swarm["Spec"], changes)
+        if labels_of(spec) != labels_of(swarm["Spec"]):
+            update_swarm(swarm, spec)
+
+    retry(who, change)
 
 
 def apply_settings(who: str, cert_hours: int, autolock: str, external_cas: str, missing: bool) -> None:

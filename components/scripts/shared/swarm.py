@@ -183,6 +183,12 @@ def leaving(spec: Json, availability: str) -> Json:
     return {**without_label(spec, AVAILABILITY_LABEL), "Availability": availability}
 
 
+def with_labels(spec: Json, changes: dict[str, Optional[str]]) -> Json:
+    """Returns a spec with other labels. None removes one."""
+    merged = {**labels_of(spec), **changes}
+    return {**spec, "Labels": {key: value for key, value in merged.items() if value is not None}}
+
+
 def without_label(spec: Json, label: str) -> Json:
     if label not in labels_of(spec):
         return spec

@@ -1,12 +1,13 @@
 """Finds what keeps this swarm from running a stack, before anything is changed."""
 
-import re
 from collections.abc import Iterator
 
 from shared.engine import Json, ask
+from shared.placement import meets
 from shared.progress import retry
-from shared.swarm import labels_of, list_nodes
+from shared.swarm import list_nodes
 from stack.objects import OWNER_LABEL, Stack, label
+from stack.ports import reserved_ports
 
 
 def obstacles(stack: Stack, compose: Json, services: dict[str, Json], owner: str) -> list[str]:
@@ -14,6 +15,7 @@ def obstacles(stack: Stack, compose: Json, services: dict[str, Json], owner: str
         stack.who,
         lambda: [
             *of_others(services, owner),
+            *reserved_ports(compose),
             *unplaced(compose),
             *missing(compose),
             *changed_networks(stack, compose),
@@ -33,37 +35,15 @@ def of_others(services: dict[str, Json], owner: str) -> Iterator[str]:
 
 
 def unplaced(compose: Json) -> Iterator[str]:
-    nodes = [facts_of(node) for node in list_nodes()]
+    nodes = list_nodes()
     for name, service in compose["services"].items():
         deploy = service.get("deploy", {})
         constraints = deploy.get("placement", {}).get("constraints", [])
-        if deploy.get("replicas") != 0 and not any(
-            all(fits(node, one) for one in constraints) for node in nodes
-        ):
+        if deploy.get("replicas") != 0 and not any(meets(node, constraints) for node in nodes):
             yield (
                 f"services.{name}.deploy.placement.constraints: no node has {' and '.join(constraints)};"
                 " change them, or the labels of a pool"
             )
-
-
-def facts_of(node: Json) -> dict[str, str]:
-    described = node.get("Description", {})
-    return {
-        "node.id": node["ID"],
-        "node.role": node["Spec"]["Role"],
-        "node.hostname": described.get("Hostname", ""),
-        "node.platform.arch": described.get("Platform", {}).get("Architecture", ""),
-        **{f"node.labels.{key}": value for key, value in labels_of(node["Spec"]).items()},
-        **{f"engine.labels.{key}": value for key, value in labels_of(described.get("Engine", {})).items()},
-    }
-
-
-def fits(node: dict[str, str], constraint: str) -> bool:
-    """Returns whether a node meets a constraint. Those that are not known here are left to the swarm."""
-    found = re.fullmatch(r"\s*(\S+?)\s*([=!])=\s*(.*?)\s*", constraint)
-    if not found or not (found[1] in node or found[1].startswith(("node.labels.", "engine.labels."))):
-        return True
-    return (node.get(found[1], "").lower() == found[3].lower()) == (found[2] == "=")
 
 
 def missing(compose: Json) -> Iterator[str]:

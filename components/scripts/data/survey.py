@@ -1,0 +1,164 @@
+"""Looks at where the data of a swarm is, and keeps the records of it."""
+
+import json
+from collections import defaultdict
+from functools import cached_property
+from typing import Optional
+
+from data import labels
+from data.labels import HERE, INCOMING, MOVED, is_pinned, key_of, mark_of, pinned_to, pins_of, records_of
+from data.mounts import data_of, disposable_of, is_path, mounted_by, replicas_of
+from shared.engine import Json, ask
+from shared.listing import hostname_of
+from shared.progress import retry
+from shared.swarm import change_node, labels_of, list_nodes, look_at_swarm, name_of, with_labels
+from shared.tasks import tasks_of
+
+
+class Survey:
+    """One look at the nodes and services. A change of a label is in this object at once, and in the swarm
+    after `save`."""
+
+    def __init__(self, who: str) -> None:
+        self.who = who
+        self.nodes: list[Json] = retry(who, list_nodes)
+        self.services: list[Json] = retry(who, lambda: ask("GET", "/services")) or []
+        self.unsaved: dict[str, dict[str, Optional[str]]] = defaultdict(dict)
+        self.known_tasks: dict[str, list[Json]] = {}
+
+    def record_services(self) -> "Survey":
+        """Records the data of each service on its home, and on other nodes that have run it."""
+        for service in self.services:
+            spec = service["Spec"]
+            names = data_of(spec)
+            home = self.home_of(service) if names else None
+            for name in sorted(names - pins_of(spec).keys()):
+                if home and replicas_of(spec) <= 1:
+                    self.record(home, name)
+            for task in self.tasks(service) if names and not is_pinned(spec) else []:
+                node = self.node(task["NodeID"])
+                for name in sorted(names & mounted_by({"TaskTemplate": task["Spec"]})):
+                    if node and name not in records_of(node):
+                        self.record(node, name, is_first=False)
+        return self
+
+    @cached_property
+    def swarm_labels(self) -> dict[str, str]:
+        return labels_of(retry(self.who, look_at_swarm)["Spec"])
+
+    @property
+    def may_be_deleted(self) -> list[str]:
+        """The names in deleteData."""
+        return list(json.loads(self.swarm_labels.get(labels.DELETE_LABEL, "[]")))
+
+    def node(self, node_id: str) -> Optional[Json]:
+        return next((node for node in self.nodes if node["ID"] == node_id), None)
+
+    def tasks(self, service: Json) -> list[Json]:
+        """Returns the tasks of a service that have had a container: those that run, then the newest."""
+        if service["ID"] not in self.known_tasks:
+            tasks = retry(self.who, lambda: tasks_of(service=service["ID"]))
+            began = [task for task in tasks if task["Status"].get("ContainerStatus", {}).get("ContainerID")]
+            self.known_tasks[service["ID"]] = sorted(began, key=lambda one: (runs(one), one["CreatedAt"]))[
+                ::-1
+            ]
+        return self.known_tasks[service["ID"]]
+
+    def is_running(self, service: Json) -> bool:
+        return any(map(runs, self.tasks(service)))
+
+    def home_of(self, service: Json) -> Optional[Json]:
+        """Returns the node that a service is pinned to, or else the one that has run it last."""
+        spec = service["Spec"]
+        if pins_of(spec):
+            return next(filter(None, (self.holder(*pin) for pin in pins_of(spec).items())), None)
+        if pinned_to(spec):
+            named = [node for node in self.nodes if name_of(node) == pinned_to(spec)]
+            return max(named, key=lambda node: str(node["CreatedAt"]), default=None)
+        return next((self.node(task["NodeID"]) for task in self.tasks(service)), None)
+
+    def holders(self, name: str) -> list[Json]:
+        return [node for node in self.nodes if mark_of(node, name)]
+
+    def holder(self, name: str, mark: str) -> Optional[Json]:
+        return next((node for node in self.nodes if mark_of(node, name) == mark), None)
+
+    def writers(self, name: str) -> list[Json]:
+        return [one for one in self.services if name in data_of(one["Spec"])]
+
+    def users_on(self, node: Json, name: str) -> list[str]:
+        """Returns the names of the services that use a node's copy."""
+
+        def uses(service: Json) -> bool:
+            if is_pinned(service["Spec"]):
+                return self.home_of(service) is node
+            return any(task["NodeID"] == node["ID"] for task in self.tasks(service))
+
+        return sorted(one["Spec"]["Name"] for one in self.writers(name) if uses(one))
+
+    def missed(self) -> dict[tuple[str, str], list[Json]]:
+        """Returns the services whose data no node has, by its name and mark."""
+        found: dict[tuple[str, str], list[Json]] = defaultdict(list)
+        for service in self.services:
+            for name, mark in pins_of(service["Spec"]).items():
+                if not self.holder(name, mark):
+                    found[name, mark].append(service)
+        return found
+
+    def lasting(self, node: Json) -> list[str]:
+        """Returns what outlives a node's droplet. Until the program has said that, it is all below /mnt."""
+        if labels.LASTING_LABEL in labels_of(node["Spec"]):
+            return labels_of(node["Spec"])[labels.LASTING_LABEL].split()
+        return ["/mnt"] if name_of(node) and labels.KNOWN_LABEL not in self.swarm_labels else []
+
+    def lasts(self, node: Json, name: str) -> bool:
+        if not is_path(name):
+            return labels.ALL_VOLUMES in self.lasting(node)
+        return any(f"{name}/".startswith(f"{folder}/") for folder in self.lasting(node))
+
+    def is_disposable(self, name: str) -> bool:
+        return not self.writers(name) and any(name in disposable_of(one["Spec"]) for one in self.services)
+
+    def at_stake(self, node: Json) -> list[str]:
+        """Returns the data that would be lost with a node's droplet."""
+
+        def counts(name: str, value: str) -> bool:
+            if value == MOVED:
+                # The old copy is needed until a service has shown that the new one is good.
+                writers = self.writers(name)
+                return not self.holders(name) or (bool(writers) and not any(map(self.is_running, writers)))
+            return value != INCOMING and not self.is_disposable(name)
+
+        records = sorted(records_of(node).items())
+        return [name for name, value in records if counts(name, value) and not self.lasts(node, name)]
+
+    def record(self, node: Json, name: str, is_first: bool = True) -> None:
+        """Records a copy, unless it has a mark. It gets one that no other copy has and no service asks for.
+        is_first: whether that may be HERE."""
+        if mark_of(node, name):
+            return
+        taken = {mark_of(one, name) for one in self.nodes}
+        taken |= {pins_of(one["Spec"]).get(name) for one in self.services}
+        marks = [HERE if is_first else "", name_of(node), hostname_of(node), node["ID"]]
+        self.label(node, key_of(name), next((one for one in marks if one and one not in taken), node["ID"]))
+
+    def label(self, node: Json, key: str, value: Optional[str]) -> None:
+        """Sets a label of a node. None removes it."""
+        if labels_of(node["Spec"]).get(key) != value:
+            node["Spec"] = with_labels(node["Spec"], {key: value})
+            self.unsaved[node["ID"]][key] = value
+
+    def save(self) -> "Survey":
+        for node_id, changes in self.unsaved.items():
+            change_node(self.who, node_id, lambda spec: with_labels(spec, changes))
+        self.unsaved.clear()
+        return self
+
+
+def runs(task: Json) -> bool:
+    return bool(task["Status"]["State"] == task["DesiredState"] == "running")
+
+
+def title_of(node: Json) -> str:
+    """Returns what messages call a node. Two nodes have the same name while one replaces the other."""
+    return f"{name_of(node)} ({hostname_of(node)})" if name_of(node) else hostname_of(node)

@@ -1,0 +1,37 @@
+"""Tells the swarm which data may be deleted, before any node leaves.
+
+In: cluster: the swarm's ID. names: deleteData.
+"""
+
+import json
+from pathlib import Path
+
+from data.labels import DELETE_LABEL
+from shared.progress import run_step
+from shared.settings import label_swarm
+from shared.swarm import require_manager_of
+
+
+def main(node: str, cluster: str, names: list[str]) -> None:
+    require_manager_of(node, cluster)
+    label_swarm(node, {DELETE_LABEL: json.dumps(names) if names else None})
+    guard_earlier_versions()
+
+
+def guard_earlier_versions() -> None:
+    """Makes this version's leave.py run in place of those that know nothing of data. Pulumi removes a node by
+    the command line that an earlier `up` has stored, which names the folder of that version."""
+    here = Path.cwd()
+    for folder in here.parent.iterdir():
+        script = folder / "leave.py"
+        if folder == here or not folder.is_dir() or (folder / "data").exists():
+            continue
+        # A copy that was never unpacked would overwrite the link.
+        (folder / "scripts.tar").unlink(missing_ok=True)
+        link = folder / "leave.new"
+        link.unlink(missing_ok=True)
+        link.symlink_to(here / script.name)
+        link.replace(script)
+
+
+run_step(main)

@@ -1,0 +1,144 @@
+/** The Commands that tell the swarm about data: which may be deleted, and what the nodes' disks have. See docs/data.md. */
+import type { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import { lastOfType } from "../common/last-state";
+import type { SwarmNode } from "../nodes/node";
+import { answerIn } from "./answer";
+import type { SwarmContext } from "./context";
+import type { Member } from "./join";
+import type { LastCommand } from "./last-commands";
+import { BOUNDS, type DiskReport, input, type Inputs } from "./script";
+import { digest } from "./software";
+import { relayWarnings } from "./warnings";
+
+/** The `leave` Command of a node in the last state. */
+interface LastLeave {
+  readonly identity: string;
+  readonly nodeId: string;
+  /** Whether it has its script in the state, as those of 6a7ebbe and 05cfbd2 have. Such a script knows nothing of data. */
+  readonly isUnguarded: boolean;
+}
+
+/** Writes `deleteData` into the swarm. `leave` reads it there, as it runs with the input of an earlier `up`. */
+export function permitDeletion(
+  context: SwarmContext,
+  clusterId: pulumi.Output<string>,
+  after: pulumi.Input<pulumi.Resource[]>,
+): remote.Command {
+  const { deleteData: NAMES = [] } = context.args;
+  return context.apply(
+    {
+      name: "delete-data",
+      script: "permit-deletion",
+      about: "swarm",
+      on: context.firstManager,
+      stdin: clusterId.apply(CLUSTER => input({ CLUSTER, NAMES } satisfies Inputs["permit-deletion"])),
+      seconds: 3 * BOUNDS.WAIT_SECONDS,
+      triggers: [String(context.settings.generation), ...NAMES],
+    },
+    { dependsOn: after },
+  );
+}
+
+/** Updates the swarm's records of data whenever a node has joined or is to leave. Stacks are deployed after that. */
+export function recordData(
+  context: SwarmContext,
+  members: readonly Member[],
+  clusterId: pulumi.Output<string>,
+  after: readonly pulumi.Resource[],
+): remote.Command {
+  const { settings, args } = context;
+  const { deleteData = [], data } = args;
+  const last = context.lastOf("data");
+  const nodes = members.map(({ node }) => node);
+  const known = pulumi.all([
+    clusterId,
+    pulumi.all(members.map(({ joined }) => joined.stdout)),
+    pulumi.all(nodes.map(({ identity }) => identity)),
+    pulumi.all(nodes.map(node => node.lastingPaths ?? (node.leavesFirst ? ["/mnt"] : []))),
+  ]);
+  const values = known.apply(async ([CLUSTER, answers, identities, paths]) => {
+    const disks = nodes.map((node, i) => diskOf(node, answers[i] ?? "", paths[i] ?? []));
+    for (const [i, { name }] of nodes.entries())
+      if (data?.withLastingVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
+        void pulumi.log.warn(
+          `${name} keeps Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
+        );
+    const leaving = (await lastLeaves(context.stem, CLUSTER)).filter(
+      one => !identities.includes(one.identity),
+    );
+    const lost = data && leaving.length > 0 ? await data.findLost(leaving.map(one => one.identity)) : [];
+    const gone = leaving.filter(one => lost.includes(one.identity)).map(one => one.nodeId);
+    return {
+      CLUSTER,
+      MEMBERS: disks.map(({ id }) => id),
+      ASKED: `${settings.generation} ${settings.reconcile}`,
+      DISKS: disks.filter(disk => disk.lasting.length + disk.found.length > 0 || disk.former_name),
+      // They are no longer in the next state, and that is no reason to run again.
+      GONE: gone.length > 0 ? gone : ((await last)?.triggers?.[1]?.split(" ").filter(Boolean) ?? []),
+      UNGUARDED: leaving.filter(one => one.isUnguarded).map(one => one.nodeId),
+    };
+  });
+  const made = context.apply(
+    {
+      name: "data",
+      script: "record-data",
+      about: "swarm",
+      on: context.firstManager,
+      stdin: pulumi.all([values, data?.unmatched ?? [...deleteData]]).apply(([most, UNMATCHED]) =>
+        input({
+          ...most,
+          UNMATCHED,
+          START_SECONDS: settings.timeouts.drain,
+        } satisfies Inputs["record-data"]),
+      ),
+      seconds: BOUNDS.LOCK_SECONDS + settings.timeouts.drain + 600,
+      triggers: values.apply(({ MEMBERS, ASKED, DISKS, GONE }) => [
+        digest(JSON.stringify([MEMBERS, ASKED, DISKS, deleteData])),
+        GONE.join(" "),
+      ]),
+    },
+    { dependsOn: [...after] },
+  );
+  relayWarnings(made, last);
+  return made;
+}
+
+/**
+ * Returns what a node's `leave` waits for. If the last one has no guard for data, `record-data` stands in for it, and finds it
+ * only while it is not replaced.
+ */
+export async function beforeLeave(
+  context: SwarmContext,
+  { name }: SwarmNode,
+  recorded: pulumi.Resource,
+): Promise<pulumi.Resource[]> {
+  return isUnguarded(await context.lastOf(`${name}-leave`)) ? [recorded] : [];
+}
+
+const isUnguarded = (leave?: LastCommand): boolean => leave?.delete?.includes("leave.py") === false;
+
+async function lastLeaves(stem: string, clusterId: string): Promise<LastLeave[]> {
+  return (await lastOfType<LastCommand>("command:remote:Command"))
+    .filter(
+      ({ name, outputs }) =>
+        name.startsWith(`${stem}-`) && name.endsWith("-leave") && outputs.stdin?.includes(clusterId),
+    )
+    .map(({ outputs }) => {
+      const [identity = "", nodeId = ""] = outputs.triggers ?? [];
+      return { identity, nodeId, isUnguarded: isUnguarded(outputs) };
+    });
+}
+
+/** Reads what a join has printed: see scripts/shared/disk.sh. */
+function diskOf({ name, formerName = "" }: SwarmNode, answer: string, paths: readonly string[]): DiskReport {
+  const lines = (word: string) =>
+    [...answer.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
+  return {
+    id: answerIn(answer, "node ID", `${name}-join`),
+    lasting: [...paths, ...lines("lasting")],
+    found: lines("found"),
+    former_name: formerName,
+  };
+}

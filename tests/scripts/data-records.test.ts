@@ -1,0 +1,141 @@
+import { readlinkSync } from "node:fs";
+
+import { PLACE } from "../../components/swarm/copied-scripts";
+import type { DiskReport, Inputs } from "../../components/swarm/script";
+import { addNode, DATA, DISPOSABLE, PIN, records, ROWS, swarmWith } from "./data-host";
+import { type FakeHost, SCRIPTS } from "./fake-host";
+
+const disk = (id: string, more: Partial<DiskReport>): DiskReport => ({
+  id,
+  lasting: [],
+  found: [],
+  former_name: "",
+  ...more,
+});
+const record = (host: FakeHost, more: Partial<Inputs["record-data"]> = {}) =>
+  host.run("record-data", {
+    CLUSTER: "the-cluster",
+    MEMBERS: ["manager-0", "web-0", "web-1"],
+    ASKED: "0 ",
+    DISKS: [],
+    GONE: [],
+    UNGUARDED: [],
+    UNMATCHED: [],
+    START_SECONDS: 5,
+    ...more,
+  });
+const DB = { mounts: ["shop_rows"], stack: "shop" };
+const LOST = { State: "down", labels: { [ROWS]: "here" } } as const;
+
+test("a running service of a stack is pinned where it runs; a job and a service made by hand are only recorded", async () => {
+  const host = swarmWith();
+  const { specs } = host.engine;
+  specs.add("shop_db", { ...DB, on: ["web-1"] });
+  specs.add("shop_job", { ...DB, mounts: ["dumps"], mode: { ReplicatedJob: {} } });
+  specs.add("own", { mounts: ["/srv/own"] });
+  expect(await record(host)).toMatchObject({ code: 0, stderr: "" });
+  expect(records(host)).toEqual(["web-0 dumps=here", "web-0 /srv/own=here", "web-1 shop_rows=here"]);
+  expect(host.engine.changes.filter(one => /shop_|own/.test(one))).toEqual(["update shop_db"]);
+  expect([specs.constraintsOf("shop_db"), specs.tasks.length]).toEqual([[PIN], 3]);
+});
+
+test("two services that have a volume of one name on two nodes keep their own copies", async () => {
+  const host = swarmWith();
+  host.engine.specs.add("one", { ...DB, on: ["web-0"] });
+  host.engine.specs.add("two", { ...DB, on: ["web-1"] });
+  await record(host);
+  expect(records(host)).toEqual(["web-0 shop_rows=here", "web-1 shop_rows=web-1"]);
+  expect(host.engine.specs.constraintsOf("two")).toEqual([`node.labels.${ROWS}==web-1`]);
+});
+
+test.each<[string, string[], string[]]>([
+  ["one host has found it", ["web-1"], ["web-1"]],
+  ["two hosts have found it", ["web-0", "web-1"], []],
+  ["no host has found it", [], []],
+])("a service that waits for its data, if %s", async (_, finders, places) => {
+  const host = swarmWith();
+  host.engine.specs.add("shop_db", { ...DB, constraints: [PIN] });
+  const { stderr } = await record(host, { DISKS: finders.map(id => disk(id, { found: ["shop_rows"] })) });
+  expect(host.engine.specs.placesOf("shop_db")).toEqual(places);
+  expect(stderr.includes("warning: shop_db does not run")).toBe(places.length === 0);
+  expect(records(host)).toHaveLength(finders.length);
+});
+
+test("what a join has found counts once, and not if it is a cache", async () => {
+  const host = swarmWith();
+  host.engine.specs.add("cache", { mounts: ["cache"], labels: DISPOSABLE });
+  const DISKS = [disk("web-0", { found: ["shop_rows", "cache"] })];
+  await record(host, { DISKS });
+  expect(records(host)).toEqual(["web-0 shop_rows=here"]);
+  Object.assign(host.engine.node("web-0").Spec.Labels ?? {}, { [ROWS]: undefined });
+  await record(host, { DISKS });
+  expect(JSON.stringify(host.engine.node("web-0").Spec.Labels)).not.toContain(ROWS);
+});
+
+test("a host that has joined again gets the records of the node that it was", async () => {
+  const host = addNode(swarmWith(), "old", { ...LOST, Hostname: "host-web-1" });
+  await record(host);
+  expect([records(host), host.hasNode("old")]).toEqual([["web-1 shop_rows=here"], false]);
+});
+
+test.each([
+  [[], true],
+  [["web-2"], false],
+])("a node that is down keeps its record unless its droplet is gone: %j", async (GONE, stays) => {
+  const host = swarmWith({ "web-2": LOST });
+  host.engine.specs.add("shop_db", { ...DB, constraints: [PIN] });
+  const { stderr } = await record(host, { GONE });
+  expect([host.hasNode("web-2"), stderr.includes("shop_rows is lost with the droplet of web-2")]).toEqual([
+    stays,
+    !stays,
+  ]);
+  expect(host.engine.specs.placesOf("shop_db")).toEqual([]);
+});
+
+test("deleteData lets a service begin anew whose data is gone, and a name that matches nothing is warned of", async () => {
+  const host = swarmWith({}, ["shop_rows", "shop_rose"]);
+  host.engine.specs.add("shop_db", { ...DB, constraints: [PIN] });
+  const { stderr } = await record(host, { UNMATCHED: ["shop_rows", "shop_rose"] });
+  expect(stderr.match(/deleteData names \w+/g)).toEqual(["deleteData names shop_rose"]);
+  expect(host.engine.specs.placesOf("shop_db")).toEqual(["web-0"]);
+});
+
+test("a path on a block volume is pinned by the node's name, and follows a renamed pool", async () => {
+  const host = swarmWith();
+  const { specs } = host.engine;
+  specs.add("shop_db", { ...DB, mounts: ["/mnt/data/pg"], on: ["web-1"] });
+  await record(host, { DISKS: [disk("web-1", { lasting: ["/mnt/data"] })] });
+  expect(specs.constraintsOf("shop_db")).toEqual(["node.labels.digitalocean-swarm.node==web-1"]);
+  Object.assign(host.engine.node("web-1").Spec.Labels ?? {}, { "digitalocean-swarm.node": "pg-1" });
+  await record(host, { DISKS: [disk("web-1", { lasting: ["/mnt/data"], former_name: "web-1" })] });
+  expect([specs.constraintsOf("shop_db"), specs.placesOf("shop_db")]).toEqual([
+    ["node.labels.digitalocean-swarm.node==pg-1"],
+    ["web-1"],
+  ]);
+});
+
+test("it refuses for a node with data that the script of an earlier release would remove", async () => {
+  const host = swarmWith({ "web-2": {} });
+  host.engine.specs.add("own", { mounts: ["rows"], on: ["web-2"] });
+  const { code, stderr } = await record(host, { UNGUARDED: ["web-2"] });
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringContaining("web-2: error: stays in the swarm, as it has data"),
+  ]);
+});
+
+test("deleteData is written to the swarm, and the leave.py of an earlier version gives way to this one's", async () => {
+  const host = swarmWith({}, ["before"]);
+  // The script looks beside its own folder, so that must not be a link into the repository.
+  await host.bash(["-c", `rm ${PLACE} && cp -r ${SCRIPTS} ${PLACE}`]);
+  host
+    .write("swarm-steps/older/leave.py", "old")
+    .write("swarm-steps/newer/leave.py", "new")
+    .write("swarm-steps/newer/data/x", "");
+  for (const NAMES of [["shop_rows"], []]) {
+    expect(await host.run("permit-deletion", { CLUSTER: "the-cluster", NAMES })).toMatchObject({ code: 0 });
+    expect(host.engine.swarm.Spec.Labels?.[`${DATA}.delete`]).toBe(NAMES[0] && '["shop_rows"]');
+  }
+  expect(readlinkSync(host.path("swarm-steps/older/leave.py"))).toBe(host.path(`${PLACE}/leave.py`));
+  expect(host.read("swarm-steps/newer/leave.py")).toBe("new");
+});
