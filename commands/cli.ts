@@ -21,16 +21,19 @@ import { type ImageOptions, makeImage } from "./image/image";
 import { look, lookAtSwarm } from "./look/look";
 import { findOrphans, orphansText } from "./orphans";
 import { readOutputs, type Source } from "./outputs";
-import { CommandFailed } from "./process";
+import { CommandFailed, messageOf } from "./process";
 import { batchesOf, planOf, replace } from "./replace";
 import { Ssh } from "./ssh";
 import { CONTROL } from "./ssh-files";
-import { readState } from "./state";
+import { readState, type StateResource } from "./state";
 import { reportOn, textOf } from "./status/report";
 import { mermaid } from "./topology/mermaid";
 import { topologyOf } from "./topology/model";
 import { svg } from "./topology/svg";
+import { withUnlisted } from "./unlisted-nodes";
 import { unlock } from "./unlock";
+import { addVolumes } from "./volumes/commands";
+import { loadsOf, moveToSuccessors, offerOf } from "./volumes/follow";
 
 /** Exit status of a command that did its work and found something wrong. */
 const WRONG = 1;
@@ -71,6 +74,15 @@ const program = new Command("digitalocean-swarm")
   .option("--outputs <file>", "a file with the stack's outputs in JSON, or - for stdin, in place of a stack");
 const source = () => program.opts<Source>();
 const clusterOf = async (): Promise<Cluster> => readCluster(await readOutputs(source()));
+/** Reads the cluster with the droplets that only its state has. A file of outputs comes without a state. */
+async function clusterAndState(): Promise<{ cluster: Cluster; state: readonly StateResource[] }> {
+  const [cluster, state] = await Promise.all([
+    clusterOf(),
+    source().outputs === undefined ? readState(source()) : [],
+  ]);
+  return { cluster: withUnlisted(cluster, state), state };
+}
+const wholeCluster = async (): Promise<Cluster> => (await clusterAndState()).cluster;
 
 program
   .command("status")
@@ -98,7 +110,7 @@ program
   .argument("[command...]", "in place of a shell")
   .passThroughOptions()
   .action(async (name: string | undefined, command: readonly string[]) => {
-    const cluster = await clusterOf();
+    const cluster = await wholeCluster();
     const host = name === undefined ? CONTROL : nodeOf(cluster, name).name;
     process.exitCode = await Ssh.within(cluster, ssh => ssh.shell(host, command));
   });
@@ -185,10 +197,24 @@ program
       batchesOf(plan.nodes, parallel).forEach((batch, i) => {
         say(`${i + 1}. replace ${batch.map(({ name }) => name).join(", ")}\n`);
       });
+      const { cluster, state } = await clusterAndState();
+      // The control endpoint may be the dead node that is to be replaced. `pulumi up` guards data in any case.
+      const loads = await loadsOf(cluster, state, plan.nodes).catch((error: unknown) => {
+        say(`It is not known whether they have data: ${messageOf(error)}\n`);
+        return [];
+      });
+      for (const load of loads) say(`   ${offerOf(state, load)}\n`);
+      if (loads.length > 0)
+        say("`pulumi up` first refuses to remove a node with data, and runs again after the move.\n");
       if (!yes && !(await agree())) throw new CommandFailed("nothing was replaced");
-      await replace(plan, source(), parallel);
+      await replace(plan, source(), parallel, async nodes => {
+        const now = await clusterAndState();
+        return moveToSuccessors(now.cluster, now.state, nodes);
+      });
     },
   );
+
+addVolumes(program, wholeCluster);
 
 program
   .command("image")

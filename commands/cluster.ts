@@ -15,6 +15,8 @@ export interface Bastion {
 export interface Cluster {
   /** The managers, then the workers. */
   readonly nodes: readonly NodeOutput[];
+  /** Droplets of the cluster that the state has and the outputs lack, as after an `up` that failed. */
+  readonly unlisted?: readonly NodeOutput[];
   /** An address that leads to a manager. */
   readonly controlEndpoint: string;
   readonly user: string;
@@ -105,8 +107,14 @@ function bastionIn(objects: readonly object[], controlEndpoint: string): Bastion
   return named.find(isLogin) ?? objects.filter(isLogin).find(({ host }) => host !== controlEndpoint);
 }
 
+/** Returns all nodes that can be logged in to. */
+export function hostsOf({ nodes, unlisted = [] }: Cluster): NodeOutput[] {
+  return [...nodes, ...unlisted];
+}
+
 /** Finds a node by its name or hostname. @throws CommandFailed if there is none, with the names of all nodes. */
-export function nodeOf({ nodes }: Cluster, name: string): NodeOutput {
+export function nodeOf(cluster: Cluster, name: string): NodeOutput {
+  const nodes = hostsOf(cluster);
   const found = nodes.find(node => node.name === name || node.hostname === name);
   if (found) return found;
   throw new CommandFailed(`there is no node "${name}"; there are ${nodes.map(node => node.name).join(", ")}`);

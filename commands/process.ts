@@ -1,5 +1,10 @@
 /** Runs other programs. */
-import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process";
+import {
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+  spawn,
+  type SpawnOptions,
+} from "node:child_process";
 
 /** An error that the user can mend. It is shown without a stack trace. */
 export class CommandFailed extends Error {
@@ -89,6 +94,27 @@ export function runHere(program: string, args: readonly string[]): Promise<numbe
     const child = start(program, args, { stdio: "inherit" });
     child.on("error", error => reject(notStarted(program, error)));
     child.on("close", code => resolve(code ?? 1));
+  });
+}
+
+/** Starts a program whose stdin and stdout the caller uses. {@link ended} reads its stderr. */
+export function startPiped(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
+  const child = start(program, args, { stdio: "pipe" }) as ChildProcessWithoutNullStreams;
+  // The program may end before it has read all of stdin.
+  child.stdin.on("error", () => undefined);
+  return child;
+}
+
+/** How a program has ended. */
+export type Ending = Pick<Result, "code" | "stderr">;
+
+/** Waits for a program to end. Of a long stderr it keeps the beginning. */
+export function ended(child: ChildProcessWithoutNullStreams): Promise<Ending> {
+  let stderr = "";
+  child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(0, 4000)));
+  return new Promise(resolve => {
+    child.on("error", error => resolve({ code: null, stderr: notStarted(child.spawnfile, error).message }));
+    child.on("close", code => resolve({ code, stderr: stderr.trim() }));
   });
 }
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
 import type { Cluster } from "./cluster";
 import type { Source } from "./outputs";
-import { CommandFailed, runHere } from "./process";
+import { CommandFailed, messageOf, runHere } from "./process";
 import { DROPLET, readState, type StateResource } from "./state";
 
 /**
@@ -30,14 +30,14 @@ export interface Plan {
 }
 
 /**
- * Returns the rest of a plan that was begun for this target, or a new plan.
+ * Returns the rest of a plan that was begun for this target, or a new plan. `all` has the nodes that are done, too.
  * @throws CommandFailed if a plan for another target or stack is not finished.
  */
 export async function planOf(
   cluster: Cluster,
   source: Source,
   target: string,
-): Promise<Plan & { readonly begun: boolean }> {
+): Promise<Plan & { readonly all: Plan["nodes"]; readonly begun: boolean }> {
   const begun = existsSync(PLAN_FILE) ? (JSON.parse(readFileSync(PLAN_FILE, "utf8")) as Plan) : undefined;
   const resources = await readState(source);
   if (begun && begun.target !== target)
@@ -50,9 +50,10 @@ export async function planOf(
       throw new CommandFailed(
         `the replacement of ${target} was begun in the stack ${stack} and is not over: run \`--stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
       );
-    return { target, nodes: leftOf(begun.nodes, resources), begun: true };
+    return { target, nodes: leftOf(begun.nodes, resources), all: begun.nodes, begun: true };
   }
-  return { target, nodes: newPlan(cluster, resources, target), begun: false };
+  const nodes = newPlan(cluster, resources, target);
+  return { target, nodes, all: nodes, begun: false };
 }
 
 /** Returns the stack's name in a URN: `dev` in `urn:pulumi:dev::PROJECT::TYPE::NAME`. */
@@ -103,25 +104,37 @@ export function batchesOf(nodes: readonly Replacement[], parallel: number): Repl
 
 /**
  * Replaces the nodes of a plan, batch after batch.
+ *
+ * @param moveData - Moves the data of nodes to their successors, after an `up` has failed. Returns whether there was any.
  * @throws CommandFailed at the first `pulumi up` that fails. Its message says how to go on.
  */
 export async function replace(
-  { target, nodes, begun }: Awaited<ReturnType<typeof planOf>>,
+  { target, nodes, all, begun }: Awaited<ReturnType<typeof planOf>>,
   { stack }: Source,
   parallel: number,
+  moveData: (nodes: readonly Replacement[]) => Promise<boolean>,
 ): Promise<void> {
   const which = stack === undefined ? [] : ["--stack", stack];
-  const up = async (what: string, urns: readonly string[]) => {
+  const up = async (what: string, urns: readonly string[]): Promise<void> => {
     const flags = urns.flatMap(urn => ["--replace", urn]);
     // Ctrl-C reaches Pulumi, too, which first finishes what it has begun. This process waits for that.
-    const stay = () => undefined;
+    const interrupted = new AbortController();
+    const stay = () => interrupted.abort();
     process.on("SIGINT", stay);
     const code = await runHere("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags]);
     process.off("SIGINT", stay);
-    if (code !== 0)
-      throw new CommandFailed(
-        `${what} failed, and nothing more is replaced. Mend it, then run \`replace ${target}\` again: it goes on there`,
-      );
+    if (code === 0) return;
+    let why = "";
+    const hasMoved =
+      !interrupted.signal.aborted &&
+      (await moveData(all).catch((error: unknown) => {
+        why = `\nNo data was moved: ${messageOf(error)}`;
+        return false;
+      }));
+    if (hasMoved) return up(what, []);
+    throw new CommandFailed(
+      `${what} failed, and nothing more is replaced. Mend it, then run \`replace ${target}\` again: it goes on there${why}`,
+    );
   };
   if (!begun) writeFileSync(PLAN_FILE, JSON.stringify({ target, nodes } satisfies Plan));
   // The run that was interrupted may have left a new droplet that has not joined the swarm yet.

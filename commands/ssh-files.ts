@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { loginAddress } from "../components/nodes/node";
-import type { Bastion, Cluster } from "./cluster";
+import { type Bastion, type Cluster, hostsOf } from "./cluster";
 
 /** The name for the manager that the control endpoint leads to. It can be used in place of a node's name. */
 export const CONTROL = "control-endpoint";
@@ -51,7 +51,7 @@ export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): strin
       address: controlEndpoint,
       hostKeys: [...new Set(keysOf(managers))],
     },
-    ...nodes.map(node => ({
+    ...hostsOf(cluster).map(node => ({
       ...common,
       alias: prefix + node.name,
       address: loginAddress(node),

@@ -1,10 +1,11 @@
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { quote } from "../components/swarm/script";
 import type { Cluster } from "./cluster";
-import { ENDINGS, type Result, run, runHere, type RunOptions } from "./process";
+import { ENDINGS, type Result, run, runHere, type RunOptions, startPiped } from "./process";
 import { writeSshFiles } from "./ssh-files";
 
 /** The exit status of ssh if it could not connect or lost the connection. */
@@ -56,8 +57,7 @@ export class Ssh {
     args: readonly string[] = [],
     options: RunOptions = {},
   ): Promise<Result> {
-    const words = [...(this.user === "root" ? [] : ["sudo", "-n"]), "bash", "--norc", "-s", "--", ...args];
-    const result = await run("ssh", ["-F", this.config, host, words.map(quote).join(" ")], {
+    const result = await run("ssh", this.asRoot(host, ["bash", "--norc", "-s", "--", ...args]), {
       ...options,
       stdin: script + (options.stdin ?? ""),
     });
@@ -66,8 +66,19 @@ export class Ssh {
     return result;
   }
 
+  /** Starts a program on a host, as root. */
+  public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
+    return startPiped("ssh", this.asRoot(host, words));
+  }
+
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
   public shell(host: string, command: readonly string[]): Promise<number> {
     return runHere("ssh", ["-F", this.config, host, ...command]);
+  }
+
+  /** Returns the arguments of `ssh` for a program. */
+  private asRoot(host: string, words: readonly string[]): string[] {
+    const sudo = this.user === "root" ? [] : ["sudo", "-n"];
+    return ["-F", this.config, host, [...sudo, ...words].map(quote).join(" ")];
   }
 }

@@ -5,6 +5,7 @@ import { pulumi, type Source } from "./outputs";
 export interface StateResource {
   readonly urn: string;
   readonly type: string;
+  readonly parent?: string;
   readonly id?: string;
   /** Whether it was replaced and is still to be deleted. */
   readonly delete?: boolean;

@@ -6,6 +6,7 @@ import type { Cluster } from "../cluster";
 import { eachOf, messageOf } from "../process";
 import type { Ssh } from "../ssh";
 import { CONTROL } from "../ssh-files";
+import { type DataView, lookAtData } from "../volumes/list";
 import type { EngineInfo, EngineNetwork, EngineNode, EngineService, EngineTask } from "./engine-objects";
 
 const SCRIPT = ["../../components/scripts/shared/whole.sh", "scripts/look.sh"]
@@ -27,8 +28,10 @@ export interface SwarmView {
   readonly tasks: readonly EngineTask[];
   /** The range of the ingress network: `10.192.0.0/20`. Missing if somebody removed the network. */
   readonly ingress?: string;
-  /** The tasks that have ended. Empty if every service always starts its tasks again. */
+  /** The tasks that have ended. Empty if all nodes are up, and every service always starts its tasks again. */
   readonly ended: readonly EngineTask[];
+  /** Where data is. */
+  readonly data: Seen<DataView>;
   /** The time by which there must be another backup: two turns of the schedule after the last one. Missing without backups. */
   readonly backupDue?: Date;
   /** The same for the snapshots of volumes. */
@@ -41,6 +44,10 @@ export interface HostView {
   readonly engine?: EngineInfo;
   /** The size of the file system that Docker is on, and the free part of it. */
   readonly disk: Share;
+  /** The same for the file system that Docker's volumes are on. */
+  readonly volumesDisk: Share;
+  /** Its block volumes. One that is not mounted has no share. */
+  readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
   /** The size of the memory, and the part that programs can still use. */
   readonly memory: Share;
   /** The host's fault, as the end of a sentence about it. Empty if it is whole. */
@@ -111,6 +118,7 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
     services: list("services") as readonly EngineService[],
     tasks: list("tasks") as readonly EngineTask[],
     ended: told.has("ended") ? (list("ended") as readonly EngineTask[]) : [],
+    data: await seen(lookAtData(ssh, from)),
     ingress: ingress?.IPAM?.Config?.[0]?.Subnet,
     ...(due ? { backupDue: new Date(due) } : {}),
     ...(snapshotsDue ? { snapshotsDue: new Date(snapshotsDue) } : {}),
@@ -119,18 +127,28 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
 
 async function lookAtHost(ssh: Ssh, name: string): Promise<HostView> {
   const told = await ask(ssh, name, "host");
-  const share = (key: string): Share => {
-    const [total = 0, free = 0] = (told.get(key) ?? "").trim().split(/\s+/).map(Number);
-    return { total: total * 1024, free: free * 1024 };
-  };
+  const share = (key: string): Share => shareOf((told.get(key) ?? "").trim().split(/\s+/));
+  const mounts = (told.get("mounts") ?? "")
+    .split(";")
+    .filter(Boolean)
+    .map(line => line.trim().split(/\s+/));
   const pem = Buffer.from(told.get("certificate") ?? "", "base64").toString();
   return {
     engine: json(told, "info") as EngineInfo | undefined,
     disk: share("disk"),
+    volumesDisk: share("volumes-disk"),
+    mounts: mounts.map(([folder = "", ...kib]) => ({
+      folder,
+      ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
+    })),
     memory: share("memory"),
     lacking: told.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
   };
+}
+
+function shareOf([total = "0", free = "0"]: readonly string[]): Share {
+  return { total: Number(total) * 1024, free: Number(free) * 1024 };
 }
 
 async function ask(ssh: Ssh, host: string, about: "host" | "swarm"): Promise<ReadonlyMap<string, string>> {

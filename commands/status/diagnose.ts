@@ -1,15 +1,18 @@
 /** Finds what is wrong with a cluster. For this it compares what the program wants with what was found. */
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { HostView, Look, Seen, Share, SwarmView } from "../look/look";
+import type { HostView, Look, Seen, SwarmView } from "../look/look";
+import { copiesOf, ofBlockVolumes, ofData } from "./data";
 import {
   backupOf,
   hostnameOf,
   ingressOf,
+  isShort,
   latestTasks,
   percentUsed,
   span,
   stackOf,
+  tasksRunning,
   tasksToRun,
 } from "./facts";
 
@@ -47,10 +50,15 @@ export function diagnose(cluster: Cluster, look: Look, now = new Date()): Findin
       : []),
     ...cluster.nodes.flatMap(node => {
       const host = look.hosts.get(node.name) ?? { fault: "nobody asked it" };
-      const findings = "fault" in host ? [] : ofHost(node.name, host.view, now);
+      const findings =
+        "fault" in host
+          ? []
+          : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
       return [...ofNode(node, swarm, host), ...findings];
     }),
-    ...(swarm ? [...mixedUp(cluster, swarm), ...foreign(cluster, swarm), ...ofServices(swarm)] : []),
+    ...(swarm
+      ? [...mixedUp(cluster, swarm), ...foreign(cluster, swarm), ...ofData(swarm), ...ofServices(swarm)]
+      : []),
   ];
 }
 
@@ -133,11 +141,14 @@ function ofNode(
       "Set `swarm.reconcile` to another value and run `pulumi up`: a host that is there joins again. Where the host is gone, run `pulumi up --refresh`",
     );
   const isDown = seen !== undefined && seen.Status.State !== "ready";
+  const hasData = swarm && copiesOf(swarm).some(copy => copy.nodeId === nodeId && copy.holdsNode);
   if ("fault" in host)
     return isDown || !swarm
       ? finding(
           `is down: its host does not answer (${host.fault})`,
-          `Switch its droplet on, or replace it: \`digitalocean-swarm replace ${name}\``,
+          hasData
+            ? "Switch its droplet on: it has data that no other node has"
+            : `Switch its droplet on, or replace it: \`digitalocean-swarm replace ${name}\``,
         )
       : finding(
           `does not answer SSH (${host.fault}), and is ready in the swarm`,
@@ -198,10 +209,6 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
   return findings;
 }
 
-function isShort({ total, free }: Share, least: number): boolean {
-  return free < least * total;
-}
-
 /** Finds managers that the swarm describes as another node: https://github.com/moby/moby/issues/46167. */
 function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
@@ -222,10 +229,26 @@ function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   return swarm.nodes
     .filter(({ ID }) => !wanted.has(ID))
     .map(node => {
+      const about = hostnameOf(node);
+      const held = copiesOf(swarm)
+        .filter(copy => copy.nodeId === node.ID && copy.holdsNode)
+        .map(({ name }) => name);
+      if (held[0] !== undefined)
+        return {
+          about,
+          what: `${about} is no longer in the program, and has data: ${held.join(", ")}`,
+          todo: `Move it, as in \`digitalocean-swarm volumes move ${held[0]} NODE\`, then run \`pulumi up\``,
+        };
+      if (node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined)
+        return {
+          about,
+          what: `${about} is in the swarm (${node.Status.State}), and not in the outputs: a \`pulumi up\` has not ended`,
+          todo: "Run `pulumi up`: it goes on, or says why it cannot. If the node is still there then, set `swarm.reconcile` to another value",
+        };
       const remove = `docker node rm --force ${node.ID}`;
       return {
-        about: hostnameOf(node),
-        what: `${hostnameOf(node)} is in the swarm (${node.Status.State}, ID ${node.ID}), and not in the program`,
+        about,
+        what: `${about} is in the swarm (${node.Status.State}, ID ${node.ID}), and not in the program`,
         todo: `If it is nobody's, remove it: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
       };
     });
@@ -235,7 +258,7 @@ function ofServices(swarm: SwarmView): Finding[] {
   return swarm.services.flatMap(service => {
     const { Name: name } = service.Spec;
     const stack = stackOf(service);
-    const [running, wanted] = [service.ServiceStatus?.RunningTasks ?? 0, tasksToRun(service, swarm)];
+    const [running, wanted] = [tasksRunning(service, swarm), tasksToRun(service, swarm)];
     if (running >= wanted) return [];
     const why = latestTasks(service, swarm)
       .filter(({ Status }) => Status.State !== "running")

@@ -23,10 +23,23 @@ export function raftOf({ nodes }: SwarmView): Raft {
 export function tasksToRun(service: EngineService, swarm: SwarmView): number {
   const { Spec, ServiceStatus } = service;
   if (!ServiceStatus) return 0;
-  if ("ReplicatedJob" in Spec.Mode || "GlobalJob" in Spec.Mode) return ServiceStatus.RunningTasks;
+  if ("ReplicatedJob" in Spec.Mode || "GlobalJob" in Spec.Mode) return tasksRunning(service, swarm);
   const { Condition = "any" } = Spec.TaskTemplate?.RestartPolicy ?? {};
   const done = latestTasks(service, swarm).filter(({ Status }) => Status.State === "complete");
   return ServiceStatus.DesiredTasks - (Condition === "any" ? 0 : done.length);
+}
+
+/** Returns how many tasks a service runs. The swarm goes on counting those of a node that is down. */
+export function tasksRunning(
+  { ID, ServiceStatus }: EngineService,
+  { nodes, tasks, ended }: SwarmView,
+): number {
+  const down = new Set(nodes.filter(({ Status }) => Status.State !== "ready").map(node => node.ID));
+  const lost = [...tasks, ...ended].filter(
+    ({ ServiceID, NodeID = "", Status }) =>
+      ServiceID === ID && Status.State === "running" && down.has(NodeID),
+  );
+  return Math.max(0, (ServiceStatus?.RunningTasks ?? 0) - lost.length);
 }
 
 /** Returns the name of the stack that a service belongs to, if there is one. */
@@ -73,6 +86,11 @@ export function backupOf({ nodes }: SwarmView, kind: "backup" | "snapshots"): Da
 /** Returns the hostname of a node, or its ID if it has not reported yet. */
 export function hostnameOf({ ID, Description }: EngineNode): string {
   return Description.Hostname ?? ID;
+}
+
+/** Returns whether less than a part of something is free. */
+export function isShort({ total, free }: Share, least: number): boolean {
+  return free < least * total;
 }
 
 /** Formats the part of something that is in use: `12 %`. */

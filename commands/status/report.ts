@@ -3,8 +3,10 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { Look, SwarmView } from "../look/look";
 import { table } from "../table";
+import { type Copy, dataTable } from "../volumes/list";
+import { copiesOf, fullnessOf } from "./data";
 import { diagnose, type Finding } from "./diagnose";
-import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksToRun } from "./facts";
+import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksRunning, tasksToRun } from "./facts";
 
 /** A node as the program wants it, and as it was found. A field is missing if its value could not be found out. */
 export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {
@@ -43,6 +45,8 @@ export interface StatusReport {
   readonly looked: boolean;
   readonly nodes: readonly NodeStatus[];
   readonly services: readonly ServiceStatus[];
+  /** The volumes and paths with data. `disk` is the part of their file system that is in use: `12 %`. */
+  readonly data: readonly (Copy & { readonly disk: string })[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
@@ -60,6 +64,10 @@ export function reportOn(cluster: Cluster, look: Look, now = new Date()): Status
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
     services: swarm ? servicesOf(swarm) : [],
+    data: (swarm ? copiesOf(swarm) : []).map(copy => ({
+      ...copy,
+      disk: fullnessOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, look),
+    })),
     ...(swarm
       ? {
           raft: raftOf(swarm),
@@ -76,7 +84,7 @@ function servicesOf(swarm: SwarmView): ServiceStatus[] {
     .map(one => ({
       name: one.Spec.Name,
       stack: stackOf(one),
-      running: one.ServiceStatus?.RunningTasks ?? 0,
+      running: tasksRunning(one, swarm),
       desired: tasksToRun(one, swarm),
     }))
     .sort((one, other) => one.name.localeCompare(other.name));
@@ -91,7 +99,11 @@ function statusOf(
   const host = hosts.get(name);
   const view = host && "view" in host ? host.view : undefined;
   return {
-    ...{ name, role, pool, hostname, nodeId },
+    name,
+    role,
+    pool,
+    hostname,
+    nodeId,
     state:
       view?.engine?.Swarm?.LocalNodeState === "locked"
         ? "locked"
@@ -133,6 +145,9 @@ export function textOf(report: StatusReport, now = new Date()): string {
     table(head, rows),
     "",
     ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
+    ...(report.data.length > 0
+      ? [dataTable(nodes, { copies: report.data, missed: [] }, ["DISK", ({ disk }) => disk]), ""]
+      : []),
     ...(engines.length > 1 ? [`The nodes run different engines: ${engines.join(", ")}.`, ""] : []),
     ...(runtimes.size > 1
       ? [

@@ -75,9 +75,13 @@ export const task = (of: string, State: string, changes: Partial<EngineTask> = {
   ...changes,
 });
 
+export const NO_DATA: SwarmView["data"] = { view: { copies: [], missed: [] } };
+
 export const HOST: HostView = {
   engine: { ServerVersion: "28.5.2", Swarm: { LocalNodeState: "active" } },
   disk: { total: 100e9, free: 60e9 },
+  volumesDisk: { total: 100e9, free: 60e9 },
+  mounts: [],
   memory: { total: 4e9, free: 3e9 },
   lacking: "",
   certificate: { from: new Date("2026-05-01T00:00:00Z"), to: new Date("2026-07-30T00:00:00Z") },
@@ -99,6 +103,7 @@ export function found(
         services: [],
         tasks: [],
         ended: [],
+        data: NO_DATA,
         ...swarm,
       },
     },

@@ -39,8 +39,8 @@ beforeEach(() => {
 afterEach(() => fake.remove());
 
 /** Replaces a node or a pool, and returns the `pulumi up` commands that ran. */
-async function run(target: string, parallel = 1): Promise<string[]> {
-  await replace(await planOf(CLUSTER, { stack: "dev" }, target), { stack: "dev" }, parallel);
+async function run(target: string, parallel = 1, moveData = () => Promise.resolve(false)): Promise<string[]> {
+  await replace(await planOf(CLUSTER, { stack: "dev" }, target), { stack: "dev" }, parallel, moveData);
   return ups();
 }
 const ups = () => fake.calls().filter(call => call.startsWith("pulumi up"));
@@ -66,6 +66,23 @@ test("a replacement stops at the first node that fails, and continues there when
   const rest = [UP, ...[1, 2].map(i => `${UP} --replace urn:pulumi:dev::manager-${i}`)];
   expect(await run("manager")).toEqual(rest);
   expect(existsSync(PLAN_FILE)).toBe(false);
+});
+
+test("if `up` refuses to remove a node, its data is moved, and `up` runs again", async () => {
+  fake.write("broken", "urn:pulumi:dev::web-0");
+  const moveData = () => {
+    fake.write("broken", "");
+    return Promise.resolve(true);
+  };
+  expect(await run("web-0", 1, moveData)).toEqual([`${UP} --replace urn:pulumi:dev::web-0`, UP]);
+});
+
+test("if the move fails, the replacement stops and says why", async () => {
+  fake.write("broken", "urn:pulumi:dev::web-0");
+  await expect(run("web", 1, () => Promise.reject(new Error("it is down")))).rejects.toThrow(
+    /run `replace web` again[^]*it is down/,
+  );
+  expect(ups()).toHaveLength(1);
 });
 
 test("an unknown node or pool is named before anything is replaced", async () => {

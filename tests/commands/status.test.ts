@@ -3,7 +3,7 @@ import { diagnose } from "../../commands/status/diagnose";
 import { raftOf } from "../../commands/status/facts";
 import { reportOn, textOf } from "../../commands/status/report";
 import { topologyOf } from "../../commands/topology/model";
-import { CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
+import { CLUSTER, engineNode, found, HOST, NO_DATA, NOW, service, task } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const withNode = (name: string, changes: Parameters<typeof engineNode>[1]) => ({
@@ -199,7 +199,9 @@ test.each([
       ManagerStatus: { Reachability: i < unreachable ? "unreachable" : "reachable" },
     }),
   );
-  expect(raftOf({ from: "", clusterId: "", services: [], tasks: [], ended: [], nodes })).toMatchObject({
+  expect(
+    raftOf({ from: "", clusterId: "", services: [], tasks: [], ended: [], data: NO_DATA, nodes }),
+  ).toMatchObject({
     voters,
     mayFail,
   });

@@ -11,10 +11,10 @@ if ! cmp --silent $HERE/requirements.txt "$TOOLS/requirements.txt"; then
   cp $HERE/requirements.txt "$TOOLS"
 fi
 PATH=$TOOLS/bin:$PATH
-export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts
+export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts:commands/volumes/scripts
 
-files() { git ls-files --cached --others --exclude-standard "$1"; }
-checked() { files "$1" | { grep --invert-match --line-regexp --fixed-strings --file $HERE/unchecked.txt || true; }; }
+files() { git ls-files --cached --others --exclude-standard "$@"; }
+checked() { files "$@" | { grep --invert-match --line-regexp --fixed-strings --file $HERE/unchecked.txt || true; }; }
 
 if [[ ${1-} == --format ]]; then
   checked '*.py' | xargs -r ruff check --quiet --config $HERE/ruff.toml --select I --fix
@@ -24,5 +24,5 @@ fi
 files 'components/*.py' | xargs pyflakes
 checked '*.py' | xargs -r ruff check --quiet --config $HERE/ruff.toml
 checked '*.py' | xargs -r ruff format --quiet --config $HERE/ruff.toml --diff
-checked 'components/*.py' |
+checked 'components/*.py' 'commands/*.py' |
   xargs -r mypy --strict --python-version 3.9 --explicit-package-bases --follow-imports silent --no-error-summary

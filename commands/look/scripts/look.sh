@@ -12,12 +12,22 @@ tell() {
   printf '%s\t%s\n' "$1" "$2"
 }
 
+# Prints the folder of each block volume, with its size and its free part in KiB if it is mounted.
+block_volumes() {
+  local folder
+  awk '$1 ~ /^[^#]*scsi-0DO_Volume_/ { print $2 }' "${FSTAB:-/etc/fstab}" | while read -r folder; do
+    echo "$folder $(mountpoint -q "$folder" && df --output=size,avail "$folder" | tail -n 1)"
+  done
+}
+
 tell_host() {
   local root
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
   root=${root:-/var/lib/docker}
   # In KiB.
   tell disk "$(df --output=size,avail "$root" | tail -n 1)"
+  tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
+  tell mounts "$(block_volumes | tr '\n' ';')"
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   tell lacking "$(what_is_lacking)"
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
@@ -59,9 +69,10 @@ main() {
   tell services "$services"
   # Only the tasks that are to run. The filter is {"desired-state":["running"]}.
   tell tasks "$(ask '/tasks?filters=%7B%22desired-state%22%3A%5B%22running%22%5D%7D')"
-  # The list of ended tasks can be long. It only matters if there is a service that does not always start its tasks again.
-  case $services in
-  *'"Condition":"none"'* | *'"Condition":"on-failure"'*)
+  # The list of ended tasks can be long. It only matters if a service does not always start its tasks again, or if a node is
+  # down: the swarm has given up its tasks, and still counts them as running.
+  case $services$nodes in
+  *'"Condition":"none"'* | *'"Condition":"on-failure"'* | *'"State":"down"'* | *'"State":"unknown"'*)
     tell ended "$(ask '/tasks?filters=%7B%22desired-state%22%3A%5B%22shutdown%22%5D%7D')"
     ;;
   esac

@@ -1,0 +1,33 @@
+/** Finds droplets of a cluster that its outputs lack. After an `up` that was refused, these have the old node or the new one. */
+import type { NodeOutput } from "../components/nodes/node";
+import type { Cluster } from "./cluster";
+import { DROPLET, type StateResource } from "./state";
+
+/** Returns the cluster with those droplets as `unlisted`. One whose name another node has goes by its hostname. */
+export function withUnlisted(cluster: Cluster, state: readonly StateResource[]): Cluster {
+  const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
+  const droplets = state.filter(({ type }) => type === DROPLET);
+  const isListed = ({ id }: StateResource) => cluster.nodes.some(({ dropletId }) => dropletId === id);
+  const own = parents.get(droplets.find(isListed)?.parent ?? "");
+  if (own === undefined) return cluster;
+  const nameIn = (urn = "") =>
+    urn.slice(urn.lastIndexOf("::") + 2 + (own.split("::").at(-1) ?? "").length + 1);
+  const unlisted = droplets
+    .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === own)
+    .map(({ urn, id, parent, outputs = {} }): NodeOutput => {
+      const key = state.find(one => one.parent === parent && one.type.endsWith(":PrivateKey"));
+      const [name, hostname, pool] = [nameIn(urn), String(outputs.name), nameIn(parent)];
+      return {
+        name: cluster.nodes.some(node => node.name === name) ? hostname : name,
+        hostname,
+        role: pool === "manager" ? "manager" : "worker",
+        pool,
+        nodeId: "",
+        dropletId: id,
+        publicAddress: String(outputs.ipv4Address),
+        privateAddress: String(outputs.ipv4AddressPrivate),
+        sshHostKey: (key?.outputs?.publicKeyOpenssh as string | undefined)?.trim(),
+      };
+    });
+  return { ...cluster, unlisted };
+}

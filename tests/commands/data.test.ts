@@ -1,0 +1,108 @@
+import type { StateResource } from "../../commands/state";
+import { diagnose } from "../../commands/status/diagnose";
+import { reportOn, textOf } from "../../commands/status/report";
+import { withUnlisted } from "../../commands/unlisted-nodes";
+import type { Copy } from "../../commands/volumes/list";
+import { CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
+
+const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
+const ROWS: Copy = {
+  name: "shop_rows",
+  hostname: engineNode("web-0").Description.Hostname ?? "",
+  nodeId: "id-of-web-0",
+  services: ["shop_db"],
+  state: "current",
+  isPinned: true,
+  outlivesNode: false,
+  holdsNode: true,
+  mayBeDeleted: false,
+};
+const having = (changes: Partial<Copy> = {}) => ({
+  data: { view: { copies: [{ ...ROWS, ...changes }], missed: [] } },
+});
+const mounted = (free?: number) => ({
+  "web-0": { ...HOST, mounts: [{ folder: "/mnt/data", ...(free ? { share: { total: 100, free } } : {}) }] },
+});
+
+test("the report says where data is, how full that is, and whether it outlives its node", () => {
+  expect(textOf(reportOn(CLUSTER, found(having()), NOW), NOW)).toMatch(
+    /^shop_rows +web-0 +40 % +shop_db +no\n\nNothing is wrong/m,
+  );
+  const onBlock = found(having({ name: "/mnt/data/pg", outlivesNode: true }), mounted(30));
+  expect(textOf(reportOn(CLUSTER, onBlock, NOW), NOW)).toMatch(
+    /^\/mnt\/data\/pg +web-0 +70 % +shop_db +yes$/m,
+  );
+});
+
+const old = {
+  ...engineNode("web-0"),
+  ID: "old",
+  Spec: { Role: "worker", Availability: "active", Labels: { "digitalocean-swarm.node": "web-0" } },
+} as const;
+test.each([
+  [found({}, mounted(5)), /\/mnt\/data of web-0 is 95 % full/],
+  [found({}, mounted()), /\/mnt\/data of web-0 is not mounted/],
+  [found(having({ state: "held" })), /are stopped while it is copied/],
+  [found(having({ mayBeDeleted: true })), /`deleteData` lets any edit delete it/],
+  [
+    found({ data: { view: { copies: [], missed: [{ name: "shop_rows", services: ["shop_db"] }] } } }),
+    /waits for shop_rows.*volumes import/,
+  ],
+  [found({ data: { fault: "no Python" } }), /could not tell where data is: no Python/],
+  [
+    found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
+    /has data: shop_rows.*volumes move shop_rows/,
+  ],
+  [found({ nodes: [...NODES, old] }), /a `pulumi up` has not ended/],
+])("fault %# of data is the only finding, and comes with advice that loses none", (look, text) => {
+  const findings = diagnose(CLUSTER, look, NOW).map(({ what, todo }) => `${what}. ${todo}`);
+  expect(findings).toEqual([expect.stringMatching(text)]);
+  expect(findings.join()).not.toContain("node rm");
+});
+
+test("a task of a node that is down does not count, and that node is not to be replaced if it has data", () => {
+  const nodes = NODES.map(node =>
+    node.ID === "id-of-web-0" ? engineNode("web-0", { Status: { State: "down" } }) : node,
+  );
+  const swarm = {
+    nodes,
+    services: [service("db", 1, 1)],
+    ended: [task("db", "running", { NodeID: "id-of-web-0" })],
+    ...having(),
+  };
+  const { services, findings } = reportOn(CLUSTER, found(swarm, { "web-0": "timeout" }), NOW);
+  expect([services[0]?.running, findings[0]?.todo]).toEqual([
+    0,
+    "Switch its droplet on: it has data that no other node has",
+  ]);
+});
+
+test("droplets that only the state has are found with their host keys, by hostname if their name is taken", () => {
+  const droplet = (name: string, id?: string, parent = "urn::shop-web"): StateResource => ({
+    urn: `urn::shop-${name}`,
+    type: "digitalocean:index/droplet:Droplet",
+    id,
+    parent,
+    outputs: { name: `shop-${name}-old`, ipv4Address: "192.0.2.1" },
+  });
+  const state = [
+    { urn: "urn::shop-web", type: "NodePool", parent: "urn::shop" },
+    { urn: "urn::other-web", type: "NodePool", parent: "urn::other" },
+    {
+      urn: "key",
+      type: "tls:index/privateKey:PrivateKey",
+      parent: "urn::shop-web",
+      outputs: { publicKeyOpenssh: "KEY\n" },
+    },
+    ...[
+      droplet("web-0", CLUSTER.nodes.at(-1)?.dropletId),
+      droplet("web-0", "a"),
+      droplet("web-7", "b"),
+      droplet("web-8", "c", "urn::other-web"),
+    ],
+  ];
+  expect(withUnlisted(CLUSTER, state).unlisted).toMatchObject([
+    { name: "shop-web-0-old", sshHostKey: "KEY", pool: "web" },
+    { name: "web-7", hostname: "shop-web-7-old" },
+  ]);
+});
