@@ -16,6 +16,7 @@ import type { Lab } from "../../lab/lab";
 import { ssh, type SshResult, type SshTarget } from "../../lab/ssh";
 import type { Poller } from "./poller";
 import { unlessOvertaken } from "./refused";
+import { inProject } from "./with-stacks";
 
 /** A node as the stack's outputs have it. */
 export interface OutputNode {
@@ -34,6 +35,8 @@ export class World {
   /** The configuration of the last `up` that succeeded; nothing if there is no cluster. */
   public askedFor?: StackConfig;
   private log = "";
+  /** The driver of another program, until the scenario ends. */
+  private otherDriver?: Driver;
   /** The host through which nodes are reached, if there is one. */
   public bastion?: SshTarget;
   /** The pollers to stop after each scenario. */
@@ -42,7 +45,7 @@ export class World {
   public picture = "";
 
   public constructor(
-    public readonly driver: Driver,
+    private readonly ownDriver: Driver,
     public readonly lab: Lab,
     private readonly base: StackConfig,
     /** Shows progress, if that is wanted. */
@@ -52,6 +55,15 @@ export class World {
     /** How many labs share this machine. Time limits are multiplied by it. */
     public readonly labs: number,
   ) {}
+
+  public get driver(): Driver {
+    return this.otherDriver ?? this.ownDriver;
+  }
+
+  /** Runs this stack with another program until the scenario ends. */
+  public async use(program: string): Promise<void> {
+    this.otherDriver = await chooseDriver(this.dir, "lab", this.driver.kind, program);
+  }
 
   /**
    * Makes another stack on the same lab.
@@ -74,10 +86,7 @@ export class World {
 
   /** Returns the lab stack's configuration, with some of the program's keys replaced. */
   public config(changes: Readonly<Record<string, unknown>> = {}): StackConfig {
-    const own = Object.fromEntries(
-      Object.entries(changes).map(([key, value]) => [`digitalocean-swarm:${key}`, value]),
-    );
-    return { ...this.base, ...own };
+    return { ...this.base, ...inProject(changes) };
   }
 
   /** Runs `up` with some of the program's keys replaced. */
@@ -211,7 +220,7 @@ export class World {
   }
 
   public async tidy(): Promise<void> {
-    this.bastion = undefined;
+    this.bastion = this.otherDriver = undefined;
     await Promise.all(this.pollers.splice(0).map(poller => poller.stop()));
     await this.lab.behaveAsUsual();
   }

@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { gone } from "../e2e/swarm";
 import type { World } from "../e2e/world";
+import { dataOf } from "./data";
 import { isRotating } from "./edits";
 import { hasQuorum, type Model, nodesOf, type PlacedNode, type Trouble, voters } from "./model";
 import type { Kind, Step } from "./step";
@@ -181,6 +182,7 @@ export const DISASTERS: readonly Kind[] = [quorumLost, refusal];
 async function lose(world: World, nodes: readonly PlacedNode[]): Promise<void> {
   const hostnames = nodes.map(({ name }) => world.node(name).hostname);
   for (const hostname of hostnames) await world.lab.deleteDroplet(hostname);
+  for (const hostname of hostnames) dataOf(world).lost(hostname);
   for (const hostname of hostnames) await gone(world, hostname);
 }
 

@@ -5,6 +5,7 @@ import { RunFailed } from "../../lab/drivers";
 import { webService } from "../e2e/service";
 import { unknownDroplets } from "../e2e/swarm";
 import type { World } from "../e2e/world";
+import { dataOf } from "./data";
 import { putBack } from "./edits";
 import { checkCluster, removeOrphans } from "./invariants";
 import { type Asked, hasQuorum, type Model, nodesOf, voters } from "./model";
@@ -149,7 +150,7 @@ async function runUp(world: World, model: Model, way: Way): Promise<void> {
   // If no manager has the state any more, the old swarm and its services are lost.
   const isNew = voters(model).up.length === 0;
   const clusterId = isNew ? undefined : world.output("clusterId");
-  const { changes, log } = await world.up({ ...way.asked }, { refresh: way.refresh, replace: way.replace });
+  const { changes, log } = await dataOf(world).up(way.asked, { refresh: way.refresh, replace: way.replace });
   if (hasNothingToDo({ ...model, asked: way.asked }))
     assert.deepEqual(
       { ...changes, same: 0 },
@@ -160,6 +161,7 @@ async function runUp(world: World, model: Model, way: Way): Promise<void> {
   else assert.deepEqual(await unknownDroplets(world), [], "there are droplets that nobody knows");
   if (isNew) await webService(world);
   await checkCluster(world, mended(model, way), clusterId);
+  await dataOf(world).check();
 }
 
 /** Runs `up`, and kills it at one of the moments. If that moment never comes, `up` runs to its end. */
@@ -223,7 +225,7 @@ async function killedWhen(
     if (said.test(text)) kill.abort();
   };
   try {
-    await world.up({ ...asked }, { ...options, onOutput, kill: kill.signal });
+    await dataOf(world).up(asked, { ...options, onOutput, kill: kill.signal });
   } catch (error) {
     if (!(error instanceof RunFailed && kill.signal.aborted)) throw error;
   }

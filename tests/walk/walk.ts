@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { webService } from "../e2e/service";
 import type { World } from "../e2e/world";
+import { beginData } from "./data";
 import { type Model, START } from "./model";
 import { find } from "./plan";
 import { hasNothingToDo } from "./ups";
@@ -66,4 +67,5 @@ async function start(world: World, { asked }: Model): Promise<void> {
   await world.destroy();
   await world.up({ ...asked });
   await webService(world);
+  await beginData(world);
 }

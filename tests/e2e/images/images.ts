@@ -49,6 +49,9 @@ const IMAGES = {
   traefik: { packages: ["tzdata"], programs: ["traefik"], entrypoint: "/usr/bin/traefik" },
 } as const satisfies Record<string, Recipe>;
 
+/** The builds by image. Two labs that need one at the same time must not both build it in the one engine. */
+const builds = new Map<string, Promise<string>>();
+
 /** An image without its version. */
 export type ImageName = keyof typeof IMAGES;
 
@@ -58,7 +61,9 @@ export type ImageName = keyof typeof IMAGES;
  * @throws Skipped if the image cannot be built, because this machine reaches no Debian mirror, say.
  */
 export async function provide(world: World, name: ImageName, tag: string): Promise<void> {
-  const archive = await build(world, name, tag).catch((error: unknown) => {
+  const building = builds.get(`${name}:${tag}`) ?? build(world, name, tag);
+  builds.set(`${name}:${tag}`, building);
+  const archive = await building.catch((error: unknown) => {
     throw new Skipped(`the image ${name} could not be built here: ${String(error)}`);
   });
   onEachDroplet(world, hostname => load(world, hostname, archive));

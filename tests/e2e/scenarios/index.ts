@@ -2,8 +2,10 @@ import type { Scenario } from "../scenario";
 import { ACCESS } from "./access";
 import { ACCOUNT } from "./account";
 import { BACKUPS } from "./backups";
+import { BLOCK_DATA } from "./block-data";
 import { CHANGES } from "./changes";
 import { CHANGING_COMMANDS, COMMANDS } from "./commands";
+import { DATA } from "./data";
 import { DESTROY } from "./destroy";
 import { SURVIVED } from "./disasters";
 import { DOCS } from "./docs";
@@ -19,6 +21,7 @@ import { STRUCK } from "./injected";
 import { INSTALLED } from "./installed";
 import { INTERRUPTED_BOOTS } from "./interrupted-boots";
 import { KILLS } from "./kills";
+import { LEDGERS } from "./ledgers";
 import { LOAD_BALANCERS } from "./load-balancers";
 import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
 import { NODE_VOLUMES } from "./node-volumes";
@@ -57,11 +60,14 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
  */
 export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
+  ...inParts(LEDGERS, 1),
   CHANGES,
   WORSE_OFF,
   FAULTS,
   STACKS,
-  UPGRADE,
+  ...inParts(UPGRADE, 3),
+  ...inParts(DATA, 1),
+  ...inParts(BLOCK_DATA, 1),
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,

@@ -4,7 +4,15 @@ import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import { withEditedScripts } from "../../upgrade/edited-scripts";
-import { clustersOf, hasReleased, RELEASED, releasedProgram } from "../../upgrade/released-program";
+import {
+  clustersOf,
+  hasReleased,
+  programFor,
+  RELEASED,
+  releasedProgram,
+  WITH_DATA,
+} from "../../upgrade/released-program";
+import { hasFile, moveAsAdvised, withStacks, write } from "../data";
 import { must } from "../faults/fault";
 import { powerOff } from "../faults/host";
 import { say } from "../make-world";
@@ -35,6 +43,10 @@ async function identity(world: World): Promise<object> {
     droplets: (await world.lab.droplets()).map(({ id, hostname }) => `${id} ${hostname}`).sort(),
     nodes: world.nodes.map(({ name, nodeId, publicAddress }) => `${name} ${nodeId} ${publicAddress}`),
     engines: await engines(world),
+    // A job that runs again has a new task, too.
+    tasks: await world.onControl(
+      "docker service ls --quiet --filter name=shop | xargs -r docker service ps --quiet | sort",
+    ),
   };
 }
 
@@ -46,14 +58,15 @@ const TAKEOVERS = RELEASED.flatMap(commit =>
       await world.destroy();
       const before = await world.lab.leftovers();
       const dir = path.join(world.dir, "released");
-      const program = releasedProgram(commit, dir);
+      releasedProgram(commit, dir);
       const configs = clustersOf(commit, `${await operatorAddress(world.lab)}/32`)[cluster] ?? [];
       try {
-        for (const config of configs) await world.upgrade(program, config);
+        for (const config of configs) await world.upgrade(programFor(config, dir), config);
         const load = await underLoad(world);
         const found = await identity(world);
         say(`     ${commit}, ${cluster}, before: ${JSON.stringify(found)}`);
         const config = configs.at(-1);
+        await world.use(programFor(config));
         await world.up(config);
         const after = await identity(world);
         say(`     ${commit}, ${cluster}, after: ${JSON.stringify(after)}`);
@@ -73,6 +86,54 @@ const TAKEOVERS = RELEASED.flatMap(commit =>
 /** An upgrade touches no running node: scripts that run again check first, and find nothing to do. */
 export const UPGRADE: readonly Scenario[] = [
   ...TAKEOVERS,
+  withStacks(
+    "upgrade: the first `up` after 730d06d loses no data, and replaces a node whose data is on a block volume",
+    async world => {
+      if (!hasReleased("730d06d")) throw new Skipped("git has no commit 730d06d here: this clone is shallow");
+      const dir = path.join(world.dir, "released");
+      try {
+        releasedProgram("730d06d", dir);
+        await world.upgrade(programFor(WITH_DATA, dir), WITH_DATA);
+      } finally {
+        await rm(dir, { recursive: true, force: true });
+      }
+      for (const service of ["shop_plain", "shop_block"]) await write(world, service);
+      const { db, worker } = WITH_DATA.workers;
+      const revised = {
+        ...WITH_DATA,
+        workers: { db: { ...db, revision: "r2" }, worker: { ...worker, revision: "r2" } },
+      };
+      const config = { ...revised, deleteData: ["shop_jobs", "shop_once"] };
+      const log = await world.upFails(config);
+      assert.match(log, /stays in the swarm, as it has data[^]*shop_rows, of the service shop_plain/);
+      await moveAsAdvised(world, log);
+      await world.up(config);
+      for (const service of ["shop_plain", "shop_block"]) await hasFile(world, service);
+    },
+  ),
+  withStacks("upgrade: the first `up` after 05cfbd2 replaces no node with data", async world => {
+    if (!hasReleased("05cfbd2")) throw new Skipped("git has no commit 05cfbd2 here: this clone is shallow");
+    const [dir, config] = [
+      path.join(world.dir, "released"),
+      { managers: { count: 1 }, workers: { worker: { count: 1 } } },
+    ];
+    try {
+      await world.upgrade(releasedProgram("05cfbd2", dir), config);
+    } finally {
+      await rm(dir, { recursive: true, force: true });
+    }
+    await world.onControl(
+      "docker service create --quiet --no-resolve-image --init --name own --constraint node.role==worker --mount source=own,target=/data lab/workload:1 sleep 100000",
+    );
+    await write(world, "own");
+    const refused = /stays in the swarm, as it has data/;
+    assert.match(await world.upFails(config, { replace: ["swarm-worker-0"] }), refused);
+    const log = await world.upFails(config);
+    assert.match(log, refused);
+    await moveAsAdvised(world, log);
+    await world.up(config);
+    await hasFile(world, "own");
+  }),
   {
     name: "upgrade: a worker that is off holds nothing up, neither in a cluster of 05cfbd2 nor later",
     async run(world) {

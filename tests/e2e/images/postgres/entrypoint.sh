@@ -1,10 +1,12 @@
 #!/bin/sh
 # Does the same as the official image at its start, as far as the examples need it.
 set -eu
+export PGDATA="${PGDATA:-/var/lib/postgresql/data}"
 
 if [ "$(id -u)" = 0 ]; then
   mkdir -p "$PGDATA" /run/postgresql
   chown postgres "$PGDATA" /run/postgresql
+  chmod 700 "$PGDATA"
   exec setpriv --reuid=postgres --regid=postgres --clear-groups "$0" "$@"
 fi
 if [ ! -s "$PGDATA/PG_VERSION" ]; then

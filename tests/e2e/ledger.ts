@@ -1,0 +1,87 @@
+/** A client of PostgreSQL that notes each row that was acknowledged. */
+import * as assert from "node:assert/strict";
+
+import { type Container, containersOf } from "./data";
+import { poll, type Poller } from "./poller";
+import type { World } from "./world";
+
+/** The service of the database. */
+export const POSTGRES = {
+  image: "postgres:17",
+  environment: { POSTGRES_PASSWORD_FILE: "/run/secrets/password" },
+  secrets: ["password"],
+  volumes: ["rows:/var/lib/postgresql/data"],
+};
+
+/** Writes rows to every container of the database that runs, wherever that is. */
+export class Ledger {
+  private readonly acknowledged: number[] = [];
+  /** The hosts on which the database has answered without its table. */
+  private readonly emptyOn = new Set<string>();
+  private next = 0;
+  private poller?: Poller;
+
+  public constructor(private readonly world: World) {}
+
+  /** Creates the table, and begins to write. */
+  public async open(): Promise<void> {
+    await this.world.eventually(120, "the table to be created", () =>
+      this.ask("CREATE TABLE IF NOT EXISTS rows (id int)").then(),
+    );
+    this.poller = poll(700, async () => {
+      for (const container of await containersOf(this.world, "_postgres")) {
+        const id = this.next++;
+        const { stdout, stderr } = await this.run(container, `INSERT INTO rows VALUES (${id})`);
+        if (stdout.includes("INSERT 0 1")) this.acknowledged.push(id);
+        if (stderr.includes('relation "rows" does not exist')) this.emptyOn.add(container.hostname);
+      }
+    });
+    this.world.pollers.push(this.poller);
+  }
+
+  /** Waits for one more row, asserts that all are there, and returns their number. */
+  public async check(): Promise<number> {
+    const before = this.acknowledged.length;
+    await this.world.eventually(180, "another row", () => {
+      assert.ok(this.emptyOn.size > 0 || this.acknowledged.length > before);
+      return Promise.resolve();
+    });
+    assert.deepEqual([...this.emptyOn], [], "the database has started on an empty volume");
+    const expected = [...this.acknowledged];
+    const there = new Set((await this.ask("SELECT id FROM rows")).split("\n").map(Number));
+    assert.deepEqual(
+      expected.filter(id => !there.has(id)),
+      [],
+      "acknowledged rows are lost",
+    );
+    return expected.length;
+  }
+
+  public async close(): Promise<void> {
+    await this.poller?.stop();
+  }
+
+  private async ask(sql: string): Promise<string> {
+    const [container, ...others] = await containersOf(this.world, "_postgres");
+    assert.ok(container && others.length === 0, "the database has no container, or several");
+    const { code, stdout, stderr } = await this.run(container, sql);
+    assert.equal(code, 0, stderr);
+    return stdout.trim();
+  }
+
+  private run({ hostname, id }: Container, sql: string) {
+    return this.world.lab.exec(hostname, [
+      "timeout",
+      "20",
+      "docker",
+      "exec",
+      id,
+      "psql",
+      "-U",
+      "postgres",
+      "-At",
+      "-c",
+      sql,
+    ]);
+  }
+}
