@@ -2,6 +2,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { UserError } from "../common/faults";
 import { lastOfType } from "../common/last-state";
 import type { SwarmNode } from "../nodes/node";
 import { answerIn } from "./answer";
@@ -14,10 +15,13 @@ import { relayWarnings } from "./warnings";
 
 /** The `leave` Command of a node in the last state. */
 interface LastLeave {
+  readonly name: string;
   readonly identity: string;
   readonly nodeId: string;
   /** Whether it has its script in the state, as those of 6a7ebbe and 05cfbd2 have. Such a script knows nothing of data. */
   readonly isUnguarded: boolean;
+  /** Whether it belongs to a swarm that was given up, and whose records of data are lost. */
+  readonly isOfAnotherSwarm: boolean;
 }
 
 /** Writes `deleteData` into the swarm. `leave` reads it there, as it runs with the input of an earlier `up`. */
@@ -65,10 +69,10 @@ export function recordData(
         void pulumi.log.warn(
           `${name} keeps Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
         );
-    const leaving = (await lastLeaves(context.stem, CLUSTER)).filter(
-      one => !identities.includes(one.identity),
-    );
-    const lost = data && leaving.length > 0 ? await data.findLost(leaving.map(one => one.identity)) : [];
+    const going = (await lastLeaves(context.stem, CLUSTER)).filter(one => !identities.includes(one.identity));
+    const lost = data && going.length > 0 ? await data.findLost(going.map(one => one.identity)) : [];
+    if (data) refuseUnseen(going.filter(one => one.isOfAnotherSwarm && !lost.includes(one.identity)));
+    const leaving = going.filter(one => !one.isOfAnotherSwarm);
     const gone = leaving.filter(one => lost.includes(one.identity)).map(one => one.nodeId);
     return {
       CLUSTER,
@@ -121,14 +125,24 @@ const isUnguarded = (leave?: LastCommand): boolean => leave?.delete?.includes("l
 
 async function lastLeaves(stem: string, clusterId: string): Promise<LastLeave[]> {
   return (await lastOfType<LastCommand>("command:remote:Command"))
-    .filter(
-      ({ name, outputs }) =>
-        name.startsWith(`${stem}-`) && name.endsWith("-leave") && outputs.stdin?.includes(clusterId),
-    )
-    .map(({ outputs }) => {
+    .filter(({ name }) => name.startsWith(`${stem}-`) && name.endsWith("-leave"))
+    .flatMap(({ name: whole, outputs }) => {
+      const name = whole.slice(stem.length + 1, -"-leave".length);
       const [identity = "", nodeId = ""] = outputs.triggers ?? [];
-      return { identity, nodeId, isUnguarded: isUnguarded(outputs) };
+      const isOfAnotherSwarm = !outputs.stdin?.includes(clusterId);
+      // The name of another cluster in the program may begin with this one's.
+      if (isOfAnotherSwarm && !outputs.delete?.endsWith(`leave.py ${name}`)) return [];
+      return [{ name, identity, nodeId, isUnguarded: isUnguarded(outputs), isOfAnotherSwarm }];
     });
+}
+
+/** @throws UserError if there are such nodes: they would be deleted, and no swarm knows what their disks have. */
+function refuseUnseen(nodes: readonly LastLeave[]): void {
+  if (nodes.length === 0) return;
+  const names = nodes.map(({ name, identity }) => `${name} (droplet ${identity})`).join(", ");
+  throw new UserError(
+    `the new swarm cannot tell whether these nodes of the old one have data, so they are not deleted: ${names}. Keep them in the program for one \`pulumi up\`, and remove them in the next. Or, if they have nothing to keep, delete their droplets yourself, and run \`pulumi up --refresh\``,
+  );
 }
 
 /** Reads what a join has printed: see scripts/shared/disk.sh. */

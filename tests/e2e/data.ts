@@ -1,5 +1,6 @@
 /** Helps scenarios with data: files in volumes, and the commands of a stack that has a state. */
 import * as assert from "node:assert/strict";
+import { once } from "node:events";
 import * as path from "node:path";
 
 import execa from "execa";
@@ -63,7 +64,9 @@ export async function command(
   options: execa.Options = {},
 ): Promise<string> {
   const child = startCommand(world, line.split(" "), options);
-  const { all = "" } = await child;
+  const exit = once(child, "exit");
+  // A command that refuses its input ends this wait before it has exited.
+  const [{ all = "" }] = await Promise.all([child, exit]);
   world.report(`$ ${line}\n${all}\n`);
   assert.equal(child.exitCode, status, `${line}:\n${all}`);
   return all;

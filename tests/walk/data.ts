@@ -11,6 +11,7 @@ const SERVICE = "keeper";
 const FILE = "/var/lib/docker/volumes/rows/_data/file";
 const PIN = "node.labels.digitalocean-swarm.data.volume.rows==here";
 const REFUSED = /stays in the swarm, as it has data that would be lost with its droplet, ([\w-]+):/;
+const UNSEEN = /the new swarm cannot tell whether .* so they are not deleted: (.*)/;
 /** The most refusals of one `up`. The data may be moved to a node that is to leave, too. */
 const MOST_REFUSALS = 4;
 
@@ -32,8 +33,14 @@ export class Data {
       try {
         return await this.world.up({ ...asked }, refusals === 0 ? options : { ...options, replace: [] });
       } catch (error) {
-        const holder = error instanceof RunFailed ? REFUSED.exec(error.log)?.[1] : undefined;
-        if (!holder || refusals === MOST_REFUSALS) throw error;
+        if (!(error instanceof RunFailed) || refusals === MOST_REFUSALS) throw error;
+        const [holder, unseen] = [REFUSED, UNSEEN].map(pattern => pattern.exec(error.log)?.[1]);
+        if (unseen) {
+          await this.giveUp(unseen);
+          options = { ...options, refresh: true };
+          continue;
+        }
+        if (!holder) throw error;
         assert.equal(holder, this.hostname, "a node without the data was kept for it");
         await this.moveAway(holder);
       }
@@ -42,6 +49,8 @@ export class Data {
   /** Asserts that the data is there, and that its service runs nowhere else. Makes both anew if they were lost. */
   public async check(): Promise<void> {
     const { world, hostname } = this;
+    // The command that moves data reads the state with the CLI.
+    if (world.driver.kind !== "cli") return;
     if (!hostname) return this.create();
     assert.equal((await world.lab.exec(hostname, ["cat", FILE])).stdout, "orders\n", "the data is lost");
     await this.deploy();
@@ -72,6 +81,16 @@ export class Data {
       `docker service inspect ${SERVICE} >/dev/null || docker service create --quiet --detach --no-resolve-image --init ` +
         `--name ${SERVICE} --constraint ${PIN} --mount source=rows,target=/data lab/workload:1 sleep 100000`,
     );
+  }
+
+  /** Deletes the droplets that an error names. */
+  private async giveUp(named: string): Promise<void> {
+    for (const { id, hostname } of await this.world.lab.droplets())
+      if (named.includes(`(droplet ${id})`)) {
+        await this.world.lab.deleteDroplet(hostname);
+        this.lost(hostname);
+        say(`     ${hostname} is given up by hand`);
+      }
   }
 
   private async moveAway(holder: string): Promise<void> {

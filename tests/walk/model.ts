@@ -17,6 +17,7 @@ export interface PoolAsked extends NodeAsked {
 
 /** The swarm's options that a walk changes. */
 export interface SwarmAsked {
+  readonly allowMissingReplicas: true;
   readonly workerTokenRotation: number;
   readonly managerTokenRotation: number;
   readonly caRotation: number;
@@ -69,6 +70,8 @@ const START_ASKED: Asked = {
   managers: { count: 3 },
   workers: { worker: { count: 2, labels: { tier: "web" } } },
   swarm: {
+    // A walk may leave fewer workers than its service has replicas.
+    allowMissingReplicas: true,
     workerTokenRotation: 0,
     managerTokenRotation: 0,
     caRotation: 0,

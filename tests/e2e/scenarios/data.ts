@@ -241,6 +241,19 @@ export const DATA: readonly Scenario[] = [
       await world.up(config);
     },
   ),
+  withStacks("data: the `up` that makes a new swarm deletes no node of the old one", async world => {
+    await world.up({
+      ...cluster(),
+      ...shop(keeper("rows", on("node.labels.digitalocean-swarm.node == worker-1"))),
+    });
+    await write(world, "shop_db");
+    await world.lab.deleteDroplet(world.node("manager-0").hostname);
+    const anew = (count: number) => ({ ...cluster({ count }), ...shop(), swarm: { generation: 1 } });
+    assert.match(await world.upFails(anew(1), { refresh: true }), /so they are not deleted: worker-1 /);
+    await world.up(anew(2));
+    await hasFile(world, "shop_db");
+    assert.match(await world.upFails(anew(1)), REFUSED);
+  }),
   withStacks("ports: a service cannot take SSH or a port of the swarm", async world => {
     const base = { managers: managers(1), workers: {}, swarm: { listenPort: 3377 } };
     const publishing = (port: unknown) => ({ services: { git: keeper("", { volumes: [], ports: [port] }) } });
