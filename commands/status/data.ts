@@ -1,7 +1,7 @@
 /** Finds what is wrong with a cluster's data. */
 import type { HostView, Look, SwarmView } from "../look/look";
 import type { Copy } from "../volumes/list";
-import type { Finding } from "./diagnose";
+import type { Finding } from "./finding";
 import { isShort, percentUsed } from "./facts";
 
 /** The least part of a block volume that must be free. */

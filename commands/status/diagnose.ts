@@ -3,6 +3,7 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, SwarmView } from "../look/look";
 import { copiesOf, ofBlockVolumes, ofData } from "./data";
+import type { Finding } from "./finding";
 import {
   backupOf,
   hostnameOf,
@@ -15,16 +16,6 @@ import {
   tasksRunning,
   tasksToRun,
 } from "./facts";
-
-/** Something that is wrong. */
-export interface Finding {
-  /** The name of a node or of a service, or `swarm`. For a node that is not in the program it is the hostname. */
-  readonly about: string;
-  /** The problem, as a sentence. */
-  readonly what: string;
-  /** The remedy, as a sentence. */
-  readonly todo: string;
-}
 
 /** The least part that must be free, or for a certificate, the least part of its lifetime that must be left. */
 const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;

@@ -5,7 +5,8 @@ import type { Look, SwarmView } from "../look/look";
 import { table } from "../table";
 import { type Copy, dataTable } from "../volumes/list";
 import { copiesOf, fullnessOf } from "./data";
-import { diagnose, type Finding } from "./diagnose";
+import { diagnose } from "./diagnose";
+import type { Finding } from "./finding";
 import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksRunning, tasksToRun } from "./facts";
 
 /** A node as the program wants it, and as it was found. A field is missing if its value could not be found out. */

@@ -3,7 +3,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/faults";
-import { type LastResource, lastOfType } from "../common/last-state";
+import { lastOfType, type LastResource } from "../common/last-state";
 import { DROPLET_TYPE, type Volumes } from "./node";
 import { isOwn, type LastVolume, VOLUME_TYPE, volumeNames, type VolumesOfNode } from "./volumes";
 

@@ -281,7 +281,7 @@ test.each([
   async (_, readStackOutputs) => {
     const world = await startRecording({ answers: { readStackOutputs } });
     await expect(program()).rejects.toThrow(
-      /newer version of this program: its state has format 4, and this version writes 3\. Nothing was changed\. Update/,
+      /newer version of this program: its state has format 5, and this version writes 4\. Nothing was changed\. Update/,
     );
     expect(world.resources).toEqual([]);
   },

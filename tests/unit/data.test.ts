@@ -1,4 +1,4 @@
-import { SwarmStack, type SwarmClusterArgs, type WorkerPoolOptions } from "../../components";
+import { type SwarmClusterArgs, SwarmStack, type WorkerPoolOptions } from "../../components";
 import { volumesAgainstState } from "../../components/nodes/lost-volumes";
 import { resolve } from "../../components/resolve";
 import { readCompose } from "../../components/stack/compose/compose";
@@ -38,7 +38,7 @@ async function check(
 ) {
   await startRecording({ answers });
   const { nodes, existingVolumes } = resolve("demo", { ...CLUSTER, workers });
-  return volumesAgainstState({ cluster: "demo", nodes, existing: existingVolumes as string[], deleteData });
+  return volumesAgainstState({ cluster: "demo", nodes, existing: existingVolumes, deleteData });
 }
 
 describe("a block volume", () => {

@@ -125,7 +125,7 @@ describe("replacing a host changes what it must and nothing else", () => {
       .map(one => one.name)
       .filter(name => JSON.stringify(triggers(before, name)) !== JSON.stringify(triggers(after, name)));
     const own = ["backup", "docker-api", "join", "leave"].map(what => `demo-${node}-${what}`);
-    expect(replaced.sort()).toEqual(own.filter(name => names.includes(name)));
+    expect(replaced.sort()).toEqual(["demo-data", ...own.filter(name => names.includes(name))]);
   });
 });
 

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { createHmac } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -93,12 +94,27 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
+/** Returns a state as text, in which what is derived from a secret fits the secret's stand-in. */
+function fitted(kept: KeptState): string {
+  const all = (kept.state.deployment as { resources: Resource[] }).resources;
+  const plain = (secret: unknown) => JSON.parse((secret as { plaintext: string }).plaintext) as string;
+  const { sshPrivateKey, unlockKey } = all.find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs ?? {};
+  let text = JSON.stringify(kept);
+  if (unlockKey) text = text.replaceAll(new RegExp(`${plain(unlockKey)}\\b`, "g"), "SWMKEY-$&");
+  for (const { inputs = {} } of all.filter(({ urn }) => urn.endsWith("-stack-deploy"))) {
+    const [version = ""] = String((inputs.triggers as unknown[]).at(-1)).split(" ");
+    const hmac = createHmac("sha256", plain(sshPrivateKey)).update(JSON.stringify(plain(inputs.stdin)));
+    text = text.replaceAll(version, hmac.digest("hex").slice(0, version.length));
+  }
+  return text;
+}
+
 /** Returns the steps of a preview: the resources' names by operation, without the cluster's name as a prefix. */
 async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   const lab = kept.config["digitalocean:apiEndpoint"] as string;
   const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
   // The state has the API's address, too.
-  const { config, state } = JSON.parse(JSON.stringify(kept).replaceAll(lab, here)) as KeptState;
+  const { config, state } = JSON.parse(fitted(kept).replaceAll(lab, here)) as KeptState;
   ({ resources } = state.deployment as { resources: Resource[] });
   const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, { ...CLUSTER, main: programFor(config) });
   await driver.importState(state);

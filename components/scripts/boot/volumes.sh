@@ -37,16 +37,18 @@ main() {
 
 # hold_docker_volumes FOLDER: mounts a folder below it in the place of the engine's volumes.
 hold_docker_volumes() {
-  local root
+  local root has_engine=''
   root=$({ cat "${DAEMON:-}" "$DAEMON_JSON" 2>/dev/null || true; } | sed -n 's/.*"data-root": *"\([^"]*\)".*/\1/p' | sed -n 1p)
   local -r source=$1/docker-volumes target=${root:-/var/lib/docker}/volumes
   ! mountpoint -q "$target" || return 0
-  # The engine of an image that has one runs already.
-  ! systemctl cat docker.service &>/dev/null || systemctl stop docker.service docker.socket || ! systemctl is-active --quiet docker.service
+  # The engine of an image that has one may run already. It starts again, as the user's `cloudInit` may need it.
+  ! systemctl is-enabled --quiet docker.service 2>/dev/null || has_engine=yes
+  [[ ! $has_engine ]] || systemctl stop 'docker.s*'
   mkdir -p "$source" "$target"
   grep -q " $target " "$FSTAB" || echo "$source $target none bind,x-systemd.requires-mounts-for=$1,${OPTIONS#*,} 0 0" >>"$FSTAB"
   systemctl daemon-reload
   mount "$target"
+  [[ ! $has_engine ]] || systemctl start docker.service
 }
 
 wait_or_fail() {

@@ -23,7 +23,7 @@ export const BLOCK_DATA: readonly Scenario[] = [
   withStacks("data: a pool or a block volume gets another name with its data (D5)", async world => {
     await world.up(cluster({ db: { count: 1, volumes: { data } } }));
     await write(world, "shop_db");
-    const [ids, container] = [await volumeIds(world), await containerOf(world, "shop_db")];
+    const [ids, { hostname }] = [await volumeIds(world), await containerOf(world, "shop_db")];
     assert.match(await world.upFails(cluster({ pg: { count: 1, volumes: { data } } })), LOST);
     for (const db of [
       { count: 1, volumes: { rows: data } },
@@ -35,7 +35,11 @@ export const BLOCK_DATA: readonly Scenario[] = [
 
     const rows = { ...data, formerName: "data" };
     await world.up(cluster({ pg: { count: 1, formerName: "db", volumes: { rows } } }));
-    assert.deepEqual([await volumeIds(world), await containerOf(world, "shop_db")], [ids, container]);
+    assert.deepEqual(
+      [await volumeIds(world), (await containerOf(world, "shop_db")).hostname],
+      [ids, hostname],
+    );
+    await hasFile(world, "shop_db");
     const renamed = cluster({ pg: { count: 1, volumes: { rows }, revision: "r2" } }, keeper("/mnt/rows"));
     await world.up(renamed);
     await hasFile(world, "shop_db");

@@ -214,7 +214,10 @@ class Journey {
   private async replaceWhileOff(): Promise<void> {
     const [home, options] = [await this.home(), { replace: [`swarm-${await this.worker(true)}`] }];
     await this.world.lab.act(home, "power_off");
-    if (this.isOnBlock) return void (await this.up({}, options));
+    if (this.isOnBlock) {
+      await this.up({}, options);
+      return;
+    }
     const log = await this.refused(/stays in the swarm, as it has data[^]*Switch its droplet on/, options);
     await this.world.lab.act(home, "power_on");
     await this.ledger.check();
