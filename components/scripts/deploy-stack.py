@@ -1,27 +1,37 @@
-"""Deploys a stack on a manager, waits until its services are whole, and prints them as JSON.
+"""Deploys a stack on a manager, waits until its services are healthy, and prints them as JSON.
 
-compose: the file for `docker stack deploy`. contents: its configs and secrets, in base64. hidden: values
-that no message may show. owner: the URN of the SwarmStack. seconds: its timeoutSeconds. The other values
-are its arguments of the same names. On the command line, the stack's name is followed by those of the stacks
-that this `pulumi up` removes."""
+compose: the file for `docker stack deploy`, with `pre_start`. contents: its configs and secrets, in base64.
+release: for some services depends_on, once (it gets no second try) and always_pull. hidden: values that no
+message may show, but for those in plain. owner: the URN of the SwarmStack. seconds: its timeoutSeconds. The
+other values are its arguments of the same names. On the command line, the stack's name is followed by those
+of the stacks that this `pulumi up` removes."""
 
-import fcntl
 import json
 import os
 import sys
+from collections.abc import Sequence
+from typing import NoReturn, Optional
 
 from data.pins import pin_services
 from data.survey import Survey
+from release.order import Order, add_steps, order_of
+from release.rollback import roll_back
+from release.stages import Stages
+from release.turn import Turn, lock_all_stacks
+from release.watch import Watch
 from shared.engine import EngineError, Json, look_at_engine
 from shared.progress import fail, run_step, wait_until
 from shared.swarm import HERE
-from stack.checks import obstacles
-from stack.client import docker_stack_deploy
+from stack.changes import refused_changes
+from stack.checks import obstacles, of_others
 from stack.contents import create_versions, remove_unused_versions
+from stack.defaults import escape_templates, judge_by_exit, keep_scale, note_version, start_first
 from stack.homes import Homes
-from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, STACK_LABEL, Stack, is_job, label, ports_of
+from stack.images import pin_images
+from stack.networks import Networks
+from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, STACK_LABEL, STEP_LABEL, VERSION_LABEL
+from stack.objects import Stack, label, ports_of
 from stack.renames import renamed_stacks, renamed_volumes
-from stack.watch import Watch
 
 
 def main(
@@ -36,113 +46,149 @@ def main(
     prune: bool,
     rollback: bool,
     seconds: int,
+    release: Optional[Json] = None,
+    plain: Sequence[str] = (),
 ) -> None:
-    stack = Stack(name, hidden + [login["password"] for login in registries], contents["secrets"])
+    secret = [one for one in hidden if one not in plain] + [login["password"] for login in registries]
+    stack = Stack(name, secret, contents["secrets"])
     if not look_at_engine().get("Swarm", {}).get("ControlAvailable"):
         fail(
             stack.who,
             f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info'",
         )
-    take_turn(stack, 2 * seconds, ".")
-    wanted = {f"{name}_{service}" for service in compose["services"]}
-    # Two stacks that share a new volume must choose the same node for it.
-    turn = take_turn(stack, 2 * seconds, "..")
-    found = obstacles(stack, compose, stack.services(), owner)
-    homes = Homes(Survey(stack.who) if found else pin_running(stack), name, compose)
-    before = stack.services()
-    replaced = [service for key, service in before.items() if prune or key in wanted]
-    if not found:
-        found = [*homes.obstacles, *renamed_volumes(homes, replaced)]
-        found += renamed_stacks(homes, name, compose, [] if before else sys.argv[2:])
-    if found:
-        lines = "".join(f"\n  - {one}" for one in found)
-        fail(stack.who, f"the swarm cannot run this stack, and nothing was changed:{stack.hide(lines)}")
-    homes.pin(compose)
-    os.close(turn)
-    for warning in homes.warnings:
-        stack.say(f"warning: {warning}")
-
-    leaving = [before[service] for service in sorted(before.keys() - wanted)] if prune else []
-    for service in compose["services"].values():
+    turn = Turn(stack, owner, 2 * seconds)
+    running = stack.services()
+    refuse(stack, list(of_others(running, owner)))
+    release, services = release or {}, compose["services"]
+    for service in services.values():
         labels = service.setdefault("deploy", {}).setdefault("labels", {})
         labels.update({OWNER_LABEL: owner, REDEPLOY_LABEL: redeploy})
-    looks_up = any(label(before[one], REDEPLOY_LABEL) != redeploy for one in wanted & before.keys())
-    watch = Watch(stack, seconds)
+    escape_templates(compose)
+    own = [running[stack.full(key)] for key in services if stack.full(key) in running]
+    is_redeployed = any(label(service, REDEPLOY_LABEL) != redeploy for service in own)
+    looked_up = {key for key in services if is_redeployed or release.get(key, {}).get("always_pull")}
+    found = pin_images(stack, compose, running, registries, looked_up)
+    homes, before = check_and_place(stack, compose, turn, prune, seconds, found)
+
+    def before_each_look(changing: set[str]) -> None:
+        turn.give_way(before)
+        turn.note(changing)
+
+    stages = None
     try:
+        Networks(stack, compose, before).remove_dead()
         create_versions(stack, compose, contents)
-        free_ports(stack, leaving, compose)
-        docker_stack_deploy(stack, compose, registries, looks_up, seconds)
-        failures = watch.until_whole(wanted)
+        order = complete(stack, compose, release, running, is_redeployed)
+        stages = Stages(stack, compose, order, turn.unproven, seconds)
+        kept = {} if prune else {key: one["Spec"] for key, one in running.items()}
+        failures = stages.run(registries, kept, before_each_look)
     except EngineError as error:
         failures = [str(error)]
     if failures:
         Survey(stack.who).record_services().save()
+        outcome = ["Nothing was rolled back."]
         if rollback:
             homes.forget_unused()
-        outcome = roll_back(stack, before, seconds) if rollback else ["Nothing was rolled back."]
-        remove_unused_versions(stack)
-        now = [f"  {one['name']}: {one['replicas']} of {one['image']}" for one in describe(stack)]
-        lines = "\n".join(
-            [*failures, *outcome, "These tasks run now:" if now else "Nothing of the stack runs now.", *now]
-        )
-        fail(stack.who, f"the deployment failed.\n{stack.hide(lines)}")
+        if rollback and stages:
+            outcome = roll_back(stages, before, lambda: turn.give_way(before))
+            if outcome[-1] == "The stack was rolled back.":
+                turn.settle(set() if turn.has_taken_over else turn.unproven)
+        clean_up(stack, compose, [], seconds)
+        report_failure(stack, [*failures, *outcome])
+    turn.settle(set())
     pin_running(stack)
-    for service in leaving:
-        stack.remove(service)
-    remove_unused_versions(stack)
+    leaving = running.keys() - {stack.full(key) for key in services} if prune else set()
+    clean_up(stack, compose, sorted(leaving), seconds)
+    for one in stages.bystanders() if stages else []:
+        stack.say(f"warning: {one} is unchanged, and fails as it did before: see 'docker service ps {one}'")
     print(json.dumps(describe(stack)))
+
+
+def check_and_place(
+    stack: Stack, compose: Json, turn: Turn, prune: bool, seconds: int, found: list[str]
+) -> tuple[Homes, dict[str, Json]]:
+    """Fails if anything is in the way, beside what was found. Otherwise it pins the services to their data.
+    Returns their homes, and the services as a rollback would restore them."""
+    # Two stacks that share a new volume must choose the same node for it.
+    lock = lock_all_stacks(stack, seconds)
+    survey = pin_running(stack)
+    homes = Homes(survey, stack.name, compose)
+    running = {key: one for key, one in stack.services().items() if not label(one, STEP_LABEL)}
+    before = turn.inherited if turn.has_taken_over else running
+    wanted = {stack.full(key) for key in compose["services"]}
+    replaced = [service for key, service in running.items() if prune or key in wanted]
+    refuse(
+        stack,
+        [
+            *found,
+            *obstacles(stack, compose),
+            *refused_changes(stack, compose, survey.services, survey.nodes, prune),
+            *Networks(stack, compose, before).obstacles(),
+            *homes.obstacles,
+            *renamed_volumes(homes, replaced),
+            *renamed_stacks(homes, stack.name, compose, [] if running else sys.argv[2:]),
+        ],
+    )
+    homes.pin(compose)
+    os.close(lock)
+    for warning in homes.warnings:
+        stack.say(f"warning: {warning}")
+    return homes, before
+
+
+def complete(stack: Stack, compose: Json, release: Json, running: dict[str, Json], resets: bool) -> Order:
+    """Gives the services their defaults, and those that change their steps. Returns the order of all. resets:
+    whether a scale that was set by hand is undone."""
+    order = order_of(stack, compose, release)
+    for key, service in list(compose["services"].items()):
+        before = running.get(stack.full(key))
+        note_version(compose, service)
+        is_changed = not before or label(before, VERSION_LABEL) != service["deploy"]["labels"][VERSION_LABEL]
+        keep_scale(stack, service, None if resets else before)
+        if key in order.ending:
+            judge_by_exit(service)
+        else:
+            start_first(stack, key, service, is_changed)
+        steps = service.pop("pre_start", [])
+        if is_changed and service["deploy"].get("replicas") != 0:
+            add_steps(stack, compose, order, key, steps)
+    return order
+
+
+def refuse(stack: Stack, found: list[str]) -> None:
+    if found:
+        lines = "".join(f"\n  - {one}" for one in found)
+        fail(stack.who, f"the swarm cannot run this stack, and nothing was changed:{stack.hide(lines)}")
 
 
 def pin_running(stack: Stack) -> Survey:
     """Records where the services have their data, and pins those of this stack there."""
     survey = Survey(stack.who).record_services()
-    pin_services(survey, lambda service: label(service, STACK_LABEL) == stack.name)
+    pin_services(survey, lambda one: label(one, STACK_LABEL) == stack.name and not label(one, STEP_LABEL))
     return survey
 
 
-def take_turn(stack: Stack, seconds: int, path: str) -> int:
-    """Locks a folder until this script ends, or closes the descriptor that is returned. The script of an
-    interrupted `up` may still run."""
-    folder = os.open(path, os.O_RDONLY)
+def clean_up(stack: Stack, compose: Json, leaving: list[str], seconds: int) -> None:
+    """Removes these services and all steps, and then what no service uses any more."""
+    watch = Watch(stack)
+    for name, service in watch.services.items():
+        if name in leaving or label(service, STEP_LABEL):
+            stack.remove(service)
 
-    def lock() -> bool:
-        try:
-            fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            return True
-        except BlockingIOError:
-            return False
+    def have_stopped() -> bool:
+        watch.look()
+        there = {service["ID"] for service in watch.services.values()}
+        return not watch.working([task for task in watch.all_tasks() if task["ServiceID"] not in there])
 
-    if not lock():
-        stack.say("waits for an earlier deployment to end")
-        if not wait_until(stack.who, seconds, "its turn", lock):
-            fail(stack.who, "another deployment of this stack has not ended; try again later")
-    return folder
+    wait_until(stack.who, seconds, "the tasks of removed services to stop", have_stopped)
+    remove_unused_versions(stack)
+    Networks(stack, compose, {}).remove_dead()
 
 
-def free_ports(stack: Stack, leaving: list[Json], compose: Json) -> None:
-    """Takes the ports from a service that leaves if another one needs them, as one that was renamed does."""
-    ports = [port for service in compose["services"].values() for port in service.get("ports", [])]
-    needed = {f"{port.get('published')}/{port.get('protocol', 'tcp')}" for port in ports}
-    for service in leaving:
-        if needed.intersection(ports_of(service)):
-            stack.update({**service["Spec"], "EndpointSpec": {}})
-
-
-def roll_back(stack: Stack, before: dict[str, Json], seconds: int) -> list[str]:
-    """Gives all services what they had, and returns what came of it. Jobs stay, as they would run again."""
-    stack.say("goes back to what it had")
-    watch = Watch(stack, seconds, goes_back=True)
-    try:
-        now = stack.services()
-        for name in sorted(now.keys() - before.keys()):
-            stack.remove(now[name])
-        former = {name for name in now.keys() & before.keys() if not is_job(now[name])}
-        for name in sorted(former):
-            stack.update(before[name]["Spec"])
-        failures = watch.until_whole(former)
-    except EngineError as error:
-        failures = [str(error)]
-    return ["The rollback failed, too.", *failures] if failures else ["The stack was rolled back."]
+def report_failure(stack: Stack, lines: list[str]) -> NoReturn:
+    now = [f"  {one['name']}: {one['replicas']} of {one['image']}" for one in describe(stack)]
+    text = "\n".join([*lines, "These tasks run now:" if now else "Nothing of the stack runs now.", *now])
+    fail(stack.who, f"the deployment failed.\n{stack.hide(text)}")
 
 
 def describe(stack: Stack) -> list[Json]:

@@ -171,7 +171,7 @@ def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool) -
     if not wait_until(node, seconds, "its tasks to stop", lambda: runs_nothing(node_id)):
         say(node, "goes on: the tasks end with the host")
     lost = left_worse_off(
-        node, seconds, lambda: worse_off(kept["running"], comes_back) if is_up(node_id) else []
+        node, seconds, lambda: worse_off(kept["running"], comes_back) if is_up(node_id) else {}
     )
     return [] if may_be_lost() else lost
 

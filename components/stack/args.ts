@@ -39,13 +39,16 @@ export interface SwarmStackArgs {
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Logins of private registries. @default the logins that the user has on the manager */
   readonly registries?: pulumi.Input<pulumi.Input<RegistryLogin>[]>;
-  /** Change this word to look up all tags again, such as `latest`. Services restart if their image has changed. @default none */
+  /**
+   * Change this word to look up all tags again, such as `latest`. Services restart if their image has changed. It
+   * also undoes changes that were made by hand. @default none
+   */
   readonly redeploy?: pulumi.Input<string>;
-  /** Whether services that have left the file are removed, once all others are whole. @default true */
+  /** Whether services that have left the file are removed, once all others are healthy. @default true */
   readonly prune?: boolean;
-  /** Whether all services but jobs go back to what they had if one of them fails. @default true */
+  /** Whether the services go back to what they had if one of them fails. What is meant to end is not run again. @default true */
   readonly rollback?: boolean;
-  /** Seconds that the services have to become whole, 10 to 86400. A rollback has as many again. @default 600 */
+  /** Seconds that the services have to become healthy, in all stages together: 10 to 86400. A rollback has as many again. @default 600 */
   readonly timeoutSeconds?: number;
   /**
    * Whether removing the stack deletes its Docker volumes, with their data, on all active nodes. They pull `busybox:1.37` for it.

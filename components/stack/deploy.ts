@@ -7,6 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { OwnCluster } from "../ssh/access";
 import { lastCommands } from "../swarm/last-commands";
 import { ARCHIVE, scriptArchive } from "../swarm/script-archive";
+import { relayWarnings } from "../swarm/warnings";
 import type { Compose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -29,29 +30,31 @@ export function deploy(
   const { stem, name, args, parent, connection, seconds } = context;
   const { registries = [], redeploy = "", prune = true, rollback = true } = args;
   const settings = { redeploy, prune, rollback, seconds };
-  const stdin = pulumi.jsonStringify({
+  const asked = {
     ...settings,
     owner: context.owner,
     compose: real.file,
     contents: real.contents,
     hidden: real.hidden,
     registries,
-  });
+  };
+  // These two only say how a change is made. Another `depends_on` alone deploys nothing, and neither does an upgrade.
+  const stdin = pulumi.jsonStringify({ ...asked, release: real.release, plain: real.plain });
   // `access` depends on the pools. In the triggers it would deploy the stack again with each change of a pool.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
-    pulumi.output({ key, real, shown, stdin }).apply(known => {
+    pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(known => {
       const versionOf: VersionOf = value =>
         createHmac("sha256", known.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
       return {
-        all: versionOf(known.stdin + placeOf(context)),
+        all: versionOf(known.asked + placeOf(context)),
         parts: hiddenParts(known.real, known.shown, versionOf),
       };
     }),
   );
   const attempt = attemptOf(stem, versions.all);
   const copied = copyScripts(context, attempt);
-  return new remote.Command(
+  const deployed = new remote.Command(
     `${stem}-stack-deploy`,
     {
       connection,
@@ -71,11 +74,13 @@ export function deploy(
       protect: false,
       dependsOn: [removal, copied],
       deleteBeforeReplace: true,
-      // That another stack goes, or has gone, is no reason to deploy this one.
-      ignoreChanges: ["create"],
-      replaceOnChanges: ["stdin", ...onMove(context.cluster)],
+      // The triggers decide. That another stack goes, or has gone, is no reason to deploy this one.
+      ignoreChanges: ["create", "stdin"],
+      replaceOnChanges: onMove(context.cluster),
     },
   );
+  relayWarnings(deployed, lastCommands(`${stem}-stack`)("deploy"));
+  return deployed;
 }
 
 /** Returns what else deploys a stack again: another name in the swarm, and another generation. Both are empty by default. */

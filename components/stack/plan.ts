@@ -36,10 +36,10 @@ export function planOf(subject: string, { name, args, cluster }: StackContext): 
     const names = Object.entries(shown.file.services).map(
       ([key, { image }]) => `${name}_${key} ${String(image)}`,
     );
-    const hidden = [...real.hidden, ...secret.flatMap(key => asked.variables[key] ?? [])].filter(
-      value => !names.some(one => one.includes(value)),
-    );
-    return { real: { ...real, hidden }, shown };
+    const secrets = secret.flatMap(key => asked.variables[key] ?? []);
+    const plain = real.plain.filter(value => !secrets.includes(value));
+    const hidden = [...real.hidden, ...secrets].filter(value => !names.some(one => one.includes(value)));
+    return { real: { ...real, hidden, plain }, shown };
   });
   // The login of another project's cluster may be unknown in a preview, which is to find all other faults even so.
   const real = cluster

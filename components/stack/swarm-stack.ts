@@ -5,7 +5,6 @@ import { integer, Reader } from "../common/reader";
 import { CLUSTERS_BY_ACCESS } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
 import { answerOf } from "../swarm/answer";
-import { relayWarnings } from "../swarm/warnings";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
@@ -26,13 +25,13 @@ export interface ServiceOutput {
 }
 
 /**
- * Deploys a compose file to a swarm. `pulumi up` succeeds only if every service is whole.
+ * Deploys a compose file to a swarm. `pulumi up` succeeds only if every service is healthy.
  *
  * @example
  * new SwarmStack("shop", { cluster: cluster.access, compose: "compose.yaml", variables: { TAG: "1.4.2" } });
  */
 export class SwarmStack extends pulumi.ComponentResource {
-  /** The services, known once all of them are whole. */
+  /** The services, known once all of them are healthy. */
   public readonly services: pulumi.Output<ServiceOutput[]>;
 
   /**
@@ -69,7 +68,6 @@ export class SwarmStack extends pulumi.ComponentResource {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
     const deployed = deploy(context, planOf(reader.subject, context), removal(context));
-    relayWarnings(deployed);
     this.services = pulumi
       .unsecret(answerOf(deployed, "list of services"))
       .apply(answer => JSON.parse(answer) as ServiceOutput[]);

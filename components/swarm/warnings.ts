@@ -8,11 +8,13 @@ import type { LastCommand } from "./last-commands";
 /**
  * Shows the warnings of a Command's script as Pulumi's own. In a terminal, a script's progress is gone with its next line.
  *
- * @param last - The Command in the last state, if its warnings are only for the `up` in which it runs.
+ * @param last - The Command in the last state. Warnings are only for the `up` in which it runs.
  */
-export function relayWarnings(command: remote.Command, last?: Promise<LastCommand | undefined>): void {
-  pulumi.all([command.stderr, command.triggers]).apply(async ([stderr = "", triggers]) => {
-    if (last && isDeepStrictEqual((await last)?.triggers, triggers)) return;
+export function relayWarnings(command: remote.Command, last: Promise<LastCommand | undefined>): void {
+  // A state may lack this output.
+  const said: pulumi.Output<string | undefined> = command.stderr;
+  pulumi.all([said, command.triggers]).apply(async ([stderr = "", triggers]) => {
+    if (isDeepStrictEqual((await last)?.triggers, triggers)) return;
     for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: warning: (.+)$/gm))
       void pulumi.log.warn(text, command);
   });

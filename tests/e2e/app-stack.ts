@@ -1,8 +1,10 @@
 import * as assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
 import type { StackConfig, UpOptions, UpResult } from "../../lab/drivers";
 import { CliDriver } from "../../lab/drivers/cli";
+import type { Scenario } from "./scenario";
 import { failing, type World } from "./world";
 
 /** Returns a service that does nothing, and stops at once. */
@@ -75,4 +77,19 @@ export class AppStack {
     for (const kind of ["service", "config", "secret", "network"])
       assert.deepEqual(await this.names(kind), []);
   }
+}
+
+export const newPassword = () => randomBytes(12).toString("hex");
+
+/** Returns a function that makes scenarios, each with a new app on such a cluster. */
+export function scenariosOfApps(prefix: string, cluster: Readonly<Record<string, unknown>>) {
+  return (name: string, run: (app: AppStack, world: World) => Promise<void>): Scenario => ({
+    name: `${prefix}: ${name}`,
+    async run(world) {
+      await world.up(cluster);
+      const app = new AppStack(world, randomBytes(4).toString("hex"));
+      app.password = newPassword();
+      await run(app, world);
+    },
+  });
 }

@@ -1,6 +1,7 @@
+import { OWNER } from "../stack-input";
 import { DATA, DISPOSABLE, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
-import { deploy } from "./fake-stacks";
+import { deploy, stackDeploy } from "./fake-stacks";
 
 const service = (volumes: string[], deploy: object = {}) => ({ image: "image", volumes, deploy });
 const on = (node: string) => ({ placement: { constraints: [`node.hostname==host-${node}`] } });
@@ -57,7 +58,17 @@ test("services whose constraints keep them apart have a copy each, with a warnin
 test("a running service is pinned where it runs, without a restart; one with a new path once it runs", async () => {
   const host = swarmWith();
   const { specs } = host.engine;
-  specs.add("shop_db", { ...DB, constraints: [], on: ["web-1"] });
+  const db = { image: "image", volumes: [{ type: "volume", source: "rows" }] };
+  const unpinned = { ...db, deploy: { labels: { "digitalocean-swarm.owner": OWNER } } };
+  const { Spec } = host.engine.node("web-0");
+  Spec.Availability = "pause";
+  stackDeploy(
+    host.engine,
+    ["shop"],
+    JSON.stringify({ ...file({ db: unpinned }, { rows: {} }), networks: {} }),
+  );
+  expect(specs.placesOf("shop_db")).toEqual(["web-1"]);
+  Spec.Availability = "active";
   await deploy(host, file({ db: service(["rows:/data"]), files: service(["/srv:/data"]) }));
   expect(specs.tasks.map(({ ServiceID, NodeID }) => `${ServiceID} ${NodeID}`)).toEqual([
     "shop_db web-1",

@@ -10,7 +10,8 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
   const line = args.join(" ");
   if (line === "version --format {{.Server.Version}}") return `${engine.version}\n`;
   if (line === "--version") return `Docker version ${engine.version}\n`;
-  if (line.startsWith("stack deploy")) return stackDeploy(engine, args.at(-1) ?? "", input);
+  if (/^(--config \S+ )?stack deploy/.test(line)) return stackDeploy(engine, args, input);
+  if (line.startsWith("service logs")) return "its last words\n";
   if (line.startsWith("volume ls")) return lines(engine.volumes.map(one => one.split(" ")[0] ?? ""));
   if (line.startsWith("volume inspect")) return lines(engine.volumes);
   if (args[0] === "info") return `${info(engine, args[2] ?? "")}\n`;

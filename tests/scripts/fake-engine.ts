@@ -14,6 +14,7 @@ import {
 } from "./engine-objects";
 import { remove, updateNode, updateSwarm } from "./fake-changes";
 import { docker, UnknownCall } from "./fake-docker";
+import { FakeObjects } from "./fake-objects";
 import { FakeServices } from "./fake-services";
 import { isLocked } from "./machine";
 
@@ -28,6 +29,8 @@ export class FakeEngine {
   public down = false;
   public version = "28.5.1";
   public state: "inactive" | "pending" | "active" | "locked" | "error" = "inactive";
+  /** What it says about its store of images. */
+  public store = "overlay2";
   public error = "";
   public nodeId = "";
   /** Whether the engine is a manager. If not, its view of the swarm lacks some fields. */
@@ -56,6 +59,7 @@ export class FakeEngine {
   public tasks: Record<string, string[]> = {};
   /** Further services, with whole specs and tasks that follow them. */
   public readonly specs = new FakeServices(this.nodes, what => this.changed(what));
+  public readonly objects = new FakeObjects(what => this.changed(what));
   /** The local volumes, each as a line of `docker volume inspect` in disk.sh. */
   public volumes: string[] = [];
   /** All requests: `GET /swarm`, `docker info --format ...`. */
@@ -138,6 +142,9 @@ export class FakeEngine {
     const body = await text(request);
     if (url.pathname === "/_docker") return this.docker(body);
     const what = `${request.method ?? ""} ${url.pathname}`;
+    const login = request.headers["x-registry-auth"];
+    if (login)
+      this.objects.logins.push(JSON.parse(Buffer.from(String(login), "base64url").toString()) as object);
     const ruled = this.ruled(what);
     if (ruled) return ruled;
     if (this.down) return CUT;
@@ -168,6 +175,7 @@ export class FakeEngine {
     if (path === "/_ping") return "OK";
     if (path === "/info") return this.info();
     if (path === "/volumes") return { Volumes: this.volumes.map(() => ({ Mountpoint: "" })) };
+    if (this.objects.has(path)) return this.objects.route(method, path, body);
     if (what === "POST /swarm/join") return this.join(body);
     if (what === "POST /swarm/init") return this.goOn(body);
     this.requireManager();
@@ -183,7 +191,6 @@ export class FakeEngine {
     if (what === "GET /tasks")
       return this.specs.all.size > 0 ? this.specs.listTasks(query) : this.listTasks(query);
     if (top === "services") return this.specs.route(method, id ?? "", query, body);
-    if (/^GET \/(networks|configs|secrets)$/.test(what)) return [];
     const node = top === "nodes" ? this.nodes.get(decodeURIComponent(id ?? "")) : undefined;
     if (top === "nodes" && !node) throw refuse(`node ${id ?? ""} not found`, 404);
     if (node && method === "GET") return node;
@@ -210,6 +217,7 @@ export class FakeEngine {
       ID: "engine",
       ServerVersion: this.version,
       DockerRootDir: this.root,
+      DriverStatus: this.store,
       Swarm: {
         NodeID: this.nodeId,
         LocalNodeState: this.state,

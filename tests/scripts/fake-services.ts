@@ -1,4 +1,5 @@
 /** Services of the fake engine with whole specs, and their tasks. A test sets them, or a script deploys them. */
+import { OWNER } from "../stack-input";
 import { type EngineNode, OUT_OF_SEQUENCE, refuse } from "./engine-objects";
 
 type Labels = Record<string, string>;
@@ -9,16 +10,21 @@ export interface ServiceSpec {
   Labels: Labels;
   Mode: Record<string, object>;
   TaskTemplate: {
-    ContainerSpec: { Image: string; Mounts?: object[]; Labels?: Labels };
-    Placement: { Constraints: string[] };
+    ContainerSpec: { Image: string; Mounts?: object[]; Args?: unknown; Env?: Labels; Healthcheck?: object };
+    Placement: { Constraints: string[]; Platforms?: object[] };
+    RestartPolicy?: { Condition: string };
+    Networks?: object[];
     ForceUpdate?: number;
   };
+  UpdateConfig?: { Order?: string; FailureAction?: string; Monitor?: number };
   EndpointSpec?: { Ports?: object[] };
 }
 interface Service {
   readonly ID: string;
   Version: { Index: number };
   Spec: ServiceSpec;
+  UpdateStatus?: { State: string };
+  JobStatus?: { JobIteration: number };
 }
 interface Task {
   readonly ID: string;
@@ -26,6 +32,9 @@ interface Task {
   readonly CreatedAt: string;
   readonly Slot: number;
   readonly Spec: ServiceSpec["TaskTemplate"];
+  readonly JobIteration?: number;
+  /** How many times the tasks were listed since it was made. */
+  age: number;
   NodeID?: string;
   DesiredState: string;
   Status: { State: string; Err?: string; ContainerStatus?: { ContainerID: string } };
@@ -45,15 +54,26 @@ export interface ServiceState {
   readonly on?: readonly string[];
 }
 
-export const OWNER = "urn:pulumi:dev::shop::SwarmStack::shop";
-const STACK_LABEL = "com.docker.stack.namespace";
+export const STACK_LABEL = "com.docker.stack.namespace";
 
-/** The services, and a scheduler that gives each task to the first node that fits. */
+/** What becomes of a task: it runs, ends with a status, is refused by its node, or never passes its health check. */
+export type Fate = "runs" | "ends" | "fails" | "rejected" | "unhealthy" | "no room";
+
+/** The services, and a scheduler that gives each task to the first node that fits. A task meets its fate at the second look. */
 export class FakeServices {
   public readonly all = new Map<string, Service>();
-  public readonly tasks: Task[] = [];
+  public tasks: Task[] = [];
   /** The nodes that reject every task, as they lack the image. */
   public readonly rejecting = new Set<string>();
+
+  /** Decides the fate of a task. By default a command that is the name of a fate has it, and `true` ends. */
+  public fateOf = ({ ContainerSpec: { Args } }: ServiceSpec["TaskTemplate"]): Fate =>
+    Args === "true"
+      ? "ends"
+      : ((["fails", "rejected", "unhealthy", "no room"] as const).find(one => one === Args) ?? "runs");
+  /** The starts and ends of containers: `shop_web starts`. */
+  public readonly events: string[] = [];
+  private made = 0;
 
   public constructor(
     private readonly nodes: ReadonlyMap<string, EngineNode>,
@@ -83,10 +103,12 @@ export class FakeServices {
 
   /** Creates or updates a service. Its tasks are replaced if their container changes. */
   public put(Spec: ServiceSpec): Service {
-    const service = this.all.get(Spec.Name) ?? { ID: Spec.Name, Version: { Index: 0 }, Spec };
-    const essence = ({ TaskTemplate }: ServiceSpec) => JSON.stringify({ ...TaskTemplate, Placement: null });
-    if (essence(Spec) !== essence(service.Spec))
-      for (const task of this.toRun(Spec.Name)) stop(task, "shutdown");
+    const before = this.all.get(Spec.Name);
+    const service = before ?? { ID: Spec.Name, Version: { Index: 0 }, Spec };
+    const isJob = Object.keys(Spec.Mode).join().endsWith("Job");
+    if (isJob) service.JobStatus = { JobIteration: service.Version.Index };
+    const isUpdate = before && !isJob && essenceOf(Spec.TaskTemplate) !== essenceOf(before.Spec.TaskTemplate);
+    service.UpdateStatus = isUpdate ? { State: "completed" } : undefined;
     service.Spec = Spec;
     service.Version.Index++;
     this.all.set(Spec.Name, service);
@@ -117,6 +139,7 @@ export class FakeServices {
 
   public listTasks(query: URLSearchParams): Task[] {
     this.schedule();
+    if (filtersOf(query).label) for (const task of this.tasks) this.advance(task);
     const { node, service } = filtersOf(query);
     const ids = this.ofStack(query).map(({ ID }) => ID);
     return this.tasks.filter(
@@ -130,12 +153,17 @@ export class FakeServices {
     const service = this.all.get(name);
     if (!service) throw refuse(`service ${name} not found`, 404);
     if (method === "GET") return service;
-    if (method === "DELETE") this.all.delete(name);
+    if (method === "DELETE") this.remove(name);
     else if (Number(query.get("version")) === service.Version.Index)
       this.put(JSON.parse(body) as ServiceSpec);
     else throw OUT_OF_SEQUENCE;
     this.changed(`${method === "DELETE" ? "remove" : "update"} ${name}`);
     return undefined;
+  }
+
+  public remove(name: string): void {
+    this.all.delete(name);
+    this.tasks = this.tasks.filter(({ ServiceID }) => ServiceID !== name);
   }
 
   private ofStack(query: URLSearchParams): Service[] {
@@ -162,32 +190,74 @@ export class FakeServices {
           Constraints.every(one => fits(node, one)),
       );
       const free = fitting.find(({ Spec }) => Spec.Availability === "active")?.ID;
-      for (const task of this.toRun(service.ID))
-        if (task.NodeID ? !fitting.some(({ ID }) => ID === task.NodeID) : free) stop(task, "shutdown");
-      for (let slot = 1; slot <= replicasOf(service.Spec); slot++)
-        if (!this.toRun(service.ID).some(({ Slot }) => Slot === slot)) this.start(service, slot, free);
+      const isCurrent = (task: Task) =>
+        essenceOf(task.Spec) === essenceOf(service.Spec.TaskTemplate) &&
+        task.JobIteration === service.JobStatus?.JobIteration;
+      for (const task of this.toRun(service.ID)) {
+        const isMisplaced = task.NodeID
+          ? !fitting.some(({ ID }) => ID === task.NodeID)
+          : free && this.fateOf(task.Spec) !== "no room";
+        if (isMisplaced || !isCurrent(task) || task.Slot > replicasOf(service.Spec)) stop(task, "shutdown");
+      }
+      for (let slot = 1; slot <= replicasOf(service.Spec); slot++) {
+        const last = this.tasks.findLast(task => task.ServiceID === service.ID && task.Slot === slot);
+        if (!last || !isCurrent(last) || (last.DesiredState !== "running" && restarts(service, last)))
+          this.start(service, slot, free);
+      }
     }
   }
 
-  private start({ ID: ServiceID, Spec }: Service, Slot: number, NodeID?: string): void {
-    const ID = `task-${String(this.tasks.length).padStart(4, "0")}`;
-    const Status = NodeID
-      ? { State: "running", ContainerStatus: { ContainerID: ID } }
-      : { State: "pending", Err: "no suitable node (scheduling constraints not satisfied on 2 nodes)" };
-    const task: Task = {
+  private start({ ID: ServiceID, Spec, JobStatus }: Service, Slot: number, node?: string): void {
+    const ID = `task-${String(this.made++).padStart(4, "0")}`;
+    const fate = this.rejecting.has(node ?? "") ? "rejected" : this.fateOf(Spec.TaskTemplate);
+    const NodeID = fate === "no room" ? undefined : node;
+    const lacks = fate === "no room" ? "insufficient resources" : "scheduling constraints not satisfied";
+    const Status = !NodeID
+      ? {
+          State: "pending",
+          Err: Spec.Mode.Global ? `${lacks} on 1 node` : `no suitable node (${lacks} on 2 nodes)`,
+        }
+      : fate === "rejected"
+        ? { State: "rejected", Err: "No such image" }
+        : { State: fate === "unhealthy" ? "starting" : "running", ContainerStatus: { ContainerID: ID } };
+    if (Status.ContainerStatus) this.events.push(`${ServiceID} starts`);
+    const CreatedAt = `${new Date().toISOString().slice(0, 19)}.${ID.slice(-4)}Z`;
+    const DesiredState = Status.State === "rejected" ? "shutdown" : "running";
+    this.tasks.push({
       ID,
       ServiceID,
-      CreatedAt: ID,
+      CreatedAt,
       Slot,
       Spec: Spec.TaskTemplate,
+      ...JobStatus,
+      age: 0,
       NodeID,
-      DesiredState: "running",
+      DesiredState,
       Status,
-    };
-    if (this.rejecting.has(NodeID ?? ""))
-      Object.assign(task, { DesiredState: "shutdown", Status: { State: "rejected", Err: "No such image" } });
-    this.tasks.push(task);
+    });
   }
+
+  /** Lets a task meet its fate. As in a swarm, any early end pauses the update that has made the task. */
+  private advance(task: Task): void {
+    const [service, fate] = [this.all.get(task.ServiceID), this.fateOf(task.Spec)];
+    if (++task.age < 2 || !service || task.Status.State !== "running") return;
+    if (fate !== "ends" && fate !== "fails") return;
+    stop(task, fate === "ends" ? "complete" : "failed");
+    if (fate === "fails") task.Status.Err = "task: non-zero exit (3)";
+    this.events.push(`${service.ID} ${fate}`);
+    if (service.UpdateStatus && service.Spec.UpdateConfig?.FailureAction !== "continue")
+      service.UpdateStatus.State = "paused";
+    this.schedule();
+  }
+}
+
+const essenceOf = (spec: ServiceSpec["TaskTemplate"]) => JSON.stringify({ ...spec, Placement: null });
+
+/** Returns whether a task that has ended is due to be replaced. The delay after a failure is two looks. */
+function restarts({ Spec, JobStatus }: Service, { Status: { State }, age }: Task): boolean {
+  if (State === "failed" && age < 4) return false;
+  const condition = JobStatus ? "on-failure" : (Spec.TaskTemplate.RestartPolicy?.Condition ?? "any");
+  return State === "shutdown" || condition === "any" || (condition === "on-failure" && State !== "complete");
 }
 
 function stop(task: Task, State: string): void {

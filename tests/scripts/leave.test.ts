@@ -110,6 +110,13 @@ describe("a node that leaves", () => {
     expect(host.engine.changes).toEqual([...DRAINED, "locked update gone Availability=active Labels"]);
   });
 
+  test("does not wait out a task that finds no node", async () => {
+    const host = tied("no suitable node (insufficient resources on 2 nodes)");
+    const { stderr } = await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 600 });
+    expect(stderr).toContain("worse off without it");
+    expect(host.engine.asked.length).toBeLessThan(200);
+  });
+
   test("stays even if an earlier run was interrupted after it had drained the node", async () => {
     const host = tied("No such image: web:2");
     host.engine.when(/^GET \/tasks/, times => {

@@ -142,3 +142,15 @@ test("docs/services.md says what becomes of each key of a service", () => {
   const page = pageAt("docs/services.md");
   expect(Object.keys(SERVICE_KEYS).filter(key => !page.includes(`\`${key}\``))).toEqual([]);
 });
+
+test.each([
+  ["MODE=production", ["production"]],
+  ["PORT=5432\nHOST=db.example.com\nROOT=/srv/files", ["5432", "db.example.com", "/srv/files"]],
+  ["DB_PASSWORD=hunter\nUSER=hunter", []],
+  ["URL=postgres://me:hunter@db/shop\nA=f00dfeed1\nB=correctHorse\nC=123456", []],
+])("errors may show only the plain values of the env file %j", (text, plain) => {
+  expect(read({ "compose.yaml": web("env_file: app.env"), "app.env": text })).toMatchObject({
+    faults: [],
+    plain,
+  });
+});

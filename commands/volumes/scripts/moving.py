@@ -12,8 +12,7 @@ from shared.listing import hostname_of
 from shared.placement import meets
 from shared.progress import fail
 from shared.swarm import membership_lock
-from shared.tasks import FAILED, tasks_of
-from stack.watch import STEADY_SECONDS
+from shared.tasks import FAILED, STEADY_SECONDS, tasks_of
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600

@@ -30,10 +30,13 @@ class EngineError(Exception):
         self.passes = re.search(PASSING, message) is not None
 
 
-def ask(method: str, path: str, body: Optional[Json] = None, **query: Any) -> Any:
+def ask(
+    method: str, path: str, body: Optional[Json] = None, headers: Optional[Json] = None, **query: Any
+) -> Any:
     """Returns the engine's answer. A path without a version uses the newest API of the engine."""
     content = b"" if body is None else json.dumps(body).encode()
     head = f"{method} {path}?{urllib.parse.urlencode(query)} HTTP/1.0\r\nContent-Type: application/json\r\n"
+    head += "".join(f"{key}: {value}\r\n" for key, value in (headers or {}).items())
     try:
         with socket.socket(socket.AF_UNIX) as connection:
             connection.settimeout(LOOK_SECONDS if method == "GET" else CHANGE_SECONDS)

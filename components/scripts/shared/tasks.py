@@ -2,6 +2,8 @@
 
 import json
 import re
+import time
+from collections import Counter
 from collections.abc import Callable
 from typing import Optional
 
@@ -12,6 +14,10 @@ from shared.swarm import look_at_node
 # States of tasks that run, or are about to.
 ALIVE = ("new", "pending", "assigned", "accepted", "preparing", "ready", "starting", "running")
 FAILED = ("failed", "rejected")
+# How long a new task has to keep running, as for Docker's own command.
+STEADY_SECONDS = 5
+# A failure is certain if nodes have refused so many tasks of a replica, or if it has had no node for so long.
+MOST_REJECTIONS, NO_NODE_SECONDS = 3, 10
 
 
 def services(whole: bool) -> set[str]:
@@ -56,30 +62,46 @@ def services_on(node_id: str) -> set[str]:
     return {task["ServiceID"] for task in tasks_of(node=node_id) if task["Status"]["State"] == "running"}
 
 
-def left_worse_off(who: str, seconds: int, look: Callable[[], list[str]]) -> list[str]:
-    """Waits for a node's tasks to run elsewhere. Returns what `look` still finds when the time is over."""
-    found: list[str] = []
+def left_worse_off(who: str, seconds: int, look: Callable[[], dict[str, str]]) -> list[str]:
+    """Waits for a node's tasks to run elsewhere. Returns what `look` still finds when the time is over, or as
+    soon as it is certain that one of these services will not run."""
+    found: dict[str, str] = {}
+    # When each service was first seen to lack tasks, and the tasks that it had then.
+    first: dict[str, tuple[float, list[str]]] = {}
 
-    def run_elsewhere() -> bool:
-        found[:] = look()
-        return not found
+    def is_hopeless(name: str) -> bool:
+        tasks = tasks_of(service=name)
+        since, old = first.setdefault(name, (time.monotonic(), [task.get("ID") for task in tasks]))
+        new = [task for task in tasks if task.get("ID") not in old and task["Status"]["State"] == "rejected"]
+        if max(Counter(task.get("Slot") for task in new).values(), default=0) >= MOST_REJECTIONS:
+            return True
+        reasons = [task["Status"].get("Err", "") for task in tasks if is_waiting(task)]
+        has_no_node = bool(reasons) and all("no suitable node" in one for one in reasons)
+        return has_no_node and time.monotonic() - since >= NO_NODE_SECONDS
 
-    wait_until(who, seconds, "its tasks to run elsewhere", run_elsewhere)
-    return found
+    def is_decided() -> bool:
+        now = look()
+        found.clear()
+        found.update(now)
+        return not found or any(map(is_hopeless, found))
+
+    wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
+    return list(found.values())
 
 
-def worse_off(before: dict[str, int], comes_back: bool = False) -> list[str]:
+def worse_off(before: dict[str, int], comes_back: bool = False) -> dict[str, str]:
     """Returns the services that run fewer tasks than before though they are to run more, each with the
     swarm's reason. comes_back: whether the node that ran them comes back, and with it tasks that only fit
     there."""
     now = statuses()
-    return [
-        f"{name} runs {now[name]['RunningTasks']} of {now[name]['DesiredTasks']} tasks ({why_not(name)})"
+    return {
+        name: f"{name} runs {now[name]['RunningTasks']} of {now[name]['DesiredTasks']} tasks"
+        f" ({why_not(name)})"
         for name, count in sorted(before.items())
         if name in now
         and now[name]["RunningTasks"] < min(count, now[name]["DesiredTasks"])
         and not has_no_place(name, comes_back)
-    ]
+    }
 
 
 def why_not(service: str) -> str:

@@ -10,17 +10,8 @@ from stack.objects import OWNER_LABEL, Stack, label
 from stack.ports import reserved_ports
 
 
-def obstacles(stack: Stack, compose: Json, services: dict[str, Json], owner: str) -> list[str]:
-    return retry(
-        stack.who,
-        lambda: [
-            *of_others(services, owner),
-            *reserved_ports(compose),
-            *unplaced(compose),
-            *missing(compose),
-            *changed_networks(stack, compose),
-        ],
-    )
+def obstacles(stack: Stack, compose: Json) -> list[str]:
+    return retry(stack.who, lambda: [*reserved_ports(compose), *unplaced(compose), *missing(compose)])
 
 
 def of_others(services: dict[str, Json], owner: str) -> Iterator[str]:
@@ -53,19 +44,3 @@ def missing(compose: Json) -> Iterator[str]:
             name = declared.get("name", key)
             if declared.get("external") and name not in there:
                 yield f"{kind}.{key}: is external, but the swarm has no {name}; create it first"
-
-
-def changed_networks(stack: Stack, compose: Json) -> Iterator[str]:
-    """Names the networks whose settings were changed. Docker would keep the old ones without a word."""
-    there = {network["Name"]: network for network in stack.list("networks")}
-    for key, declared in compose["networks"].items():
-        network = there.get(declared.get("name", f"{stack.name}_{key}"))
-        if not network or declared.get("external"):
-            continue
-        subnets = [one.get("Subnet") for one in network["IPAM"].get("Config") or []]
-        if (
-            any(declared.get(flag.lower(), False) != network[flag] for flag in ("Internal", "Attachable"))
-            or any(one.get("subnet") not in subnets for one in declared.get("ipam", {}).get("config", []))
-            or not declared.get("driver_opts", {}).items() <= (network.get("Options") or {}).items()
-        ):
-            yield f"networks.{key}: a swarm cannot change a network; give it another name"

@@ -8,7 +8,8 @@ import subprocess
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from functools import lru_cache
+from typing import Any, Optional
 
 from shared.engine import EngineError, Json
 from shared.progress import retry
@@ -22,27 +23,28 @@ def docker(args: list[str], seconds: int, stdin: str = "") -> subprocess.Complet
     return subprocess.run(command, input=stdin, capture_output=True, encoding="utf-8", errors="replace")
 
 
-def docker_stack_deploy(
-    stack: Stack, compose: Json, registries: list[Json], looks_up: bool, seconds: int
-) -> None:
-    """Hands the stack to the swarm. looks_up: whether registries are asked for unchanged tags, too."""
+def docker_stack_deploy(stack: Stack, compose: Json, registries: Optional[list[Json]], seconds: int) -> None:
+    """Hands services to the swarm. registries: None if the services keep the logins that they have."""
     # Newer clients take a file without a version for one of their newest format.
-    version = {"version": "3.9"} if "version 20." in docker(["--version"], seconds).stdout else {}
+    version = {"version": "3.9"} if "version 20." in client_version(seconds) else {}
     text = json.dumps({**version, **escaped(compose)}, ensure_ascii=False)
-    options = ["--with-registry-auth", "--resolve-image", "always" if looks_up else "changed"]
+    options = ["--resolve-image", "never", *([] if registries is None else ["--with-registry-auth"])]
 
     def attempt() -> None:
-        with logins(registries) as config:
+        with logins(registries or []) as config:
             done = docker(
                 [*config, "stack", "deploy", *options, "--compose-file", "-", stack.name], seconds, text
             )
         if done.returncode != 0:
-            said = re.sub(r".*--detach.*\n|image \S+ could not be accessed(.+\n)+", "", done.stderr).strip()
+            said = re.sub(r".*--detach.*\n", "", done.stderr).strip()
             raise EngineError(0, f"Docker refused the stack: {said or f'it did not answer in {seconds} s'}")
-        for image in sorted(set(re.findall(r"image (\S+) could not be accessed", done.stderr))):
-            stack.say(f"no registry has given {image}; only nodes that have this image can run it")
 
     retry(stack.who, attempt)
+
+
+@lru_cache
+def client_version(seconds: int) -> str:
+    return docker(["--version"], seconds).stdout
 
 
 def escaped(value: Any) -> Any:

@@ -9,7 +9,7 @@ from shared.swarm import look_at_swarm
 from stack.objects import STACK_LABEL, Stack, label
 
 # On each version: its key in the compose file.
-VERSION_LABEL = "digitalocean-swarm.version-of"
+KEY_LABEL = "digitalocean-swarm.version-of"
 
 
 def create_versions(stack: Stack, compose: Json, contents: Json) -> None:
@@ -21,7 +21,7 @@ def create_versions(stack: Stack, compose: Json, contents: Json) -> None:
             declared = compose[kind][key]
             spec = {
                 "Data": data,
-                "Labels": {**declared.get("labels", {}), STACK_LABEL: stack.name, VERSION_LABEL: key},
+                "Labels": {**declared.get("labels", {}), STACK_LABEL: stack.name, KEY_LABEL: key},
             }
             if "template_driver" in declared:
                 spec["Templating"] = {"Name": declared["template_driver"]}
@@ -39,7 +39,7 @@ def create_versions(stack: Stack, compose: Json, contents: Json) -> None:
 def remove_unused_versions(stack: Stack) -> None:
     """Removes the versions that no service uses. The swarm refuses to remove the others."""
     for kind in ("configs", "secrets"):
-        for version in (one for one in stack.list(kind) if label(one, VERSION_LABEL)):
+        for version in (one for one in stack.list(kind) if label(one, KEY_LABEL)):
             try:
                 retry(stack.who, lambda: ask("DELETE", f"/{kind}/{version['ID']}"))
             except EngineError as error:

@@ -1,4 +1,4 @@
-"""Finds published ports that the nodes need themselves. The routing mesh would take them on every node."""
+"""The ports that services publish."""
 
 import os
 from collections.abc import Iterator
@@ -7,8 +7,19 @@ from shared.engine import Json
 from shared.swarm import list_nodes, look_at_swarm
 
 
+def published(spec: Json) -> dict[str, str]:
+    """Returns the mode of each port of a service, by its name: `80/tcp`."""
+    ports = (spec.get("EndpointSpec") or {}).get("Ports") or []
+    return {port_name(one): one.get("PublishMode") or "ingress" for one in ports if one.get("PublishedPort")}
+
+
+def port_name(port: Json) -> str:
+    return f"{port.get('PublishedPort')}/{port.get('Protocol') or 'tcp'}"
+
+
 def reserved_ports(compose: Json) -> Iterator[str]:
-    """Checks the ports that can be chosen. The program has checked the others: see stack/ports.ts."""
+    """Finds ports that the nodes need themselves, which the routing mesh would take on every node. These are
+    the ones that can be chosen. The program has checked the others: see stack/ports.ts."""
     managers = [node["ManagerStatus"]["Addr"] for node in list_nodes() if node.get("ManagerStatus")]
     taken = {
         **{f"{address.rpartition(':')[2]}/tcp": "the swarm's managers" for address in managers},
@@ -18,9 +29,9 @@ def reserved_ports(compose: Json) -> Iterator[str]:
     }
     for name, service in compose["services"].items():
         for port in service.get("ports", []):
-            published = f"{port.get('published')}/{port.get('protocol', 'tcp')}"
-            if published in taken:
+            wanted = f"{port.get('published')}/{port.get('protocol', 'tcp')}"
+            if wanted in taken:
                 yield (
-                    f"services.{name}.ports: the nodes need {published} for {taken[published]}, and a"
+                    f"services.{name}.ports: the nodes need {wanted} for {taken[wanted]}, and a"
                     " service would take it from them; publish another port"
                 )

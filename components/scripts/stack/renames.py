@@ -6,6 +6,7 @@ from data.mounts import data_of, is_path, mounted_by
 from shared.engine import Json
 from stack.homes import Homes
 from stack.objects import STACK_LABEL, label, ports_of
+from stack.ports import published
 
 
 def renamed_volumes(homes: Homes, replaced: list[Json]) -> Iterator[str]:
@@ -31,8 +32,7 @@ def renamed_volumes(homes: Homes, replaced: list[Json]) -> Iterator[str]:
 def renamed_stacks(homes: Homes, stack: str, compose: Json, former_stacks: list[str]) -> Iterator[str]:
     """former_stacks: the stacks that this `pulumi up` removes, after it has deployed this new one."""
     survey = homes.survey
-    ports = [port for service in compose["services"].values() for port in service.get("ports", [])]
-    needed = {f"{port.get('published')}/{port.get('protocol', 'tcp')}" for port in ports}
+    needed = {port for spec in homes.specs.values() for port in published(spec)}
     needed |= {name for spec in homes.specs.values() for name in data_of(spec)}
     for former in former_stacks:
         keep = f'If this is {former} under a new name, give the SwarmStack `name: "{former}"`'

@@ -1,4 +1,4 @@
-"""Describes a service of a compose file as the swarm will, as far as its data and its placement go."""
+"""Describes a service of a compose file as the swarm will: its mounts, ports and placement."""
 
 import re
 
@@ -15,6 +15,7 @@ def spec_of(stack: str, key: str, compose: Json) -> Json:
         "Name": f"{stack}_{key}",
         "Labels": deploy.get("labels", {}),
         "Mode": {mode: {"Replicas": deploy.get("replicas", 1)}},
+        "EndpointSpec": {"Ports": [port_of(one) for one in service.get("ports", [])]},
         "TaskTemplate": {
             "ContainerSpec": {"Labels": service.get("labels", {}), "Mounts": mounts},
             "Placement": {"Constraints": deploy.get("placement", {}).get("constraints", [])},
@@ -25,6 +26,14 @@ def spec_of(stack: str, key: str, compose: Json) -> Json:
                 }
             },
         },
+    }
+
+
+def port_of(port: Json) -> Json:
+    return {
+        "PublishedPort": port.get("published"),
+        "Protocol": port.get("protocol"),
+        "PublishMode": port.get("mode"),
     }
 
 

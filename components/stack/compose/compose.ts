@@ -1,10 +1,11 @@
 /** Turns compose files as teams have them into the one file that `docker stack deploy` takes. */
 import type { Fault } from "../../common/faults";
 import { Files } from "./files";
+import { type Release, releaseOf } from "./release";
 import { translate } from "./service";
 import { type ComposeFile, type Content, FILE } from "./table";
 import { isTree, listOf, mapValues, type Tree, treeOf } from "./tree";
-import type { Variables } from "./variables";
+import { plainValues, type Variables } from "./variables";
 
 /** The sizes that a swarm refuses, in KiB: https://github.com/moby/swarmkit/tree/v2.0.0/manager/controlapi */
 const TOO_LARGE = { configs: 1000, secrets: 500 };
@@ -28,6 +29,9 @@ export interface Compose {
   readonly contents: Record<Kind, Record<string, string>>;
   /** Values that no message may show. */
   readonly hidden: string[];
+  /** Those of them that messages show all the same, as they are no secrets. */
+  readonly plain: string[];
+  readonly release: Record<string, Release>;
   readonly faults: Fault[];
 }
 
@@ -72,7 +76,9 @@ export function readCompose({
   return {
     file: forSwarm,
     contents: { configs: configs.contents, secrets: secrets.contents },
-    hidden: files.hidden,
+    hidden: files.values.map(([, value]) => value),
+    plain: plainValues(files.values),
+    release: releaseOf(file),
     // A later fault at the same path mostly follows from the first one.
     faults: faults.filter(
       (fault, i) =>

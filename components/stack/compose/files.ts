@@ -31,8 +31,8 @@ const isText = (source: string): boolean => /\n|^\{/.test(source);
 export class Files {
   /** The faults, each with its file. */
   public readonly faults: (Fault & { readonly file: string })[] = [];
-  /** The values of `.env` and each `env_file`. They count as secret, as people keep passwords there. */
-  public readonly hidden: string[] = [];
+  /** The names and values in `.env` and each `env_file`. They count as secret, as people keep passwords there. */
+  public readonly values: [name: string, value: string][] = [];
   /** The last file that has set each path. */
   private readonly origins = new Map<string, string>();
 
@@ -77,7 +77,7 @@ export class Files {
     const values = parseEnvFile(this.text(file, at), variables, reason =>
       this.complain(at, `${file}: ${reason}`),
     );
-    this.hidden.push(...Object.values(values));
+    for (const entry of Object.entries(values)) this.values.push(entry);
     return this.hides ? mapValues(values, () => HIDDEN) : values;
   }
 

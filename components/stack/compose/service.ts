@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 
 import type { Files } from "./files";
 import { merge } from "./merge";
+import { isAwaited } from "./release";
 import { bytes } from "./shapes";
 import type { ComposeFile, Service } from "./table";
 import { type Complain, mapValues, type Tree } from "./tree";
@@ -27,6 +28,7 @@ export function translate(name: string, file: ComposeFile, variables: Variables,
     mem_reservation,
     pids_limit,
     platform,
+    pre_start = [],
     restart,
     scale,
     shm_size,
@@ -34,10 +36,14 @@ export function translate(name: string, file: ComposeFile, variables: Variables,
     environment = {},
     ...kept
   } = service;
+  delete kept.pull_policy;
   checkNames(kept, file, complain);
   for (const [other, { required = true }] of Object.entries({ ...depends_on }))
     if (required && !file.services?.[other])
       complain(`depends_on.${other}`, "names no service that is deployed");
+  pre_start.forEach(({ command, image }, i) => {
+    if (!command && !image) complain(`pre_start[${i}]`, "has nothing to run; give it a `command`");
+  });
   if (links?.some(link => new Set(link.split(":")).size > 1))
     complain("links", "a swarm has no links; put the other name into `aliases` of that service's network");
 
@@ -51,14 +57,14 @@ export function translate(name: string, file: ComposeFile, variables: Variables,
         }),
         {},
       );
-  const isAwaited = Object.values(file.services ?? {}).some(
-    other => other.depends_on?.[name]?.condition === "service_completed_successfully",
-  );
+  const withValues = (written: typeof environment = {}) =>
+    mapValues(written, (value, key) => value ?? variables[key]);
   const translated = {
     environment: {
       ...valuesOf("env_file", env_file),
-      ...mapValues(environment, (value, key) => value ?? variables[key]),
+      ...withValues(environment),
     },
+    pre_start: pre_start.map(step => ({ ...step, environment: withValues(step.environment) })),
     labels: valuesOf("label_file", label_file),
     networks:
       container_name && container_name !== name
@@ -73,7 +79,7 @@ export function translate(name: string, file: ComposeFile, variables: Variables,
         limits: { cpus, memory: mem_limit, pids: pids_limit },
         reservations: { memory: mem_reservation },
       },
-      restart_policy: restartPolicy(restart ?? (isAwaited ? "on-failure" : undefined)),
+      restart_policy: restartPolicy(restart ?? (isAwaited(name, file) ? "on-failure" : undefined)),
       placement: { constraints: platform ? constraintsFor(platform, complain) : [] },
     },
   };

@@ -95,6 +95,17 @@ const mount = keys({
   tmpfs: keys({ size: bytes }),
 });
 
+const environment = named((value, at, complain) => (value === null ? null : text(value, at, complain)));
+const privileged = refused("a swarm runs no privileged tasks; name what is needed in `cap_add`", "false");
+/** A step of `pre_start`. */
+const step = keys({
+  ...all(text, "image", "user", "working_dir"),
+  command,
+  environment: (value, at, complain) => environment(pairs(value), at, complain),
+  privileged,
+  per_replica: refused("a step runs once for its service; remove it", "false"),
+});
+
 /** Keys of a service that a swarm has as they are. */
 const KEPT = {
   ...all(text, "image", "hostname", "isolation", "stop_signal", "user", "working_dir"),
@@ -107,7 +118,7 @@ const KEPT = {
     "configs",
     "secrets",
   ),
-  environment: named((value, at, complain) => (value === null ? null : text(value, at, complain))),
+  environment,
   deploy,
   healthcheck: keys({
     test: command,
@@ -131,13 +142,20 @@ const KEPT = {
 };
 /** Keys that a swarm has in another form: service.ts translates them. */
 const TRANSLATED = {
-  ...all(text, "container_name", "platform"),
+  ...all(text, "container_name", "platform", "pull_policy"),
   ...all(size, "mem_limit", "mem_reservation"),
   ...all(integer, "pids_limit", "scale"),
   ...all(texts, "links", "tmpfs"),
   ...all(list(keys({ path: text, required: truth })), "env_file", "label_file"),
   cpus,
-  depends_on: named(keys({ condition: text, required: truth, restart: dropped })),
+  depends_on: named(
+    keys({
+      condition: oneOf("service_started", "service_healthy", "service_completed_successfully"),
+      required: truth,
+      restart: dropped,
+    }),
+  ),
+  pre_start: list(step),
   restart,
   shm_size: bytes,
 };
@@ -150,14 +168,13 @@ const DROPPED = all(
   "expose",
   "extends",
   "profiles",
-  "pull_policy",
   "pull_refresh_after",
 );
 const REFUSED = {
   network_mode: refused(
     "tasks have no network mode; publish ports with `mode: host`, or join the external network `host`",
   ),
-  privileged: refused("a swarm runs no privileged tasks; name what is needed in `cap_add`", "false"),
+  privileged,
   runtime: refused(
     "tasks use the default runtime of their node; set it in the cluster's `daemon.raw`",
     "runc",

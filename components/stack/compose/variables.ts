@@ -70,3 +70,18 @@ export function parseEnvFile(
   }
   return values;
 }
+
+const SECRET_NAME =
+  /pass|pwd|pw$|secret|token|key|credential|auth|private|salt|pepper|seed|pin$|code$|licen[cs]e/i;
+/** A word, a port, a host's name, a version or a path. */
+const PLAIN_VALUE =
+  /^([a-z]{1,15}([_-][a-z]{1,15})*|\d{1,5}|[a-z\d-]{1,15}(\.[a-z\d-]{1,15})+|(\/[a-z.-]{1,15})+\/?)$/i;
+
+/** Returns the values of env files that are no secrets, by both their names and their looks. Hiding them would garble errors. */
+export function plainValues(entries: readonly (readonly [string, string])[]): string[] {
+  const secret = new Set(entries.filter(([name]) => SECRET_NAME.test(name)).map(([, value]) => value));
+  const isMixed = (value: string) => /[a-z].*[A-Z]/.test(value);
+  return entries
+    .map(([, value]) => value)
+    .filter(value => !secret.has(value) && PLAIN_VALUE.test(value) && !isMixed(value));
+}

@@ -40,6 +40,7 @@ const IMAGES = {
     entrypoint: "/entrypoint.sh",
     command: "postgres",
   },
+  shop: { packages: ["python3", "python3-psycopg2"], files: "shop", entrypoint: "/shop.py" },
   registry: { packages: ["docker-registry"], files: "registry", entrypoint: "/entrypoint.sh" },
   "prom/prometheus": { packages: ["prometheus"], entrypoint: "/usr/bin/prometheus" },
   "prom/node-exporter": {

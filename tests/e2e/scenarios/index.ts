@@ -29,6 +29,8 @@ import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
 import { RECONCILE } from "./reconcile";
+import { RELEASE_FAILURES } from "./release-failures";
+import { RELEASES } from "./releases";
 import { ROLLOUTS } from "./rollouts";
 import { ROTATIONS } from "./rotations";
 import { SECURITY } from "./security";
@@ -39,6 +41,7 @@ import { DOCKER_API } from "./security-docker-api";
 import { LIFETIME } from "./security-lifetime";
 import { PLANES } from "./security-planes";
 import { SECRETS } from "./security-secrets";
+import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
 import { STOCK_CLUSTERS } from "./stock-clusters";
@@ -65,6 +68,9 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   WORSE_OFF,
   FAULTS,
   STACKS,
+  RELEASES,
+  RELEASE_FAILURES,
+  STACK_CHANGES,
   ...inParts(UPGRADE, 3),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),

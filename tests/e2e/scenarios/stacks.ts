@@ -1,9 +1,8 @@
 import * as assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 
 import execa from "execa";
 
-import { AppStack, sleeper } from "../app-stack";
+import { AppStack, newPassword, scenariosOfApps, sleeper } from "../app-stack";
 import { swarm } from "../commands";
 import { provideBusybox } from "../images/images";
 import { poll } from "../poller";
@@ -43,19 +42,8 @@ const shop = (page: string, web: object = {}, others: object = { db: sleeper() }
 });
 const page = async (world: World, path = "") =>
   (await fetch(`http://${world.node("worker-0").publicAddress}/${path}`)).text();
-const newPassword = () => randomBytes(12).toString("hex");
 
-function withApp(name: string, run: (app: AppStack, world: World) => Promise<void>): Scenario {
-  return {
-    name: `services: ${name}`,
-    async run(world) {
-      await world.up(CLUSTER);
-      const app = new AppStack(world, randomBytes(4).toString("hex"));
-      app.password = newPassword();
-      await run(app, world);
-    },
-  };
-}
+const withApp = scenariosOfApps("services", CLUSTER);
 
 /** Scenarios of `SwarmStack`, from a compose file to a served page. */
 export const STACKS: readonly Scenario[] = [
@@ -147,7 +135,7 @@ export const STACKS: readonly Scenario[] = [
         assert.match(await app.upFails({ services: { one } }, args), reason);
       await fails(
         sleeper({ image: "nowhere/none:1", deploy: QUICKLY }),
-        /shop_one has ended 5 times: No such image/,
+        /shop_one cannot be started: No such image/,
       );
       await fails(sleeper({ command: "true", deploy: QUICKLY }), /has ended 5 times: its command ends/);
       await fails(
@@ -158,9 +146,15 @@ export const STACKS: readonly Scenario[] = [
         crashing({ deploy: { ...QUICKLY, mode: "replicated-job" } }),
         /shop_one has .*: task: non-zero exit \(3\)/,
       );
-      await fails(sleeper({ mem_reservation: "900g" }), /not whole after 10 s .*insufficient resources/, {
-        timeoutSeconds: 10,
-      });
+      await fails(
+        sleeper({ mem_reservation: "900g" }),
+        /nothing was changed:\s+- services.one: it reserves more memory/,
+      );
+      await fails(
+        sleeper({ healthcheck: { test: "false" } }),
+        /not healthy after 10 s .*its health check has not succeeded/,
+        { timeoutSeconds: 10 },
+      );
       await fails(sleeper({ image: "Capitals" }), /Docker refused the stack: .*Capitals/);
       const nowhere = sleeper({
         networks: ["outer"],
@@ -183,7 +177,7 @@ export const STACKS: readonly Scenario[] = [
       const file = (word: string) => {
         const writes = (to: string, deploy: object) =>
           sleeper({
-            command: ["sh", "-c", `sleep 7; echo ${word} >/data/${to}`],
+            command: ["sh", "-c", `echo ${word} >/data/${to}`],
             volumes: ["data:/data"],
             deploy: { ...deploy, placement: { constraints: ["node.role==worker"] } },
           });

@@ -1,0 +1,77 @@
+import { existsSync, utimesSync } from "node:fs";
+
+import { FakeHost } from "./fake-host";
+
+const PULLED = { RepoTags: ["web:1"], RepoDigests: ["web@sha256:1"] };
+const DENIED = new Error("pull access denied");
+
+/** Cleans a host whose one image was first seen unused so many days ago. */
+async function clean(
+  image: object,
+  days: number,
+  answer: string | Error = "sha256:1",
+  prepare: (host: FakeHost) => void = () => undefined,
+) {
+  const host = new FakeHost().write("unused/id", "");
+  const then = Date.now() / 1000 - days * 86_400;
+  utimesSync(host.path("unused/id"), then, then);
+  Object.assign(host.engine.objects, { images: [{ Id: "id", ...image }] }).registry["web@sha256:1"] = answer;
+  prepare(host);
+  const { code, stderr } = await host.run(
+    "clean-images",
+    { DAYS: 14 },
+    { env: { UNUSED: host.path("unused") } },
+  );
+  return { code, stderr, removed: host.engine.changes, isMarked: existsSync(host.path("unused/id")) };
+}
+
+test.each<[string, object, string | Error]>([
+  ["its registry has it", PULLED, "sha256:1"],
+  ["it was pulled by its digest", { ...PULLED, RepoTags: null }, "sha256:1"],
+  ["it is from a registry that needs a login", PULLED, DENIED],
+])("an old image is removed if %s", async (_, image, answer) => {
+  expect((await clean(image, 15, answer)).removed).toContain("remove images web@sha256:1");
+});
+
+test.each<[string, object, number, string | Error, RegExp]>([
+  ["it is not old enough", PULLED, 13, "sha256:1", /^$/],
+  [
+    "it was built here",
+    { ...PULLED, RepoDigests: [] },
+    15,
+    "sha256:1",
+    /it was built, loaded or named on this node/,
+  ],
+  [
+    "it has a name of this node's own",
+    { ...PULLED, RepoTags: ["web:1", "mine:1"] },
+    15,
+    "sha256:1",
+    /built, loaded or named/,
+  ],
+  [
+    "its registry has lost it",
+    PULLED,
+    15,
+    new Error("manifest unknown"),
+    /does not confirm that it has it: manifest unknown/,
+  ],
+])("an image stays if %s", async (_, image, days, answer, said) => {
+  expect(await clean(image, days, answer)).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(said) as string,
+    removed: [],
+  });
+});
+
+test("an image that a container uses stays, and its days begin anew", async () => {
+  const outcome = await clean(PULLED, 15, "sha256:1", ({ engine }) => (engine.objects.inUse = ["id"]));
+  expect(outcome).toMatchObject({ removed: [], isMarked: false });
+});
+
+test("with containerd's store, a digest does not prove that a tagged image is from a private registry", async () => {
+  expect(
+    (await clean(PULLED, 15, DENIED, ({ engine }) => (engine.store = "io.containerd.snapshotter.v1")))
+      .removed,
+  ).toEqual([]);
+});

@@ -1,0 +1,48 @@
+/** The networks, configs, secrets and images of the fake engine, and what registries have. */
+import { refuse } from "./engine-objects";
+
+type Kind = "networks" | "configs" | "secrets";
+
+export class FakeObjects {
+  public readonly networks: Record<string, object> = {
+    ingress: { Id: "ingress", Name: "ingress", Scope: "swarm", IPAM: {} },
+  };
+  public readonly configs: Record<string, object> = {};
+  public readonly secrets: Record<string, object> = {};
+  /** The digest of each image that a registry has, or the registry's refusal. */
+  public readonly registry: Record<string, string | Error> = {};
+  /** The logins that requests have carried. */
+  public readonly logins: object[] = [];
+  public images: object[] = [];
+  /** The IDs of the images that containers use. */
+  public inUse: string[] = [];
+
+  public constructor(private readonly changed: (what: string) => void) {}
+
+  /** Returns whether a path is about these objects. */
+  public has(path: string): boolean {
+    return /^\/(networks|configs|secrets|distribution|images|containers)\b/.test(path);
+  }
+
+  public route(method: string, path: string, body: string): unknown {
+    const [, kind = "", ...rest] = decodeURIComponent(path).split("/");
+    const name = rest.join("/");
+    if (kind === "distribution") return this.lookUp(name.replace(/\/json$/, ""));
+    if (kind === "containers") return this.inUse.map(ImageID => ({ ImageID }));
+    if (method === "GET") return kind === "images" ? this.images : Object.values(this[kind as Kind]);
+    if (method === "DELETE") {
+      this.changed(`remove ${kind} ${name}`);
+      if (kind !== "images") Reflect.deleteProperty(this[kind as Kind], name);
+      return undefined;
+    }
+    const Spec = JSON.parse(body) as { Name: string };
+    this[kind as Kind][Spec.Name] = { ID: Spec.Name, Spec };
+    return {};
+  }
+
+  private lookUp(image: string): object {
+    const digest = this.registry[image] ?? new Error("manifest unknown");
+    if (digest instanceof Error) throw refuse(digest.message);
+    return { Descriptor: { digest } };
+  }
+}

@@ -1,0 +1,354 @@
+import { swarmWith } from "./data-host";
+import type { FakeHost } from "./fake-host";
+import { deploy } from "./fake-stacks";
+
+const service = (V: number, more: object = {}) => ({ image: "image", environment: { V }, ...more });
+const after = (other: string, condition = "service_completed_successfully") => ({
+  depends_on: { [other]: { condition } },
+});
+const HEALTHY = { healthcheck: { test: "check" } };
+/** A database, a migration and a web service. The commands are fates: see fake-services.ts. */
+const shop = (V: number, migrate = "true", web = "runs") => ({
+  services: {
+    web: service(V, { command: web, ...after("migrate") }),
+    migrate: service(V, { command: migrate, ...after("db", "service_healthy") }),
+    db: service(1, HEALTHY),
+  },
+});
+
+/** Deploys one file, and then returns what came of the next one. */
+async function second(
+  first: object,
+  next: object,
+  more: object = {},
+  between: (host: FakeHost) => void = () => undefined,
+) {
+  const host = swarmWith();
+  expect(await deploy(host, first)).toMatchObject({ code: 0 });
+  between(host);
+  const { specs, changes } = host.engine;
+  specs.events.length = changes.length = 0;
+  const outcome = await deploy(host, next, "shop", more);
+  const versionOf = (key: string) => specs.all.get(`shop_${key}`)?.Spec.TaskTemplate.ContainerSpec.Env?.V;
+  return {
+    ...outcome,
+    host,
+    specs,
+    versionOf,
+    events: specs.events.map(one => one.slice("shop_".length)),
+    deployed: changes.filter(one => one.startsWith("deploy")),
+  };
+}
+
+describe("stages", () => {
+  test("a service is deployed when those that it waits for are ready", async () => {
+    const host = swarmWith();
+    await deploy(host, shop(1));
+    expect(host.engine.specs.events).toEqual([
+      "shop_db starts",
+      "shop_migrate starts",
+      "shop_migrate ends",
+      "shop_web starts",
+    ]);
+    expect(await second(shop(1), shop(2))).toMatchObject({
+      code: 0,
+      events: ["migrate starts", "migrate ends", "web starts"],
+    });
+  });
+
+  test("those in which nothing changes are one call of Docker, and nothing is waited for", async () => {
+    const chain = Object.fromEntries(
+      Array.from({ length: 9 }, (_, i) => [`s${i}`, service(1, i > 0 ? { depends_on: [`s${i - 1}`] } : {})]),
+    );
+    const { deployed, stderr } = await second({ services: chain }, { services: chain });
+    expect([deployed.length, stderr]).toEqual([1, ""]);
+  });
+
+  test("a service whose health check does not succeed holds up those that wait for it, and no others", async () => {
+    const services = {
+      db: service(1, { command: "unhealthy" }),
+      web: service(1, after("db", "service_healthy")),
+      other: service(1),
+    };
+    const host = swarmWith();
+    const { stderr } = await deploy(host, { services });
+    expect(stderr).toContain(
+      "shop_db is not healthy after 60 s (timeoutSeconds): its health check has not succeeded yet",
+    );
+    expect(host.engine.specs.events).toEqual(["shop_db starts", "shop_other starts"]);
+  });
+
+  test("a cycle is one stage, with a warning", async () => {
+    const services = {
+      a: service(1, { depends_on: ["b"] }),
+      b: service(1, { depends_on: ["a", "c"] }),
+      c: service(1),
+    };
+    const host = swarmWith();
+    expect((await deploy(host, { services })).stderr).toContain(
+      "warning: the `depends_on` of a, b form a cycle",
+    );
+    expect(host.engine.changes.filter(one => one.startsWith("deploy"))).toEqual(["deploy c", "deploy a b"]);
+  });
+
+  test.each<[string, number, string, number, string[]]>([
+    [
+      "run before a service that changes",
+      2,
+      "true",
+      0,
+      ["api-pre-start-1 starts", "api-pre-start-1 ends", "api starts"],
+    ],
+    ["do not run before one that stays", 1, "true", 0, []],
+    ["keep the old version if one fails", 2, "fails", 1, ["api-pre-start-1 starts", "api-pre-start-1 fails"]],
+  ])("the steps of `pre_start` %s", async (_, V, command, code, events) => {
+    const file = (version: number, step: string) => ({
+      services: { api: service(version, { ports: ["80:80"], pre_start: [{ command: step }] }) },
+    });
+    const outcome = await second(file(1, "true"), file(V, command));
+    expect(outcome).toMatchObject({ code, events });
+    expect([...outcome.specs.all.keys()]).toEqual(["shop_api"]);
+  });
+});
+
+describe("what is meant to end", () => {
+  test.each([{ restart: "on-failure" }, { restart: "no" }, { deploy: { mode: "replicated-job" } }])(
+    "is judged by its exit status: %j",
+    async more => {
+      const file = (V: number) => ({ services: { once: service(V, { command: "true", ...more }) } });
+      expect(await second(file(1), file(2))).toMatchObject({ code: 0, events: ["once starts", "once ends"] });
+    },
+  );
+
+  test("stops the deployment if it fails, has run once, and is removed", async () => {
+    const { stderr, events, specs, versionOf } = await second(shop(1), shop(2, "fails"));
+    expect(stderr).toMatch(
+      /shop_migrate has failed: task: non-zero exit \(3\)\n {2}\| its last words\nshop_migrate has run once, and is removed/,
+    );
+    expect([
+      events.slice(0, 2),
+      events.join().includes("web"),
+      specs.all.has("shop_migrate"),
+      versionOf("web"),
+    ]).toEqual([["migrate starts", "migrate fails"], false, false, "1"]);
+  });
+
+  test("is not run again by a rollback, nor by the next try of the same file", async () => {
+    const { stderr, host, specs, versionOf } = await second(shop(1), shop(2, "true", "fails"));
+    expect(stderr).toMatch(
+      /shop_web failed in its update[^]*shop_migrate has run once, and is not run again.*\nThe stack was rolled back/,
+    );
+    expect([versionOf("migrate"), versionOf("web")]).toEqual(["2", "1"]);
+    expect(await deploy(host, shop(2))).toMatchObject({ code: 0 });
+    expect(specs.events.filter(one => one === "shop_migrate starts")).toHaveLength(1);
+  });
+
+  test("gets another try if it has failed and nothing was rolled back", async () => {
+    const file = {
+      services: {
+        migrate: service(1, { command: "fails", restart: "no" }),
+        web: service(1, after("migrate")),
+      },
+    };
+    const host = swarmWith();
+    expect((await deploy(host, file, "shop", { rollback: false })).stderr).toContain(
+      "Nothing was rolled back",
+    );
+    host.engine.specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Args ? "ends" : "runs");
+    expect(await deploy(host, file)).toMatchObject({ code: 0 });
+  });
+});
+
+describe("whose failure it is", () => {
+  test("a global task without room is not waited out", async () => {
+    const services = { api: service(1, { command: "no room", deploy: { mode: "global" } }) };
+    const { stderr } = await deploy(swarmWith(), { services }, "shop", { seconds: 600 });
+    expect(stderr).toContain("shop_api finds no node: insufficient resources on 1 node");
+  });
+
+  test.each([
+    ["rejected", "shop_api cannot be started: No such image"],
+    ["no room", "shop_api finds no node: no suitable node (insufficient resources on 2 nodes)"],
+    ["fails", "shop_api has ended 5 times: task: non-zero exit (3)"],
+    ["true", "shop_api has ended 5 times: its command ends"],
+  ])("a task whose fate is %s is not waited out", async (command, reason) => {
+    const { stderr } = await deploy(swarmWith(), { services: { api: service(1, { command }) } }, "shop", {
+      seconds: 600,
+    });
+    expect(stderr).toContain(reason);
+    expect(stderr).toContain("Nothing of the stack runs now");
+  });
+
+  test("a service that ends while another one restarts is excused in an update", async () => {
+    const file = (V: number) => ({
+      services: { db: service(V), app: service(V, { command: "needs the db" }) },
+    });
+    const outcome = await second(file(1), file(2), {}, ({ engine: { specs } }) => {
+      const failures = () => specs.events.filter(one => one === "shop_app fails").length;
+      specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Args && failures() < 4 ? "fails" : "runs");
+    });
+    expect([outcome.code, outcome.versionOf("app"), outcome.specs.all.get("shop_app")?.UpdateStatus]).toEqual(
+      [0, "2", undefined],
+    );
+  });
+
+  test.each([
+    [1, 0, /warning: shop_feed is unchanged, and fails as it did before/, "2"],
+    [2, 1, /shop_feed has ended 5 times[^]*The stack was rolled back/, "1"],
+  ])("a service that was failing before, and gets version %i", async (V, code, said, api) => {
+    const file = (feed: number, own: number) => ({
+      services: {
+        feed: service(feed, { command: "feed" }),
+        api: service(own, { ...HEALTHY, depends_on: ["feed"] }),
+      },
+    });
+    const outcome = await second(file(1, 1), file(V, 2), {}, ({ engine: { specs } }) => {
+      specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Args ? "fails" : "runs");
+      specs.listTasks(new URLSearchParams({ filters: '{"label":["com.docker.stack.namespace=shop"]}' }));
+    });
+    expect([outcome.code, outcome.stderr, outcome.versionOf("api")]).toEqual([
+      code,
+      expect.stringMatching(said),
+      api,
+    ]);
+  });
+
+  test("one that has never been healthy fails each deployment", async () => {
+    const host = swarmWith();
+    for (const V of [1, 2])
+      expect(
+        await deploy(
+          host,
+          { services: { feed: service(1, { command: "fails" }), api: service(V) } },
+          "shop",
+          { rollback: false },
+        ),
+      ).toMatchObject({ code: 1 });
+  });
+
+  test("a rollback that fails says so", async () => {
+    const file = (V: number) => ({ services: { api: service(V) } });
+    const { stderr } = await second(file(1), file(2), {}, ({ engine: { specs } }) => {
+      specs.fateOf = () => (specs.events.length > 0 ? "fails" : "runs");
+    });
+    expect(stderr).toContain("The rollback failed, too.\nshop_api failed in its update");
+  });
+
+  test("a new deployment takes over, and its rollback is to what ran before both", async () => {
+    const file = (V: number, command = "runs") => ({ services: { api: service(V, { command }) } });
+    const host = swarmWith();
+    await deploy(host, file(1));
+    const patient = { seconds: 1e9 };
+    const first = deploy(host, file(2, "unhealthy"), "shop", patient);
+    await new Promise(resolve => host.engine.when(/^docker stack deploy/, resolve));
+    expect((await deploy(host, file(3, "fails"), "shop", patient)).stderr).toMatch(
+      /takes over[^]*The stack was rolled back/,
+    );
+    expect((await first).stderr).toContain("a later deployment of this stack has taken over");
+    expect(host.engine.specs.all.get("shop_api")?.Spec.TaskTemplate.ContainerSpec.Env?.V).toBe("1");
+  });
+});
+
+test.each<[string, object, string | undefined]>([
+  ["a port in the mesh and a health check", {}, "start-first"],
+  ["a route", { ports: [], deploy: { labels: { "traefik.http.routers.a.rule": "a" } } }, "start-first"],
+  ["a tmpfs and a read-only mount", { tmpfs: "/tmp", volumes: ["/etc:/etc:ro"] }, "start-first"],
+  ["an order of its own", { deploy: { update_config: { order: "stop-first" } } }, "stop-first"],
+  ["no port", { ports: [] }, undefined],
+  ["no health check", { healthcheck: { disable: true } }, undefined],
+  ["a writable mount", { volumes: ["/srv:/srv"] }, undefined],
+  ["a port of the host", { ports: [{ target: 80, published: 80, mode: "host" }] }, undefined],
+  ["a reservation", { mem_reservation: "1m" }, undefined],
+  ["a limit for each node", { deploy: { placement: { max_replicas_per_node: 1 } } }, undefined],
+])("the order of a service with %s", async (name, more, order) => {
+  const host = swarmWith();
+  const { stderr } = await deploy(host, {
+    services: { web: service(1, { ports: ["80:80"], ...HEALTHY, ...more }) },
+  });
+  expect(host.engine.specs.all.get("shop_web")?.Spec.UpdateConfig?.Order).toBe(order);
+  expect(stderr.includes("a deployment would lose no request")).toBe(name === "no health check");
+});
+
+test.each([
+  ["a{{b", 'a{{"{{"}}b'],
+  ["{{ .Title }} and {{.Node.Name}}", '{{"{{"}} .Title }} and {{"{{"}}.Node.Name}}'],
+  ["{{{{", '{{"{{"}}{{"{{"}}'],
+  ["{{ {{.Task.Slot}}", '{{"{{"}} {{.Task.Slot}}'],
+  ...[
+    '{{.Task.Slot}}-{{index .Service.Labels "a"}}',
+    '{{"{{"}} x }}',
+    "{{if eq .Task.Slot `1`}}a{{else}}b{{end}}",
+    "}}",
+  ].map(one => [one, one]),
+])("the value %s reaches the swarm as %s", async (written, given) => {
+  const host = swarmWith();
+  await deploy(host, { services: { api: { image: "image", environment: { V: written } } } });
+  expect(host.engine.specs.all.get("shop_api")?.Spec.TaskTemplate.ContainerSpec.Env?.V).toBe(given);
+});
+
+test.each<[string, object, object, object, number]>([
+  ["stays if no file names replicas", {}, {}, {}, 3],
+  ["gives way to the file", {}, { scale: 2 }, {}, 2],
+  ["goes with the file's replicas", { scale: 2 }, {}, {}, 1],
+  ["is undone by `redeploy`", {}, {}, { redeploy: "1" }, 1],
+])("a scale that was set by hand %s", async (_, before, now, more, replicas) => {
+  const { specs } = await second(
+    { services: { api: service(1, before) } },
+    { services: { api: service(2, now) } },
+    more,
+    ({ engine }) => {
+      Object.assign(engine.specs.all.get("shop_api")?.Spec ?? {}, { Mode: { Replicated: { Replicas: 3 } } });
+    },
+  );
+  expect(specs.placesOf("shop_api")).toHaveLength(replicas);
+});
+
+describe("an image", () => {
+  const file = (more: object = {}) => ({
+    services: { api: service(1, more), once: service(1, { command: "true", restart: "no" }) },
+  });
+  const imageOf = (host: FakeHost) =>
+    host.engine.specs.all.get("shop_api")?.Spec.TaskTemplate.ContainerSpec.Image;
+
+  test.each<[string, object, object, string | Error, string]>([
+    ["keeps its digest", {}, {}, "sha256:2", "sha256:1"],
+    ["is looked up again by `redeploy`", {}, { redeploy: "1" }, "sha256:2", "sha256:2"],
+    ["is looked up again by `pull_policy`", { pull_policy: "always" }, {}, "sha256:2", "sha256:2"],
+    [
+      "stays as it is if the registry does not answer",
+      {},
+      { redeploy: "1" },
+      new Error("too many requests"),
+      "sha256:1",
+    ],
+  ])("%s", async (_, own, more, answer, digest) => {
+    const host = swarmWith();
+    host.engine.objects.registry.image = "sha256:1";
+    await deploy(host, file());
+    host.engine.objects.registry.image = answer;
+    const { stderr } = await deploy(host, file(own), "shop", more);
+    expect(imageOf(host)).toBe(`image@${digest}`);
+    expect(/nothing was changed:\n.*has not given image \(too many requests\)/.test(stderr)).toBe(
+      answer instanceof Error,
+    );
+  });
+
+  const stored = { auths: { "https://index.docker.io/v1/": { auth: btoa("own:a:b") } } };
+  const registries = [{ server: "docker.io", username: "ci", password: "token" }];
+  test.each([
+    ["the user's own login", {}, { username: "own", password: "a:b" }],
+    ["the login in `registries`", { registries }, { username: "ci", password: "token" }],
+  ])("is looked up with %s", async (_, more, login) => {
+    const host = swarmWith().write(".docker/config.json", JSON.stringify(stored));
+    await deploy(host, file(), "shop", more);
+    expect(host.engine.objects.logins).toMatchObject([login]);
+  });
+
+  test("gets a new login only where that restarts nothing", async () => {
+    expect((await second(file(), file())).deployed).toEqual(["deploy api", "deploy once without login"]);
+    const ofEarlierVersion = await second(file(), file(), {}, ({ engine: { specs } }) => {
+      for (const task of specs.tasks) task.Spec.Placement.Platforms = [{ OS: "linux" }];
+    });
+    expect(ofEarlierVersion.deployed).toEqual(["deploy api once without login"]);
+  });
+});

@@ -1,0 +1,76 @@
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import { FakeHost, SCRIPTS } from "./fake-host";
+
+/** A docker command whose objects are files: `KIND/NAME`, with the owner in it. A file `stuck` has why none can be removed. */
+const DOCKER = `#!/bin/bash
+cd "$FAKE"
+case "$1 $2" in
+  "stack ps") exit 1 ;;
+  *" ls") for one in $(ls "$1" 2>/dev/null); do [[ $* != *owner=* || $* == *owner=$(<"$1/$one")* ]] && echo "$one"; done; true ;;
+  "service create") echo "job" >>changes; [[ ! -e no-busybox ]] ;;
+  "service logs") echo shop_rows ;;
+  "service ps" | "inspect --format") echo web-0 ;;
+  "node inspect") echo '{"digitalocean-swarm.data.volume.shop_rows":"here","digitalocean-swarm.data.volume.shop_rows2":"here"}' ;;
+  "node update") echo "forget $4" >>changes ;;
+  "network rm") [[ ! -e stuck ]] || { cat stuck; exit 1; } ;&
+  *" rm") for one in "\${@:3}"; do rm -f "$1/$one"; echo "remove $1 $one" >>changes; done ;;
+esac`;
+const SERVICE = "remove service shop_web";
+const ALL = [SERVICE, "remove secret one", "remove config one", "remove network one"];
+
+test.each<[string, string, Record<string, string>, string[], RegExp]>([
+  ["all of a stack goes, and its volumes stay", "keep", {}, ALL, /^$/],
+  [
+    "volumes go with their records if that is asked for",
+    "remove",
+    {},
+    [...ALL, "job", "forget digitalocean-swarm.data.volume.shop_rows", "remove service shop_remove-volumes"],
+    /^$/,
+  ],
+  [
+    "services of another owner stay, with all that they may need",
+    "remove",
+    { "service/shop_db": "other" },
+    [SERVICE],
+    /keeps the services that others have deployed/,
+  ],
+  [
+    "a network that another stack uses is an error",
+    "remove",
+    { stuck: "in use by service x" },
+    ALL.slice(0, -1),
+    /error: a network of the stack could not be removed: in use by service/,
+  ],
+  [
+    "a network that is never free is an error in the end",
+    "keep",
+    { stuck: "in use by task x" },
+    ALL.slice(0, -1),
+    /could not be removed: in use by task/,
+  ],
+  [
+    "records stay if a node could not remove its volumes",
+    "remove",
+    { "no-busybox": "" },
+    [...ALL, "job"],
+    /error: not all nodes removed the stack's volumes/,
+  ],
+])("%s", async (_, volumes, files, changes, said) => {
+  const host = new FakeHost().write("bin/docker", DOCKER);
+  const objects = {
+    "service/shop_web": "me",
+    "secret/one": "",
+    "config/one": "",
+    "network/one": "",
+    ...files,
+  };
+  for (const [file, text] of Object.entries(objects)) host.write(file, text);
+  const script = readFileSync(path.join(SCRIPTS, "remove-stack.sh"), "utf8");
+  const { code, stderr } = await host.bash(["-s", "shop", "20", `${volumes}-volumes`, "me"], script, {
+    BASH_ENV: host.path("clock.sh"),
+  });
+  expect([code, stderr]).toEqual([/error|could not/.test(said.source) ? 1 : 0, expect.stringMatching(said)]);
+  expect(host.read("changes").trim().split("\n")).toEqual(changes);
+});
