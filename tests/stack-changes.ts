@@ -34,7 +34,7 @@ export const SERVICE_VALUES: Readonly<Record<string, readonly [unknown, unknown]
   secrets: [["one"], [{ source: "two", target: "other", uid: "1" }]],
   networks: [{ one: { aliases: ["a"] } }, { one: null, two: null }],
   ports: [[{ target: 80 }], [{ target: 81, protocol: "udp" }]],
-  volumes: [["one:/one"], ["one:/other:ro"]],
+  volumes: [["one:/data"], ["one:/more:ro"]],
   tmpfs: [["/a"], ["/b:size=1m"]],
   shm_size: ["1m", "2m"],
   cpus: [0.5, 0.25],

@@ -48,7 +48,13 @@ export function diagnose(cluster: Cluster, look: Look, now = new Date()): Findin
       return [...ofNode(node, swarm, host), ...findings];
     }),
     ...(swarm
-      ? [...mixedUp(cluster, swarm), ...foreign(cluster, swarm), ...ofData(swarm), ...ofServices(swarm)]
+      ? [
+          ...mixedUp(cluster, swarm),
+          ...foreign(cluster, swarm),
+          ...ofData(swarm),
+          ...ofServices(swarm),
+          ...ofStacks(swarm),
+        ]
       : []),
   ];
 }
@@ -260,5 +266,24 @@ function ofServices(swarm: SwarmView): Finding[] {
       what: `the service ${name}${stack ? ` of the stack ${stack}` : ""} runs ${running} of ${wanted} tasks${why ? `: ${why}` : ""}`,
       todo: `\`docker service ps --no-trunc ${name}\` on a manager says more`,
     };
+  });
+}
+
+/** Finds the services that a `SwarmStack` has deployed, and that are gone. Its other services have their names in a label. */
+function ofStacks({ services }: SwarmView): Finding[] {
+  const names = services.map(({ Spec }) => Spec.Name);
+  return [...new Set(services.flatMap(one => stackOf(one) ?? []))].flatMap(stack => {
+    const lists = services
+      .filter(one => stackOf(one) === stack)
+      .flatMap(({ Spec }) => Spec.Labels?.["digitalocean-swarm.services"] ?? [])
+      .map(label => label.split(" ").map(key => `${stack}_${key}`));
+    // After a rollback, or without `prune`, they stem from several files.
+    return (lists[0] ?? [])
+      .filter(name => !names.includes(name) && lists.every(list => list.includes(name)))
+      .map(name => ({
+        about: name,
+        what: `the service ${name} of the stack ${stack} is gone`,
+        todo: "Give its `SwarmStack` another value of `redeploy`, and run `pulumi up`",
+      }));
   });
 }

@@ -29,7 +29,7 @@ from stack.defaults import escape_templates, judge_by_exit, keep_scale, note_ver
 from stack.homes import Homes
 from stack.images import pin_images
 from stack.networks import Networks
-from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, STACK_LABEL, STEP_LABEL, VERSION_LABEL
+from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, SERVICES_LABEL, STACK_LABEL, STEP_LABEL, VERSION_LABEL
 from stack.objects import Stack, label, ports_of
 from stack.renames import renamed_stacks, renamed_volumes
 
@@ -62,7 +62,7 @@ def main(
     release, services = release or {}, compose["services"]
     for service in services.values():
         labels = service.setdefault("deploy", {}).setdefault("labels", {})
-        labels.update({OWNER_LABEL: owner, REDEPLOY_LABEL: redeploy})
+        labels.update({OWNER_LABEL: owner, REDEPLOY_LABEL: redeploy, SERVICES_LABEL: " ".join(sorted(services))})
     escape_templates(compose)
     own = [running[stack.full(key)] for key in services if stack.full(key) in running]
     is_redeployed = any(label(service, REDEPLOY_LABEL) != redeploy for service in own)

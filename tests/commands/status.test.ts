@@ -252,3 +252,16 @@ test("the report says if nodes with the same engine version have different build
   );
   expect(text("05044ec", "05044ec")).not.toContain("containerd");
 });
+
+test.each([
+  [["api db", "api db"], []],
+  [["api db web", "api db web"], ["the service shop_web of the stack shop is gone"]],
+  [["api db web", "api db"], []],
+])("the services of a stack whose labels list %j", (lists, wrong) => {
+  const services = ["shop_api", "shop_db"].map((name, i) => {
+    const { Spec, ...rest } = service(name, 1, 1);
+    const Labels = { "com.docker.stack.namespace": "shop", "digitalocean-swarm.services": lists[i] ?? "" };
+    return { ...rest, Spec: { ...Spec, Labels } };
+  });
+  expect(diagnose(CLUSTER, found({ services }), NOW).map(({ what }) => what)).toEqual(wrong);
+});

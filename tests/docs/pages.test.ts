@@ -58,8 +58,11 @@ test.each(COMMANDS)(
       const file = /\S+\.ts\b/.exec(scripts[script as keyof typeof scripts])?.[0];
       // The words after another `--`, or after `ssh NODE`, are for another program.
       const own = args.replace(/ -- .*|(?<=^ssh) .*/, "").match(/^\w+|--[a-z][\w-]*/g) ?? [];
+      const files = [file ?? "", ...(script === "swarm" ? ["commands/volumes/commands.ts"] : [])];
       for (const word of own)
-        expect(readFileSync(path.join(ROOT, file ?? ""), "utf8")).toMatch(new RegExp(`("|, )${word}[" ]`));
+        expect(files.map(one => readFileSync(path.join(ROOT, one), "utf8")).join()).toMatch(
+          new RegExp(`("|, )${word}[" ]`),
+        );
     }
   },
 );

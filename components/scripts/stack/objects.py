@@ -13,6 +13,8 @@ STACK_LABEL = "com.docker.stack.namespace"
 # On each service: the URN of the SwarmStack that deployed it, and its value of `redeploy`.
 OWNER_LABEL = "digitalocean-swarm.owner"
 REDEPLOY_LABEL = "digitalocean-swarm.redeploy"
+# On each service: the keys of all services in its file, by which `status` finds one that was removed by hand.
+SERVICES_LABEL = "digitalocean-swarm.services"
 # On each service: a hash of what its containers are made of, and its image as the file names it.
 VERSION_LABEL = "digitalocean-swarm.version"
 IMAGE_LABEL = "digitalocean-swarm.image"

@@ -143,6 +143,8 @@ export const DATA: readonly Scenario[] = [
       }
       await world.up({ ...rolled, swarm: { reconcile: "1" } });
       for (const service of ["shop_db", "shop_reader", "shop_path"]) await hasFile(world, service);
+      await world.onControl("docker service rm shop_reader");
+      assert.match(await command(world, "status", 1), /the service shop_reader of the stack shop is gone/);
     },
   ),
   withStacks(
