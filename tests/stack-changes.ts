@@ -4,7 +4,7 @@
 export const SERVICE_VALUES: Readonly<Record<string, readonly [unknown, unknown]>> = {
   image: ["lab/workload:1", "busybox:1.37"],
   command: ["sleep 100001", ["sleep", "100002"]],
-  entrypoint: [["env"], ["nice"]],
+  entrypoint: [["env"], ["env", "C=1"]],
   environment: [{ A: "1", B: "1" }, { A: "2" }],
   env_file: [[{ path: "none.env", required: false }], []],
   labels: [{ a: "1", b: "1" }, { a: "2" }],
