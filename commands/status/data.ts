@@ -1,8 +1,8 @@
 /** Finds what is wrong with a cluster's data. */
 import type { HostView, Look, SwarmView } from "../look/look";
 import type { Copy } from "../volumes/list";
-import type { Finding } from "./finding";
 import { isShort, percentUsed } from "./facts";
+import type { Finding } from "./finding";
 
 /** The least part of a block volume that must be free. */
 const LEAST_FREE = 0.1;

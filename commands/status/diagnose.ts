@@ -3,7 +3,6 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, SwarmView } from "../look/look";
 import { copiesOf, ofBlockVolumes, ofData } from "./data";
-import type { Finding } from "./finding";
 import {
   backupOf,
   hostnameOf,
@@ -16,6 +15,7 @@ import {
   tasksRunning,
   tasksToRun,
 } from "./facts";
+import type { Finding } from "./finding";
 
 /** The least part that must be free, or for a certificate, the least part of its lifetime that must be left. */
 const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;

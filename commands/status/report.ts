@@ -6,8 +6,8 @@ import { table } from "../table";
 import { type Copy, dataTable } from "../volumes/list";
 import { copiesOf, fullnessOf } from "./data";
 import { diagnose } from "./diagnose";
-import type { Finding } from "./finding";
 import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksRunning, tasksToRun } from "./facts";
+import type { Finding } from "./finding";
 
 /** A node as the program wants it, and as it was found. A field is missing if its value could not be found out. */
 export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {

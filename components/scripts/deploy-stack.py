@@ -60,9 +60,9 @@ def main(
     running = stack.services()
     refuse(stack, list(of_others(running, owner)))
     release, services = release or {}, compose["services"]
+    labels = {OWNER_LABEL: owner, REDEPLOY_LABEL: redeploy, SERVICES_LABEL: " ".join(sorted(services))}
     for service in services.values():
-        labels = service.setdefault("deploy", {}).setdefault("labels", {})
-        labels.update({OWNER_LABEL: owner, REDEPLOY_LABEL: redeploy, SERVICES_LABEL: " ".join(sorted(services))})
+        service.setdefault("deploy", {}).setdefault("labels", {}).update(labels)
     escape_templates(compose)
     own = [running[stack.full(key)] for key in services if stack.full(key) in running]
     is_redeployed = any(label(service, REDEPLOY_LABEL) != redeploy for service in own)
