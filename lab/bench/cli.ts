@@ -8,6 +8,9 @@ import { Argument, program } from "commander";
 import execa from "execa";
 
 import { RunFailed } from "../drivers";
+import { measureMove } from "./application/move";
+import { measureRelease } from "./application/release";
+import { withSite } from "./application/site";
 import { measureReadiness } from "./readiness/measure";
 import { measureStock } from "./stock/measure";
 import { measureWhole } from "./whole/measure";
@@ -26,6 +29,8 @@ const QUESTIONS = {
   stock: () => measureStock(chosen({ 5: 3, 20: 1 }), SCRATCH, say),
   readiness: () => measureReadiness(chosen({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(chosen({ 5: 3, 50: 1 }), SCRATCH, say),
+  release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
+  move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
 };
 const NAMES = Object.keys(QUESTIONS) as (keyof typeof QUESTIONS)[];
 
@@ -38,7 +43,7 @@ async function machine(): Promise<string> {
 program
   .name("bench")
   .description(
-    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy",
+    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nmove: a volume from one node to another",
   )
   .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
   .option("--nodes <count>", "only clusters of this size", Number)

@@ -128,7 +128,7 @@ export async function firstOf(count: number, all: BenchHosts): Promise<BenchHost
 }
 
 /** Returns `ssh` with the options for a login to the hosts. */
-export function sshCommand({ dir }: BenchHosts): string[] {
+export function sshCommand({ dir }: Pick<BenchHosts, "dir">): string[] {
   const known = `UserKnownHostsFile=${path.join(dir, "known_hosts")}`;
   const options = ["IdentitiesOnly=yes", "BatchMode=yes", "LogLevel=ERROR", known];
   return ["ssh", "-F", "none", "-i", path.join(dir, "key"), ...options.flatMap(option => ["-o", option])];

@@ -1,0 +1,87 @@
+/** Measures the time from an edit to a served page: one service of a stack gets another image. The contenders take turns. */
+import { markdownTable, median, spread } from "../table";
+import { IDLE, type Site, timed } from "./site";
+
+const PORTS = { shop: 8001, rival: 8002 };
+const ROUNDS = 3;
+
+/** Measures stacks of these numbers of services, and returns the results as a table. */
+export async function measureRelease(
+  site: Site,
+  sizes: readonly number[],
+  say: (line: string) => void,
+): Promise<string> {
+  const [manager, worker] = site.nodes;
+  let version = 0;
+  /** Makes the next image, deploys it, and checks that its page is served. */
+  async function release<Result>(
+    stack: keyof typeof PORTS,
+    size: number,
+    deploy: (compose: object) => Promise<Result>,
+    isChain = false,
+  ): Promise<Result> {
+    const image = `web:${++version}`;
+    await site.run(
+      worker,
+      `docker run --name page ${IDLE.image} sh -c 'echo ${image} >/page' && docker commit page ${image} && docker rm page`,
+    );
+    const web = {
+      ...IDLE,
+      image,
+      command: "httpd -f -p 80 -h /",
+      // The routing mesh needs a kernel with IPVS.
+      ports: [{ target: 80, published: PORTS[stack], mode: "host" }],
+      deploy: { placement: { constraints: [`node.hostname == ${worker.hostname}`] } },
+    };
+    const result = await deploy(composeOf(web, size, isChain));
+    const page = await site.run(worker, `curl --silent --fail --max-time 5 127.0.0.1:${PORTS[stack]}/page`);
+    if (page !== image) throw new Error(`${stack} serves ${page}, not ${image}`);
+    return result;
+  }
+  const byHand = (compose: object): Promise<number> =>
+    timed(() => site.run(manager, "docker stack deploy --detach=false -c - rival", JSON.stringify(compose)));
+  async function ours(compose: object): Promise<{ steps: number; pulumi: number }> {
+    const { steps, seconds } = await site.deploy(compose);
+    const own = steps.filter(({ urn, op }) => op !== "same" && /-stack-(scripts|deploy)$/.test(urn));
+    const span = Math.max(...own.map(({ ended }) => ended)) - Math.min(...own.map(({ started }) => started));
+    return { steps: span / 1000, pulumi: seconds - span / 1000 };
+  }
+
+  const rows: (string | number)[][] = [];
+  for (const size of sizes) {
+    const rounds: Record<"steps" | "staged" | "pulumi" | "docker", number>[] = [];
+    // The first round creates the services, and is not counted.
+    for (let round = 0; round <= ROUNDS; round++) {
+      const times = {
+        ...(await release("shop", size, ours)),
+        docker: await release("rival", size, byHand),
+        staged: (await release("shop", size, ours, true)).steps,
+      };
+      say(`${size} services: ${JSON.stringify(times)}`);
+      if (round > 0) rounds.push(times);
+    }
+    const all = (key: keyof (typeof rounds)[number]): number[] => rounds.map(round => round[key]);
+    const ratio = (median(all("steps")) / median(all("docker"))).toFixed(2);
+    rows.push([
+      size,
+      spread(all("steps")),
+      spread(all("docker")),
+      ratio,
+      spread(all("staged")),
+      spread(all("pulumi")),
+    ]);
+  }
+  return markdownTable(
+    ["services", "our steps, s", "`docker stack deploy`, s", "ratio", "our steps in stages, s", "Pulumi, s"],
+    rows,
+  );
+}
+
+/** Returns a file with `web` and idle services. In a chain each one waits for the one before it, and `web` is the last. */
+function composeOf(web: object, size: number, isChain: boolean): object {
+  const services = Array.from({ length: size }, (_, i): [string, object] => {
+    const order = isChain && i > 0 ? { depends_on: [`idle-${i - 1}`] } : {};
+    return i === size - 1 ? ["web", { ...web, ...order }] : [`idle-${i}`, { ...IDLE, ...order }];
+  });
+  return { services: Object.fromEntries(services) };
+}
