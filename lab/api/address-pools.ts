@@ -5,9 +5,9 @@
  */
 import { allocate } from "./addresses";
 import type { Behaviour } from "./behaviour";
-import type { Context } from "./context";
 import { unprocessable } from "./errors";
 import type { VpcRecord } from "./records";
+import type { Settings } from "./settings";
 import type { Store } from "./store";
 
 /** The name of the pool of public addresses. The pool of a VPC is named by the VPC's id. */
@@ -28,7 +28,7 @@ export function takenAddresses({ droplets, loadBalancers, reservedIps }: Store):
  * @throws 422 if there is none.
  */
 export function newAddresses(
-  { store, addresses, settings }: Context,
+  { store, addresses, settings }: { store: Store; addresses: AddressPools; settings: Settings },
   vpc: VpcRecord,
   taken = takenAddresses(store),
 ): { publicAddress: string; privateAddress: string } {

@@ -14,6 +14,7 @@ import type { FirewallSync } from "./firewall-sync";
 import type { Lanes } from "./lanes";
 import type { Machines } from "./machines";
 import type { RequestLog } from "./request-log";
+import type { Settings } from "./settings";
 import type { Store } from "./store";
 
 /** The Fastify server. The TypeBox schema of a route gives its requests their types. */
@@ -24,14 +25,6 @@ export type App = FastifyInstance<
   FastifyBaseLogger,
   TypeBoxTypeProvider
 >;
-
-/** The settings that stay the same while a lab runs. */
-export interface Settings {
-  /** CIDR range of the droplets' public addresses. */
-  readonly publicRange: string;
-  readonly reservedIpLimit: number;
-  readonly volumeLimit: number;
-}
 
 /** The parts of a lab's API. */
 export interface Context {

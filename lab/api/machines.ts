@@ -8,13 +8,13 @@ import type { Actions } from "./actions";
 import { type AddressPools, PUBLIC_POOL } from "./address-pools";
 import type { Behaviour } from "./behaviour";
 import { findSize } from "./catalog";
-import type { Settings } from "./context";
 import { dropletLane, type FirewallSync } from "./firewall-sync";
 import { hostImage, hostSnapshot, newSnapshot } from "./images";
 import { IPV6_PREFIX, ipv6Of } from "./ipv6";
 import type { Lanes } from "./lanes";
 import { networksOf } from "./networks-of";
 import type { ActionRecord, DropletRecord, ReservedIpRecord } from "./records";
+import type { Settings } from "./settings";
 import type { Store } from "./store";
 import { hostVolumes, noteMounted } from "./volumes";
 

@@ -1,7 +1,7 @@
 /** Finds the network interfaces of a machine: one on the public network, and one in its VPC. */
 import type { HostSpec } from "../hosts/hosts";
 import { gatewayOf, parseRange } from "./addresses";
-import type { Settings } from "./context";
+import type { Settings } from "./settings";
 import type { Store } from "./store";
 
 /** Returns the interfaces of a droplet's or load balancer's machine, and its VPC. @throws If the VPC no longer exists. */

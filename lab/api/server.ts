@@ -14,7 +14,7 @@ import { AddressPools } from "./address-pools";
 import { parseRange } from "./addresses";
 import { Balancers } from "./balancers/balancers";
 import { Behaviour, type BehaviourSettings } from "./behaviour";
-import type { App, Context, Settings } from "./context";
+import type { App, Context } from "./context";
 import { lookUp } from "./domains/look-up";
 import { Faults } from "./faults";
 import { FirewallSync } from "./firewall-sync";
@@ -47,6 +47,7 @@ import { volumeActionRoutes } from "./routes/volume-actions";
 import { volumeSnapshotRoutes } from "./routes/volume-snapshots";
 import { volumeRoutes } from "./routes/volumes";
 import { vpcRoutes } from "./routes/vpcs";
+import type { Settings } from "./settings";
 import { Store } from "./store";
 
 /** The options of a lab's API. */

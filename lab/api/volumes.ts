@@ -3,9 +3,10 @@
  * messages are in DigitalOcean's own words, because clients look for these.
  */
 import type { HostVolume } from "../hosts/hosts";
-import type { Context } from "./context";
+import type { Actions } from "./actions";
 import { ApiError, existing, unprocessable } from "./errors";
 import type { DropletRecord, VolumeRecord } from "./records";
+import type { Settings } from "./settings";
 import type { Store } from "./store";
 
 /** DigitalOcean's published limits. `size` is for one volume and `capacity` for all volumes of a region, both in GiB. */
@@ -57,7 +58,7 @@ function checkSize(size: number): void {
  * @throws 409 if the region has a volume with this name; 403 if the account's limit or the region's capacity would be exceeded.
  */
 export function checkRoom(
-  { store, settings }: Context,
+  { store, settings }: { store: Store; settings: Settings },
   wanted: Pick<VolumeRecord, "name" | "region" | "size">,
 ): void {
   if (volumeNamed(store, wanted.name, wanted.region) !== undefined) {
@@ -91,7 +92,7 @@ export function isTaken({ dropletId, nextDropletId }: VolumeRecord): boolean {
 
 /** Checks a volume before it is attached to a droplet. @throws 422 if that is not possible now. */
 export function checkAttachable(
-  { store, actions }: Context,
+  { store, actions }: { store: Store; actions: Actions },
   volume: VolumeRecord,
   droplet: DropletRecord,
 ): void {

@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { preProcessFile } from "typescript";
 
-const FILES = ["components", "commands"].flatMap(folder =>
+const FILES = ["components", "commands", "lab/api"].flatMap(folder =>
   fs
     .readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter(file => file.endsWith(".ts"))

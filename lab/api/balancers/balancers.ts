@@ -2,9 +2,9 @@
 import { messageOf } from "../../engine/errors";
 import type { HostBalancer, Hosts } from "../../hosts/hosts";
 import { type AddressPools, PUBLIC_POOL } from "../address-pools";
-import type { Settings } from "../context";
 import type { Lanes } from "../lanes";
 import { networksOf } from "../networks-of";
+import type { Settings } from "../settings";
 import type { Store } from "../store";
 import type { LoadBalancerRecord } from "./record";
 

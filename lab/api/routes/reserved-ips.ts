@@ -4,11 +4,12 @@ import { Type } from "@fastify/type-provider-typebox";
 import { PUBLIC_POOL, type Source, takenAddresses } from "../address-pools";
 import { toNumber } from "../addresses";
 import { requireRegion } from "../catalog";
-import type { App, Context, Settings } from "../context";
+import type { App, Context } from "../context";
 import { ApiError, existing, notFound, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import { assignment } from "../projects";
 import type { ActionRecord, DropletRecord, ReservedIpRecord } from "../records";
+import type { Settings } from "../settings";
 import { actionShape, reservedIpShape } from "../shapes";
 
 const CreateBody = Type.Object({ region: Type.String() });
