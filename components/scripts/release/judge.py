@@ -4,12 +4,12 @@ import time
 from collections import Counter
 
 from release import replicas
-from release.replicas import has_no_node, is_current, state_of, update_of
+from release.replicas import is_current, state_of, update_of
 from release.watch import Watch
 from shared.engine import Json
 from shared.listing import is_ready
 from shared.placement import constraints_of, meets
-from shared.tasks import FAILED, MOST_REJECTIONS, NO_NODE_SECONDS
+from shared.tasks import FAILED, MOST_REJECTIONS, NO_NODE_SECONDS, has_no_node
 from stack.client import last_words
 
 # A replica has failed for good if it has ended so often while no other service was still starting.

@@ -6,7 +6,7 @@ from shared.tasks import ALIVE, FAILED, STEADY_SECONDS
 from stack.objects import is_job
 
 
-def replicas_of(service: Json, tasks: list[Json]) -> list[Json]:
+def latest_tasks(service: Json, tasks: list[Json]) -> list[Json]:
     """Returns a task for each replica: the newest one that is to run, or else the last one, if it has ended
     by itself and may stay so. tasks: those of the service, the oldest first."""
     run = service.get("JobStatus", {}).get("JobIteration")
@@ -24,7 +24,7 @@ def wanted_of(service: Json, replicas: list[Json]) -> int:
     return int(mode.get("Replicas", mode.get("TotalCompletions", max(1, len(replicas)))))
 
 
-def is_up(service: Json, task: Json) -> bool:
+def is_serving(service: Json, task: Json) -> bool:
     """Returns whether a task of the present version runs, or has done its work. A task with a health check
     runs only once the check has succeeded."""
     if not is_current(service, task):
@@ -38,11 +38,6 @@ def is_given_up(task: Json) -> bool:
     """Returns whether a replica's task has failed for good. The swarm makes the next task in the same step in
     which it gives one up, and that would be the replica's task then."""
     return task["DesiredState"] == "shutdown" and state_of(task) in FAILED
-
-
-def has_no_node(task: Json) -> bool:
-    """Returns whether the scheduler has refused a task. Its reason for a global one has no fixed words."""
-    return state_of(task) == "pending" and bool(task["Status"].get("Err"))
 
 
 def lacks_a_path(task: Json) -> bool:

@@ -7,7 +7,7 @@ from datetime import datetime, timezone
 from typing import Optional
 
 from release import replicas
-from release.replicas import has_ended, is_up, state_of, update_of
+from release.replicas import has_ended, is_serving, state_of, update_of
 from shared.engine import Json
 from shared.listing import is_ready
 from shared.progress import retry
@@ -96,7 +96,7 @@ class Watch:
         return self.tasks.get(self.services[name]["ID"], [])
 
     def replicas(self, name: str) -> list[Json]:
-        return replicas.replicas_of(self.services[name], self.tasks_of(name))
+        return replicas.latest_tasks(self.services[name], self.tasks_of(name))
 
     def working(self, tasks: list[Json]) -> list[Json]:
         """Returns the tasks that are at work. The swarm never hears that one on a dead node has stopped."""
@@ -119,7 +119,7 @@ class Watch:
             self.since.get(task["ID"]) == float("-inf") for task in tasks
         ):
             return False
-        return sum(is_up(service, task) for task in tasks) >= replicas.wanted_of(service, tasks)
+        return sum(is_serving(service, task) for task in tasks) >= replicas.wanted_of(service, tasks)
 
     def has_finished(self, name: str) -> bool:
         """Returns whether all replicas of a service have ended with the status 0."""
@@ -128,7 +128,7 @@ class Watch:
 
     def is_steady(self, name: str, task: Json) -> bool:
         service = self.services[name]
-        return is_up(service, task) and (
+        return is_serving(service, task) and (
             state_of(task) == "complete"
             or time.monotonic() - self.since[task["ID"]] >= replicas.steady_seconds(service)
         )

@@ -75,9 +75,8 @@ def left_worse_off(who: str, seconds: int, look: Callable[[], dict[str, str]]) -
         new = [task for task in tasks if task.get("ID") not in old and task["Status"]["State"] == "rejected"]
         if max(Counter(task.get("Slot") for task in new).values(), default=0) >= MOST_REJECTIONS:
             return True
-        reasons = [task["Status"].get("Err", "") for task in tasks if is_waiting(task)]
-        has_no_node = bool(reasons) and all("no suitable node" in one for one in reasons)
-        return has_no_node and time.monotonic() - since >= NO_NODE_SECONDS
+        lacking = [task for task in tasks if is_waiting(task)]
+        return bool(lacking) and all(map(has_no_node, lacking)) and time.monotonic() - since >= NO_NODE_SECONDS
 
     def is_decided() -> bool:
         now = look()
@@ -133,6 +132,11 @@ def has_no_place(service: str, comes_back: bool = False) -> bool:
 def waiting(service: str) -> list[Json]:
     """Returns the tasks that are to run, and do not run yet."""
     return [task for task in tasks_of(service=service) if is_waiting(task)]
+
+
+def has_no_node(task: Json) -> bool:
+    """Returns whether the scheduler has refused a task. Its reason for a global one has no fixed words."""
+    return task["Status"]["State"] == "pending" and bool(task["Status"].get("Err"))
 
 
 def is_waiting(task: Json) -> bool:
