@@ -1,10 +1,19 @@
 /** A client of DigitalOcean's API. */
+import type { AccountDroplet } from "../components/account/checks";
 import { CommandFailed, messageOf } from "./process";
 
 /** An answer of the API, which may be an error. */
 export interface Answer {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
+}
+
+interface Droplet {
+  readonly id: number;
+  readonly name: string;
+  readonly vpc_uuid: string;
+  readonly tags: readonly string[];
+  readonly volume_ids: readonly string[];
 }
 
 /** The longest wait for an answer, in ms. */
@@ -48,6 +57,23 @@ export class Api {
   /** Gets something. @returns the field `key` of the answer. @throws CommandFailed if the API refuses. */
   public async get<T>(path: string, key: string): Promise<T> {
     return this.wanted(await this.ask("GET", path), `tell about ${path}`, key) as T;
+  }
+
+  /** Gets something that may be gone. @returns the field `key` of the answer. @throws CommandFailed if the API refuses. */
+  public async find<T>(path: string, key: string): Promise<T | undefined> {
+    const answer = await this.ask("GET", path);
+    return answer.status === 404 ? undefined : (this.wanted(answer, `tell about ${path}`, key) as T);
+  }
+
+  /** Lists the account's droplets. @throws CommandFailed if the API refuses. */
+  public async droplets(): Promise<AccountDroplet[]> {
+    return (await this.list<Droplet>("droplets", "droplets")).map(one => ({
+      id: String(one.id),
+      name: one.name,
+      vpcId: one.vpc_uuid,
+      tags: one.tags,
+      volumeIds: one.volume_ids,
+    }));
   }
 
   /** Creates something. @returns the field `key` of the answer. @throws CommandFailed if the API refuses. */

@@ -26,7 +26,9 @@ import { batchesOf, planOf, replace } from "./replace";
 import { Ssh } from "./ssh";
 import { CONTROL } from "./ssh-files";
 import { readState, type StateResource } from "./state";
+import { accountOf } from "./status/account";
 import { reportOn, textOf } from "./status/report";
+import { takeBack } from "./take-back";
 import { mermaid } from "./topology/mermaid";
 import { topologyOf } from "./topology/model";
 import { svg } from "./topology/svg";
@@ -91,9 +93,11 @@ program
   .option("--watch", "look again every few seconds, until Ctrl-C")
   .action(async (options: Json & { readonly watch?: boolean }) => {
     const cluster = await clusterOf();
+    const askAccount = accountOf(cluster, source());
     await Ssh.within(cluster, async ssh => {
       do {
-        const report = reportOn(cluster, await look(cluster, ssh));
+        const [seen, account] = await Promise.all([look(cluster, ssh), askAccount()]);
+        const report = reportOn(cluster, seen, new Date(), account);
         // Clears the screen only now, when there is something new to show.
         if (options.watch && !options.json) say("\u001b[2J\u001b[H");
         show(options, report, textOf);
@@ -160,7 +164,7 @@ program
   .action(async (options: Json & DoctorOptions) => {
     const checks = await doctor(source(), options);
     show(options, checks, checksText);
-    process.exitCode = checks.some(({ todo }) => todo !== undefined) ? WRONG : 0;
+    process.exitCode = checks.some(({ todo, isWarning }) => todo !== undefined && !isWarning) ? WRONG : 0;
   });
 
 program
@@ -250,6 +254,11 @@ program
     show(options, found, orphans => orphansText(orphans, api));
     process.exitCode = found.length > 0 ? WRONG : 0;
   });
+
+program
+  .command("take-back")
+  .description("undoes a replacement of the control address or the VPC that an earlier version has begun")
+  .action(async () => say(await takeBack(source())));
 
 async function agree(): Promise<boolean> {
   if (!process.stdin.isTTY) throw new CommandFailed("nobody can be asked here: add `--yes`");

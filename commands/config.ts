@@ -21,7 +21,7 @@ interface Printed {
 /** @param file - A file with the output of `pulumi config --json --show-secrets`, in place of a stack. `-` is stdin. */
 export async function readConfig(source: Source, file?: string): Promise<Config> {
   const printed =
-    file === undefined ? await pulumi(source, "config", "--json", "--show-secrets") : await readGiven(file);
+    file === undefined ? await pulumi(source, ["config", "--json", "--show-secrets"]) : await readGiven(file);
   const entries = parse(printed, file ?? "`pulumi config`", "pulumi config --json --show-secrets");
   return Object.fromEntries(
     Object.entries(entries as Record<string, Printed>).map(([key, { value, objectValue, secret }]) => [

@@ -4,7 +4,7 @@
  */
 import type { Api } from "./api";
 import { CommandFailed } from "./process";
-import { DROPLET, type StateResource, TAG } from "./state";
+import { DROPLET, type StateResource, tagsIn } from "./state";
 
 /** A droplet that is not in the stack's state. */
 export interface Orphan {
@@ -19,10 +19,7 @@ export interface Orphan {
  * @throws CommandFailed if the state has no cluster.
  */
 export async function findOrphans(api: Api, resources: readonly StateResource[]): Promise<Orphan[]> {
-  // The program may have other tags, which droplets outside the cluster have, too.
-  const tags = resources
-    .filter(({ type, urn }) => type === TAG && urn.includes("digitalocean-swarm:index:Network$"))
-    .map(({ outputs }) => String(outputs?.name));
+  const tags = tagsIn(resources);
   if (tags.length === 0) throw new CommandFailed("the stack has no cluster");
   const known = new Set(resources.filter(({ type }) => type === DROPLET).map(({ id }) => id));
   const found: Orphan[] = [];
@@ -41,9 +38,9 @@ export function orphansText(orphans: readonly Orphan[], { endpoint }: Pick<Api, 
   const found = orphans
     .map(
       ({ id, name, tag }) =>
-        `${name} (${id}) has the tag ${tag} and is unknown to the stack. Remove it with:\n` +
+        `${name} (${id}) has the tag ${tag} and is unknown to the stack. If a killed \`pulumi up\` has left it, remove it with:\n` +
         `  curl -X DELETE -H "Authorization: Bearer $DIGITALOCEAN_TOKEN" ${endpoint}/v2/droplets/${id}\n`,
     )
     .join("");
-  return `${found}While \`pulumi up\` runs, a droplet that it is just making is named here, too: look again when it is over.\n`;
+  return `${found}Keep a droplet that you have given the tag yourself, or that \`status\` finds in the swarm: the state may be older than it.\nWhile \`pulumi up\` runs, a droplet that it is just making is named here, too: look again when it is over.\n`;
 }

@@ -21,7 +21,7 @@ export async function readOutputs(source: Source): Promise<Readonly<Record<strin
   const { outputs: file } = source;
   if (file === undefined)
     return parse(
-      await pulumi(source, "stack", "output", "--json", "--show-secrets"),
+      await pulumi(source, ["stack", "output", "--json", "--show-secrets"]),
       "`pulumi stack output`",
     );
   return parse(await readGiven(file), file === "-" ? "stdin" : file);
@@ -38,9 +38,13 @@ export async function readGiven(file: string): Promise<string> {
 }
 
 /** Runs a command of the Pulumi CLI for the stack and returns its output. @throws CommandFailed with its stderr if it fails. */
-export async function pulumi({ stack }: Pick<Source, "stack">, ...args: readonly string[]): Promise<string> {
+export async function pulumi(
+  { stack }: Pick<Source, "stack">,
+  args: readonly string[],
+  stdin?: string,
+): Promise<string> {
   const which = stack === undefined ? [] : ["--stack", stack];
-  const { code, stdout, stderr } = await run("pulumi", [...args, ...which, "--non-interactive"]);
+  const { code, stdout, stderr } = await run("pulumi", [...args, ...which, "--non-interactive"], { stdin });
   if (code !== 0) {
     const todo = stderr.includes("PULUMI_CONFIG_PASSPHRASE")
       ? NO_PASSPHRASE

@@ -89,9 +89,13 @@ export function run(
 }
 
 /** Runs a program that uses this terminal. @returns its exit status. */
-export function runHere(program: string, args: readonly string[]): Promise<number> {
+export function runHere(
+  program: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<number> {
   return new Promise((resolve, reject) => {
-    const child = start(program, args, { stdio: "inherit" });
+    const child = start(program, args, { stdio: "inherit", env: { ...process.env, ...env } });
     child.on("error", error => reject(notStarted(program, error)));
     child.on("close", code => resolve(code ?? 1));
   });

@@ -1,6 +1,7 @@
 /** Replaces nodes in batches, with one `pulumi up --replace` for each batch. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
+import { REPLACED_DROPLETS } from "../components/nodes/node";
 import type { Cluster } from "./cluster";
 import type { Source } from "./outputs";
 import { CommandFailed, messageOf, runHere } from "./process";
@@ -115,13 +116,15 @@ export async function replace(
   moveData: (nodes: readonly Replacement[]) => Promise<boolean>,
 ): Promise<void> {
   const which = stack === undefined ? [] : ["--stack", stack];
-  const up = async (what: string, urns: readonly string[]): Promise<void> => {
-    const flags = urns.flatMap(urn => ["--replace", urn]);
+  const up = async (what: string, batch: readonly Replacement[]): Promise<void> => {
+    const flags = batch.flatMap(({ urn }) => ["--replace", urn]);
+    // The program cannot see these flags. It asks the account about the successors before a droplet is deleted.
+    const env = { [REPLACED_DROPLETS]: batch.map(({ dropletId }) => dropletId).join(" ") };
     // Ctrl-C reaches Pulumi, too, which first finishes what it has begun. This process waits for that.
     const interrupted = new AbortController();
     const stay = () => interrupted.abort();
     process.on("SIGINT", stay);
-    const code = await runHere("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags]);
+    const code = await runHere("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags], env);
     process.off("SIGINT", stay);
     if (code === 0) return;
     let why = "";
@@ -140,9 +143,6 @@ export async function replace(
   // The run that was interrupted may have left a new droplet that has not joined the swarm yet.
   else await up("the `up` that finishes what was begun", []);
   for (const batch of batchesOf(nodes, parallel))
-    await up(
-      `the replacement of ${batch.map(({ name }) => name).join(", ")}`,
-      batch.map(({ urn }) => urn),
-    );
+    await up(`the replacement of ${batch.map(({ name }) => name).join(", ")}`, batch);
   rmSync(PLAN_FILE);
 }

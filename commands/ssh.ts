@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { quote } from "../components/swarm/script";
+import { quote } from "../components/swarm/commands/script";
 import type { Cluster } from "./cluster";
 import { ENDINGS, type Result, run, runHere, type RunOptions, startPiped } from "./process";
 import { writeSshFiles } from "./ssh-files";

@@ -9,18 +9,28 @@ export interface StateResource {
   readonly id?: string;
   /** Whether it was replaced and is still to be deleted. */
   readonly delete?: boolean;
+  /** Whether Pulumi only reads it, and never deletes it. */
+  readonly external?: boolean;
+  readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
 }
 
 export const DROPLET = "digitalocean:index/droplet:Droplet";
-export const TAG = "digitalocean:index/tag:Tag";
+const TAG = "digitalocean:index/tag:Tag";
 
 /** Reads all resources of a stack. Their secrets stay encrypted. */
 export async function readState(source: Source): Promise<readonly StateResource[]> {
-  return resourcesOf(await pulumi(source, "stack", "export"));
+  return resourcesOf(await pulumi(source, ["stack", "export"]));
 }
 
 export function resourcesOf(state: string): readonly StateResource[] {
   const { deployment } = JSON.parse(state) as { deployment?: { resources?: readonly StateResource[] } };
   return deployment?.resources ?? [];
+}
+
+/** Returns the tags of the stack's clusters. The program may have other tags, which droplets outside the clusters have, too. */
+export function tagsIn(resources: readonly StateResource[]): string[] {
+  return resources
+    .filter(({ type, urn }) => type === TAG && urn.includes("digitalocean-swarm:index:Network$"))
+    .map(({ outputs }) => String(outputs?.name));
 }

@@ -6,7 +6,10 @@ import type { SshOptions } from "./ssh/args";
 import type { BackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import type { SwarmOptions, Timeouts } from "./swarm/options";
 
-/** Settings of the managers' Docker API over TLS. `firewall.dockerApiFrom` turns it on. */
+/**
+ * Settings of the managers' Docker API over TLS. `firewall.dockerApiFrom` turns it on.
+ * @change applied
+ */
 export interface DockerApiOptions {
   /**
    * Change this number to replace the certificate authority and all certificates. Clients with an old certificate are
@@ -16,7 +19,10 @@ export interface DockerApiOptions {
   readonly renewal?: number;
 }
 
-/** How software changes roll through running nodes. */
+/**
+ * How software changes roll through running nodes.
+ * @change applied
+ */
 export interface RolloutOptions {
   /**
    * How many workers of a pool are changed at the same time, 1 to 1000. Managers are always changed one by one.
@@ -25,7 +31,10 @@ export interface RolloutOptions {
   readonly parallel?: number;
 }
 
-/** Removal of images that no container uses any more. */
+/**
+ * Removal of images that no container uses any more.
+ * @change applied
+ */
 export interface ImageCleanupOptions {
   /**
    * A node removes an image that none of its containers has used for so many days, if its registry still has it. 1 to 3650, or
@@ -49,7 +58,10 @@ export interface ImageCleanupOptions {
  * });
  */
 export interface SwarmClusterArgs {
-  /** Slug of the region, such as `fra1`. Do not change it in a running cluster. */
+  /**
+   * Slug of the region, such as `fra1`.
+   * @change refused
+   */
   readonly region: pulumi.Input<string>;
   /** The managers: their number and their settings. */
   readonly managers: ManagerPoolOptions;
@@ -68,13 +80,15 @@ export interface SwarmClusterArgs {
   /**
    * The address of the control plane. `reservedIp` is a reserved IP that moves to the next first manager, so that every
    * manager can be replaced. `firstManager` is the first manager's own address: it needs no reserved IP, but that manager
-   * cannot be replaced. Choose it before the first `up`, and do not change it later. @default "reservedIp"
+   * cannot be replaced. @default "reservedIp"
+   * @change refused
    */
   readonly controlEndpoint?: ControlEndpoint;
   /**
    * A reserved IP that your account has in this region, as the control address. The first manager takes it from the droplet that
    * holds it, and `pulumi destroy` leaves it in the account. In a running cluster you can name only its present control address.
    * @default the cluster creates one
+   * @change refused
    */
   readonly reservedIp?: pulumi.Input<string>;
   /** Certificates of the Docker API over TLS, which `firewall.dockerApiFrom` turns on. */
@@ -94,6 +108,7 @@ export interface SwarmClusterArgs {
    *
    * @example
    * deleteData: ["shop_rows", "db-0-data"]
+   * @change applied
    */
   readonly deleteData?: string[];
   /** Removal of old images from the nodes. @default after 14 days */
@@ -107,12 +122,14 @@ export interface SwarmClusterArgs {
    * Another version is also installed on running nodes, one after the other (`rollout`): each node is drained, and has
    * its tasks back before the next one is drained. A version that is older than a node's is refused. A change to `any` or
    * `distribution` takes effect with the next `revision`. @default "any"
+   * @change applied
    */
   readonly dockerVersion?: pulumi.Input<string>;
   /**
    * Change this word to install all available security updates on all running nodes, including those of containerd and
    * runc. The nodes are drained, one after the other (`rollout`). Their engines restart, and nodes that need a reboot get
    * one. The word may have letters, digits, ".", "_", ":" and "-", at most 64. @default none
+   * @change applied
    */
   readonly maintenance?: string;
   /** How many nodes are updated at a time. */
@@ -123,12 +140,14 @@ export interface SwarmClusterArgs {
    * node. The key that verifies the packages comes from there, too. So whoever controls the mirror, or with http the network
    * path, chooses what runs on the nodes. If an image already has a source of the same packages, this one replaces it. A
    * change takes effect with the next `dockerVersion`, `maintenance` or `revision`. @default "https://download.docker.com"
+   * @change for new nodes
    */
   readonly dockerMirror?: pulumi.Input<string>;
   /**
    * Whether new nodes install the operating system's security updates by themselves, every day (unattended-upgrades). If
    * containerd and runc come from Docker's package repository, only `maintenance` updates them. `image` keeps the image's
    * own setting, which is on for Ubuntu. A change takes effect with the next `revision`. @default "image"
+   * @change for new nodes
    */
   readonly securityUpdates?: pulumi.Input<SecurityUpdates>;
   /**
@@ -146,14 +165,19 @@ export interface SwarmClusterArgs {
    *
    * The value may be secret: it is encrypted in the state. On the node, processes of the host and containers in its network can
    * read it, but other containers cannot. At most 40 KiB. A change takes effect with the next `revision`. @default none
+   * @change for new nodes
    */
   readonly cloudInit?: pulumi.Input<string>;
-  /** Further tags of the droplets. @default [] */
+  /**
+   * Further tags of the droplets. @default []
+   * @change applied
+   */
   readonly tags?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Id of the DigitalOcean project for the droplets and their volumes. The reserved IP follows the droplet that holds it.
    * A change moves them. If you remove the argument, they stay where they are.
    * @default the account's default project, for new droplets
+   * @change applied
    */
   readonly project?: pulumi.Input<string>;
   /** How long `pulumi up` waits for a node. */

@@ -1,5 +1,3 @@
-import "./stack-traces";
-
 export * from "./api";
 // These replace the exports of the same names in `api.ts`, and also accept what earlier programs pass.
 export {

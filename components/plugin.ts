@@ -5,5 +5,9 @@
  */
 import "./stack-traces";
 
+import { serveAsPlugin } from "./common/run";
+
+serveAsPlugin();
+
 export { SwarmStack } from "./stack/swarm-stack";
 export { SwarmCluster } from "./swarm-cluster";

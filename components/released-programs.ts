@@ -148,7 +148,8 @@ export class Swarm extends TodaysSwarm {
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
     const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
-    super(name, { ...("nodes" in args ? args : flat(args)), options, deletedWith } as TodaysSwarmArgs, opts);
+    const todays = { ...("nodes" in args ? args : flat(args)), options, deletedWith, lifetime: undefined };
+    super(name, todays as TodaysSwarmArgs, opts);
   }
 
   /** The former name of `firstManager`. */

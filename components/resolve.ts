@@ -3,40 +3,29 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
 import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
-import { type NetworkSettings, resolveNetwork } from "./network/resolve";
-import type { WantedNode } from "./nodes/node";
+import type { Wanted } from "./guards/wanted";
+import { resolveNetwork } from "./network/resolve";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
 import { resolvePoolSoftware, resolveSoftware } from "./nodes/software";
 import type { HostSoftware } from "./nodes/user-data";
 import { deadAgent } from "./ssh/agent";
 import { checkSsh } from "./ssh/keys";
-import { resolveSsh, type SshSettings } from "./ssh/resolve";
+import { resolveSsh } from "./ssh/resolve";
 import { type BackupSettings, resolveBackup } from "./swarm/backup/resolve";
 import { resolveSnapshots, type SnapshotSettings } from "./swarm/backup/snapshots";
-import type { CleanupSettings } from "./swarm/image-cleanup-state";
-import { resolveSwarm, type SwarmSettings } from "./swarm/resolve";
-import type { RolloutSettings } from "./swarm/software";
+import { resolveSwarm } from "./swarm/resolve";
+import type { CleanupSettings, RolloutSettings } from "./swarm/resolved";
 import { CLUSTER } from "./table";
 
 const PROJECT = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const TAG = /^[a-zA-Z0-9_:-]{1,255}$/;
 
 /** The settings of a cluster, with defaults for what was left out. Plain values are checked. */
-export interface ClusterSettings {
-  /** Whose arguments they are, for faults that are found late. */
-  readonly subject: string;
+export interface ClusterSettings extends Wanted {
   /** The arguments, in the form that `readArguments` gives them. */
   readonly args: SwarmClusterArgs;
   /** Paths of keys that are not arguments. */
   readonly ignored: readonly string[];
-  readonly region: pulumi.Input<string>;
-  /** The nodes of all pools, the managers first. */
-  readonly nodes: readonly WantedNode[];
-  /** The ids in `existing` of all pools, also of those without nodes. */
-  readonly existingVolumes: readonly pulumi.Input<string>[];
-  readonly network: NetworkSettings;
-  readonly swarm: SwarmSettings;
-  readonly ssh: SshSettings;
   /** The software of each pool's hosts, by the pool's name. The managers come first. */
   readonly software: Readonly<Record<string, HostSoftware>>;
   readonly imageCleanup: CleanupSettings;

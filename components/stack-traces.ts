@@ -1,7 +1,7 @@
 /**
  * Leaves out stack traces that nobody sees. Pulumi's SDK takes one for each of its promises, and shows them only if
  * `PULUMI_DEBUG_PROMISE_LEAKS` is set. Looking up their lines in source maps would take most of a large cluster's time. All other
- * errors keep their traces.
+ * errors keep their traces. This changes the whole process, so only this package's own program and its plugin import it.
  *
  * In those, a file that seems to lie in `node_modules` itself gets a folder: Pulumi's source maps name such files, and
  * Node.js 20.20 fills gigabytes when it colours their lines for the CLI.

@@ -1,21 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
+import { warnOfUnknownKeys } from "./common/arguments";
+import { later } from "./common/run";
+import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
+import { type Clearance, lookFirst } from "./guards/guards";
+import { handOver, refuseUnseenLoss } from "./guards/lost-volumes";
+import { STATE_FORMAT } from "./guards/state-format";
 import { isWorld } from "./network/cidr";
 import { Network } from "./network/network";
 import { vpcOf } from "./network/vpc";
 import { warningOf } from "./nodes/daemon";
 import { warnOfSameNames } from "./nodes/droplet-names";
-import { lostDroplets } from "./nodes/lost-droplets";
-import { checkVolumes, handOver } from "./nodes/lost-volumes";
 import type { NodeOutput, SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
 import type { HostSoftware } from "./nodes/user-data";
 import { hasLastingVolumes } from "./nodes/volumes";
 import { outputsOf } from "./outputs";
-import { resolve } from "./resolve";
-import { type AccessOutput, CLUSTERS_BY_ACCESS } from "./ssh/access";
+import { type ClusterSettings, resolve } from "./resolve";
+import { type AccessOutput, noteCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import { loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
@@ -79,20 +83,16 @@ export class SwarmCluster extends pulumi.ComponentResource {
   public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolve(name, args);
     args = settings.args;
-    super("digitalocean-swarm:index:SwarmCluster", name, {}, opts);
+    // Nothing is registered before the guards have passed: all resources of the cluster wait for their parent.
+    const [cleared, clear] = later<Clearance>();
+    const guarded = pulumi.mergeOptions(opts, { dependsOn: cleared.then<never[]>(() => []) });
+    super("digitalocean-swarm:index:SwarmCluster", name, {}, guarded);
     const child = { parent: this };
+    clear(lookFirst(name, settings, child));
+    const found = cleared.then(all => all.found);
+    const last = found.then(all => all.last);
     const { subject, region, software, swarm: swarmSettings } = settings;
-    warnOfSameNames(this);
-    for (const path of settings.ignored)
-      void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, this);
-    pulumi.output(args.firewall.sshFrom).apply(ranges => {
-      if (ranges.some(isWorld))
-        void pulumi.log.warn("firewall.sshFrom opens SSH to the world; your own address is enough", this);
-    });
-    pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
-      const warning = daemons.map(warningOf).find(Boolean);
-      if (warning) void pulumi.log.warn(warning, this);
-    });
+    warnOfArguments(settings, this);
 
     const ssh = loginKey(name, args.ssh, child);
     const network = new Network(
@@ -103,22 +103,20 @@ export class SwarmCluster extends pulumi.ComponentResource {
         region,
         ports: swarmSettings.ports,
         addressPools: swarmSettings.addressPools,
+        found,
       },
       child,
     );
-    const tags = pulumi.all([network.tag.name, settings.tags]).apply(([own, others]) => [own, ...others]);
+    void warnOfFirewall(network.firewall, last);
+    const tags = pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
+      refuseUnseenLoss(settings, await found, own);
+      return [own, ...others];
+    });
     const sshKeys = pulumi
       .all([ssh.fingerprint, args.ssh?.additionalKeys ?? []])
       .apply(([own, others]) => [own, ...others.map(String)]);
-    const { deleteData = [] } = args;
-    const checked = checkVolumes({
-      cluster: name,
-      nodes: settings.nodes,
-      existing: settings.existingVolumes,
-      deleteData,
-    });
-    let permit: (value: unknown) => void = () => undefined;
-    const permitted = new Promise(resolve => (permit = resolve));
+    const [permitted, permit] = later<unknown>();
+    const missing = cleared.then(all => all.missing);
     const pool = ([key, ofPool]: [string, HostSoftware]) =>
       new NodePool(
         `${name}-${key}`,
@@ -133,13 +131,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
           ports: swarmSettings.ports,
           user: settings.ssh.user,
           firewall: network.firewall,
-          checked,
+          last,
+          missing,
           permitted,
         },
         child,
       );
     const [managers, ...workers] = Object.entries(software).map(pool) as [NodePool, ...NodePool[]];
-    handOver(checked, managers);
+    handOver(cleared, managers);
     if (settings.project !== undefined)
       assignToProject(name, settings.project, [managers, ...workers], child);
     // `resolve` refuses a cluster without managers.
@@ -152,7 +151,6 @@ export class SwarmCluster extends pulumi.ComponentResource {
         controlAddress:
           network.reservedIp?.ipAddress ?? firstManager.host.apply(({ publicAddress }) => publicAddress),
         reservedIp: network.reservedIp,
-        isNew: network.isNew,
         deletedWith: network.tag,
         dockerApi: settings.dockerApi,
         backup: settings.backup,
@@ -160,21 +158,24 @@ export class SwarmCluster extends pulumi.ComponentResource {
           ...settings.snapshots,
           volumes: workers.flatMap(({ volumes }) => volumes),
         },
-        deleteData,
-        data: {
-          unmatched: checked.unmatched,
-          findLost: ids => lostDroplets(ids, child),
+        deleteData: args.deleteData,
+        cluster: {
+          found,
+          isNew: network.isNew,
+          sshFrom: settings.network.firewall.sshFrom,
+          unmatched: cleared.then(all => all.unmatched),
           withLastingVolumes: settings.nodes.filter(hasLastingVolumes).map(node => node.name),
           onPermitted: ({ urn }) => void urn.apply(permit),
+          onAssigned: assignment => void warnOfAddress(assignment, last),
         },
         imageCleanup: settings.imageCleanup,
         settings: swarmSettings,
         rollout: settings.rollout,
-        sshFrom: settings.network.firewall.sshFrom,
       },
       child,
     );
-    for (const address of workers.flatMap(({ addresses }) => addresses)) address.assign(swarm.settled);
+    for (const address of workers.flatMap(({ addresses }) => addresses))
+      void warnOfAddress(address.assign(swarm.settled), last);
 
     this.clusterId = swarm.clusterId;
     this.managers = swarm.managers;
@@ -201,7 +202,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       hostKey: this.sshHostKey,
       ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
     });
-    CLUSTERS_BY_ACCESS.set(this.access, {
+    noteCluster(this.access, this.sshHostKey, {
       resource: this,
       privateKey: ssh.privateKey,
       ports: swarmSettings.ports,
@@ -211,9 +212,23 @@ export class SwarmCluster extends pulumi.ComponentResource {
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;
     this.firewallId = network.firewall.id;
-    const vpc = network.vpc ?? vpcOf(managers.vpcId, child);
+    const vpc = network.vpc ?? vpcOf(managers.vpcId, found);
     this.vpcId = vpc.id;
     this.vpcRange = vpc.range;
-    this.registerOutputs(outputsOf(this));
+    this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
+}
+
+/** Warns of arguments that are valid, and probably not meant. */
+function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: pulumi.Resource): void {
+  warnOfSameNames(cluster);
+  warnOfUnknownKeys(ignored, cluster);
+  pulumi.output(args.firewall.sshFrom).apply(ranges => {
+    if (ranges.some(isWorld))
+      void pulumi.log.warn("firewall.sshFrom opens SSH to the world; your own address is enough", cluster);
+  });
+  pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
+    const warning = daemons.map(warningOf).find(Boolean);
+    if (warning) void pulumi.log.warn(warning, cluster);
+  });
 }

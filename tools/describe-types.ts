@@ -25,6 +25,12 @@ const HEAD = `# Reference
 Every argument and output of the package, as its types say it: \`npm run reference\` makes this page. In a stack's
 configuration the arguments of a cluster are keys, \`digitalocean-swarm:region\`. \`Input\` is a value, or an output of
 another resource.
+
+"A change" says what \`pulumi up\` does if you change the argument of a running cluster:
+
+- **applied**: the running cluster gets it.
+- **for new nodes**: running nodes stay as they are, until you [replace them](operate.md#replace-nodes).
+- **refused**: the preview fails, and nothing is changed. [Operate](operate.md#what-cannot-change) has the ways on.
 `;
 
 /** Returns the page, in Markdown. */
@@ -40,6 +46,8 @@ export function reference(): string {
 interface Doc {
   readonly text: string;
   readonly byDefault?: string;
+  /** What a change does to a running cluster. That of a type counts for its properties. */
+  readonly change?: string;
   readonly example?: string;
   readonly throws?: string;
 }
@@ -73,7 +81,7 @@ class Page {
     const declaration = symbol?.declarations?.[0];
     if (!symbol || !declaration || this.described.has(name) || isChoice(symbol)) return;
     this.described.add(name);
-    const { text, example, throws } = this.docOf(symbol);
+    const { text, example, throws, change } = this.docOf(symbol);
     const lines = [`### ${name}\n`, text, ""];
     if (throws) lines.push(`It throws: ${throws}`, "");
     if (example) lines.push("```ts", example, "```", "");
@@ -81,22 +89,26 @@ class Page {
     if (parents.length > 0) lines.push(`It has what ${parents.map(link).join(" and ")} has, and:`, "");
     const named = new Set(parents);
     const isOutput = ts.isClassDeclaration(declaration) || /(Outputs?|Fault)$/.test(name);
+    const members = membersOf(declaration).flatMap(node => {
+      const property = this.checker.getSymbolAtLocation(node.name);
+      return property ? [{ node, name: property.name, doc: this.docOf(property) }] : [];
+    });
+    const hasChanges = members.some(({ doc }) => doc.change ?? change);
     const head = [
       "name",
       "type",
-      ...(isOutput ? ["meaning"] : ["default", "meaning, and what a change does"]),
+      ...(isOutput ? [] : ["default"]),
+      ...(hasChanges ? ["a change"] : []),
+      "meaning",
     ];
-    const members = membersOf(declaration);
     if (members.length > 0) lines.push(row(head), row(head.map(() => "---")));
-    for (const node of members) {
-      const property = this.checker.getSymbolAtLocation(node.name);
-      if (!property) continue;
+    for (const { node, name: key, doc } of members) {
       const type = this.typeText(node);
-      const { text: words, byDefault } = this.docOf(property);
       const more = this.linked(type);
-      const meaning = [words, more.length > 0 ? `See ${more.map(link).join(", ")}.` : ""].join(" ").trim();
-      const orElse = byDefault ?? (node.questionToken ? "none" : "**required**");
-      lines.push(row([`\`${property.name}\``, `\`${type}\``, ...(isOutput ? [] : [orElse]), meaning]));
+      const meaning = [doc.text, more.length > 0 ? `See ${more.map(link).join(", ")}.` : ""].join(" ").trim();
+      const orElse = doc.byDefault ?? (node.questionToken ? "none" : "**required**");
+      const effect = hasChanges ? [doc.change ?? change ?? "see its keys"] : [];
+      lines.push(row([`\`${key}\``, `\`${type}\``, ...(isOutput ? [] : [orElse]), ...effect, meaning]));
       for (const word of more) named.add(word);
     }
     this.sections.push(`${lines.join("\n").trimEnd()}\n`);
@@ -145,6 +157,7 @@ class Page {
     return {
       text: plain([text, ...more].join(" ")),
       ...(byDefault ? { byDefault: quoted(byDefault.trim()) } : {}),
+      change: tags.get("change"),
       example: tags.get("example")?.trim(),
       throws: tags.has("throws") ? plain(tags.get("throws") ?? "") : undefined,
     };

@@ -15,7 +15,8 @@ export interface Fence {
 export function fencesOf(page: string): Fence[] {
   return [...page.matchAll(/^( *)```([\w-]*) ?(.*)\n([^]*?)^\1```$/gm)].map(
     ([, indent = "", language = "", info = "", text = ""], i, all) => ({
-      ...{ language, info: info.trim() },
+      language,
+      info: info.trim(),
       text: text.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
       line: page.slice(0, all[i]?.index).split("\n").length,
     }),

@@ -1,6 +1,14 @@
+import {
+  type Check,
+  checkImage,
+  checkNamesakes,
+  checkRoom,
+  checkSizes,
+  checkStatus,
+  type Size,
+} from "../../components/account/checks";
 import { keyFaults } from "../../components/ssh/keys";
 import type { Answer, Api } from "../api";
-import type { Check } from "./check";
 import type { Wanted } from "./wanted";
 
 /** The API's paths for the resources that a cluster has by default. */
@@ -13,8 +21,12 @@ interface Account {
   readonly reserved_ip_limit?: number;
 }
 
-/** Checks whether the cluster can be made in this account. It changes nothing there. */
-export async function checkAccount(api: Api, wanted: Wanted): Promise<Check[]> {
+/**
+ * Checks whether the cluster can be made in this account. It changes nothing there.
+ *
+ * @param tag - The cluster's tag, if a first `up` has begun.
+ */
+export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Promise<Check[]> {
   const { status, body } = await api.ask("GET", "account");
   if (status === 401)
     return [
@@ -27,18 +39,11 @@ export async function checkAccount(api: Api, wanted: Wanted): Promise<Check[]> {
   const [rights, places] = await Promise.all([checkRights(api), checkPlaces(api, wanted)]);
   return [
     { what: "DigitalOcean accepts the API token" },
-    ...(account && account.status !== "active"
-      ? [
-          {
-            what: `the account is "${account.status}": ${account.status_message}`,
-            todo: "Look at it in the control panel",
-          },
-        ]
-      : []),
+    ...(account ? checkStatus(account.status, account.status_message) : []),
     ...rights,
     ...places,
     ...(account
-      ? await checkRoom(api, account, wanted)
+      ? await checkLimits(api, account, wanted, tag)
       : [
           {
             what: `DigitalOcean did not show the account (status ${status}), so its limits were not checked`,
@@ -68,52 +73,33 @@ async function checkRights(api: Api): Promise<Check[]> {
       ];
 }
 
-async function checkPlaces(api: Api, { region, sizes }: Wanted): Promise<Check[]> {
-  const all = await api.list<{ slug: string; regions: string[]; available: boolean }>("sizes", "sizes");
-  const regionsOf = (size: string) =>
-    all.find(({ slug, available }) => slug === size && available)?.regions ?? [];
-  if (region === undefined)
-    return sizes
-      .filter(size => regionsOf(size).length === 0)
-      .map(size => ({ what: `there is no size "${size}"`, todo: "`doctl compute size list` shows them" }));
-  if (!all.some(({ regions }) => regions.includes(region)))
-    return [
-      {
-        what: `there is no region "${region}" that takes droplets`,
-        todo: "`doctl compute region list` shows them",
-      },
-    ];
-  return sizes.map(size => {
-    const regions = regionsOf(size);
-    if (regions.includes(region)) return { what: `${region} has droplets of the size ${size}` };
-    return {
-      what: `${region} has no droplets of the size ${size}`,
-      todo:
-        regions.length > 0
-          ? `Choose another size, or one of these regions: ${regions.join(", ")}`
-          : "`doctl compute size list` shows which sizes there are",
-    };
+async function checkPlaces(api: Api, { region, sizes, images }: Wanted): Promise<Check[]> {
+  const ofSizes = checkSizes(await api.list<Size>("sizes", "sizes"), region, sizes);
+  const ofImages = images.map(async name => {
+    const path = `images/${encodeURIComponent(name)}`;
+    const image = await api.find<{ regions: string[]; min_disk_size: number }>(path, "image");
+    // No image is in a region that does not exist.
+    const where = ofSizes.some(({ todo }) => todo) ? undefined : region;
+    return checkImage(name, image && { regions: image.regions, minDiskSize: image.min_disk_size }, where);
   });
+  return [...ofSizes, ...(await Promise.all(ofImages))];
 }
 
-/** Checks whether the account's limits leave room for the cluster. It skips a cluster that exists, as that has its droplets. */
-async function checkRoom(api: Api, account: Account, { droplets, reservedIps }: Wanted): Promise<Check[]> {
+/** Checks whether a new cluster has room in the account, and is the only one of its name. */
+async function checkLimits(
+  api: Api,
+  account: Account,
+  { name, droplets, reservedIps }: Wanted,
+  tag?: string,
+): Promise<Check[]> {
   if (droplets === 0) return [];
-  const [machines, addresses] = await Promise.all([
-    api.ask("GET", "droplets"),
-    api.ask("GET", "reserved_ips"),
-  ]);
-  const room = (what: string, wanted: number, used: number, limit: number): Check => {
-    const state = `${used} of ${limit} ${what} are in use, and the cluster needs ${wanted}`;
-    return used + wanted <= limit
-      ? { what: state }
-      : { what: state, todo: "Ask for a higher limit in the control panel, or remove what nobody needs" };
-  };
+  const [machines, addresses] = await Promise.all([api.droplets(), api.ask("GET", "reserved_ips")]);
   return [
-    room("droplets", droplets, totalOf(machines), account.droplet_limit),
+    checkRoom("droplets", droplets, machines.length, account.droplet_limit),
     ...(account.reserved_ip_limit === undefined
       ? []
-      : [room("reserved IPs", reservedIps, totalOf(addresses), account.reserved_ip_limit)]),
+      : [checkRoom("reserved IPs", reservedIps, totalOf(addresses), account.reserved_ip_limit)]),
+    ...checkNamesakes(name, machines, tag),
   ];
 }
 

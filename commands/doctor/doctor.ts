@@ -1,3 +1,4 @@
+import type { Check } from "../../components/account/checks";
 import { Api } from "../api";
 import { type Cluster, readCluster } from "../cluster";
 import { readConfig } from "../config";
@@ -5,9 +6,10 @@ import { look } from "../look/look";
 import { readOutputs, type Source } from "../outputs";
 import { CommandFailed } from "../process";
 import { Ssh } from "../ssh";
+import { readState, tagsIn } from "../state";
+import { accountOf } from "../status/account";
 import { diagnose } from "../status/diagnose";
 import { checkAccount } from "./account";
-import type { Check } from "./check";
 import { checkAddress, checkMachine } from "./machine";
 import { wantedOf } from "./wanted";
 
@@ -38,6 +40,9 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     ? await checkAccount(
         new Api(wanted.token, wanted.endpoint),
         cluster ? { ...wanted, droplets: 0 } : wanted,
+        cluster || config !== undefined || source.outputs !== undefined
+          ? undefined
+          : tagsIn(await readState(source))[0],
       )
     : [
         {
@@ -49,7 +54,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     ...account,
     // With a bastion, it is not this machine that connects to the nodes.
     ...(wanted.ssh.proxy || !wanted.sshFrom ? [] : await checkAddress(wanted.sshFrom, address)),
-    ...(cluster ? await checkCluster(cluster) : []),
+    ...(cluster ? await checkCluster(cluster, source) : []),
   ];
 }
 
@@ -60,8 +65,11 @@ async function clusterThere(source: Source, isFile: boolean): Promise<Cluster | 
   return Object.keys(outputs).length === 0 ? undefined : readCluster(outputs);
 }
 
-async function checkCluster(cluster: Cluster): Promise<Check[]> {
-  const found = await Ssh.within(cluster, async ssh => diagnose(cluster, await look(cluster, ssh)));
+async function checkCluster(cluster: Cluster, source: Source): Promise<Check[]> {
+  const { findings } = await accountOf(cluster, source)();
+  const found = await Ssh.within(cluster, async ssh =>
+    diagnose(cluster, await look(cluster, ssh), new Date(), findings),
+  );
   return found.length === 0
     ? [{ what: "nothing is wrong with the cluster" }]
     : found.map(({ what, todo }) => ({ what, todo }));

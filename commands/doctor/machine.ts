@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
 
+import type { Check } from "../../components/account/checks";
 import { isIn } from "../../components/network/cidr";
 import { deadAgent } from "../../components/ssh/agent";
 import { messageOf, run } from "../process";
-import type { Check } from "./check";
 
 /** The oldest version of Node.js that works. `engines` in package.json has the same. */
 const LEAST_NODE = 20;

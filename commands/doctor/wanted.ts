@@ -1,5 +1,5 @@
 /** Reads from the stack's configuration which cluster is to be made. */
-import { DEFAULT_SIZE } from "../../components/nodes/args";
+import { DEFAULT_IMAGE, DEFAULT_SIZE } from "../../components/nodes/args";
 import { CLUSTER } from "../../components/table";
 import type { Config } from "../config";
 
@@ -8,8 +8,11 @@ export interface Wanted {
   /** DigitalOcean's API token. Secret. */
   readonly token?: string;
   readonly endpoint?: string;
+  /** The cluster's name. */
+  readonly name: string;
   readonly region?: string;
   readonly sizes: readonly string[];
+  readonly images: readonly string[];
   /** The number of droplets that are to be made. It is 0 if the cluster exists. */
   readonly droplets: number;
   /** The number of reserved IPs that a new cluster creates. */
@@ -23,11 +26,15 @@ export interface Wanted {
   };
 }
 
-interface Pool {
-  readonly count?: number | string;
+interface Machine {
   readonly size?: string;
+  readonly image?: string | number;
+}
+
+interface Pool extends Machine {
+  readonly count?: number | string;
   readonly reservedIps?: boolean;
-  readonly nodes?: Readonly<Record<string, { readonly size?: string }>>;
+  readonly nodes?: Readonly<Record<string, Machine>>;
 }
 
 /**
@@ -44,10 +51,6 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
   const pools = [own.managers, ...Object.values(workers)].filter(
     (pool): pool is Pool => typeof pool === "object" && pool !== null,
   );
-  const sizes = pools.flatMap(({ size = DEFAULT_SIZE, nodes = {} }) => [
-    size,
-    ...Object.values(nodes).flatMap(node => node.size ?? []),
-  ]);
   const firewall = own.firewall as { readonly sshFrom?: readonly string[] } | undefined;
   // `managers` shows that this is the configuration of the package's own program, where a missing `sshFrom` is an empty one.
   // Another program may have the addresses in its code.
@@ -57,7 +60,9 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
       text(config["digitalocean:token"]?.value) ?? env.DIGITALOCEAN_TOKEN ?? env.DIGITALOCEAN_ACCESS_TOKEN,
     endpoint: text(config["digitalocean:apiEndpoint"]?.value) ?? env.DIGITALOCEAN_API_URL,
     region: text(own.region)?.trim().toLowerCase(),
-    sizes: [...new Set(sizes.length > 0 ? sizes : [DEFAULT_SIZE])],
+    name: text(own.name)?.trim() ?? "swarm",
+    sizes: slugsIn(pools, "size", DEFAULT_SIZE),
+    images: slugsIn(pools, "image", DEFAULT_IMAGE),
     droplets: nodesIn(pools),
     reservedIps:
       nodesIn(pools.filter(pool => pool.reservedIps)) +
@@ -65,6 +70,15 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
     sshFrom: sshFrom === undefined ? undefined : [sshFrom].flat().flatMap(rangesOf),
     ssh: own.ssh ?? {},
   };
+}
+
+/** Returns the sizes or the images of all nodes, as the program reads them. */
+function slugsIn(pools: readonly Pool[], key: keyof Machine, byDefault: string): string[] {
+  const all = pools.flatMap(pool => [
+    pool[key] ?? byDefault,
+    ...Object.values(pool.nodes ?? {}).flatMap(node => node[key] ?? []),
+  ]);
+  return [...new Set((all.length > 0 ? all : [byDefault]).map(slug => String(slug).trim().toLowerCase()))];
 }
 
 function nodesIn(pools: readonly Pool[]): number {

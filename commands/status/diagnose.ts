@@ -3,31 +3,32 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, SwarmView } from "../look/look";
 import { copiesOf, ofBlockVolumes, ofData } from "./data";
-import {
-  backupOf,
-  hostnameOf,
-  ingressOf,
-  isShort,
-  latestTasks,
-  percentUsed,
-  span,
-  stackOf,
-  tasksRunning,
-  tasksToRun,
-} from "./facts";
+import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, span } from "./facts";
 import type { Finding } from "./finding";
+import { ofServices, ofStacks } from "./services";
 
 /** The least part that must be free, or for a certificate, the least part of its lifetime that must be left. */
 const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;
 
-/** Returns all that is wrong. Problems of the swarm as a whole come first. */
-export function diagnose(cluster: Cluster, look: Look, now = new Date()): Finding[] {
+/**
+ * Returns all that is wrong. Problems of the swarm as a whole come first.
+ *
+ * @param ofAccount - What was changed in the console. Its effects on a node or an address are not named again.
+ */
+export function diagnose(
+  cluster: Cluster,
+  look: Look,
+  now = new Date(),
+  ofAccount: readonly Finding[] = [],
+): Finding[] {
+  const explained = new Set(ofAccount.map(({ about }) => about));
   const swarm = "view" in look.swarm ? look.swarm.view : undefined;
   const silent = [...look.hosts].flatMap(([name, host]) =>
     "fault" in host ? [`${name}: ${host.fault}`] : [],
   );
   if (silent[0] !== undefined && silent.length === look.hosts.size)
     return [
+      ...ofAccount,
       {
         about: "swarm",
         what: `this machine gets into no host (${silent[0]})`,
@@ -35,18 +36,21 @@ export function diagnose(cluster: Cluster, look: Look, now = new Date()): Findin
       },
     ];
   return [
-    ...ofSwarm(cluster, look),
+    ...ofAccount,
+    ...ofSwarm(cluster, explained.has(cluster.controlEndpoint) ? { ...look, controlFault: undefined } : look),
     ...(swarm
       ? [...ofBackups(swarm, "backup", now), ...ofBackups(swarm, "snapshots", now), ...ofIngress(swarm)]
       : []),
-    ...cluster.nodes.flatMap(node => {
-      const host = look.hosts.get(node.name) ?? { fault: "nobody asked it" };
-      const findings =
-        "fault" in host
-          ? []
-          : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
-      return [...ofNode(node, swarm, host), ...findings];
-    }),
+    ...cluster.nodes
+      .filter(({ name }) => !explained.has(name))
+      .flatMap(node => {
+        const host = look.hosts.get(node.name) ?? { fault: "nobody asked it" };
+        const findings =
+          "fault" in host
+            ? []
+            : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
+        return [...ofNode(node, swarm, host), ...findings];
+      }),
     ...(swarm
       ? [
           ...mixedUp(cluster, swarm),
@@ -59,7 +63,10 @@ export function diagnose(cluster: Cluster, look: Look, now = new Date()): Findin
   ];
 }
 
-function ofSwarm({ clusterId, controlEndpoint }: Cluster, { swarm, controlFault, hosts }: Look): Finding[] {
+function ofSwarm(
+  { clusterId, controlEndpoint, nodes }: Cluster,
+  { swarm, controlFault, hosts }: Look,
+): Finding[] {
   const about = "swarm";
   if ("fault" in swarm)
     return [
@@ -77,15 +84,19 @@ function ofSwarm({ clusterId, controlEndpoint }: Cluster, { swarm, controlFault,
       {
         about,
         what: `the managers are in swarm ${view.clusterId}, and the program has ${clusterId}`,
-        todo: "Run `pulumi up --refresh`, so that the outputs are those of the present swarm",
+        todo: "If you have raised `swarm.generation`, run `pulumi up` to its end. Otherwise somebody has made a new swarm by hand: to go on with that one, raise `swarm.generation` by one",
       },
     ];
   if (controlFault === undefined) return [];
+  const first = hosts.get(nodes[0]?.name ?? "");
+  const isSound = first !== undefined && "view" in first && first.view.engine?.Swarm?.ControlAvailable;
   return [
     {
       about,
       what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlFault}`,
-      todo: "`pulumi up` needs it. Mend the first manager, or replace it",
+      todo: isSound
+        ? 'The first manager works, so the reserved IP was moved or deleted: see "Changes in the console" in docs/troubleshooting.md'
+        : "`pulumi up` needs it. Do what is said of the first manager here",
     },
   ];
 }
@@ -143,9 +154,11 @@ function ofNode(
     return isDown || !swarm
       ? finding(
           `is down: its host does not answer (${host.fault})`,
-          hasData
-            ? "Switch its droplet on: it has data that no other node has"
-            : `Switch its droplet on, or replace it: \`digitalocean-swarm replace ${name}\``,
+          !swarm
+            ? "Switch its droplet on: no node can be replaced while no manager answers"
+            : hasData
+              ? "Switch its droplet on: it has data that no other node has"
+              : `Switch its droplet on, or replace it: \`digitalocean-swarm replace ${name}\``,
         )
       : finding(
           `does not answer SSH (${host.fault}), and is ready in the swarm`,
@@ -187,7 +200,7 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
   if (isShort(disk, LEAST.disk))
     note(
       `the disk of ${about} is ${percentUsed(disk)} full`,
-      "Make room: `docker system prune` on it removes what no container uses",
+      "Make room: `docker system df` on it shows what takes it, and `docker image prune` removes images without a name",
     );
   if (isShort(memory, LEAST.memory))
     note(
@@ -246,44 +259,7 @@ function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
       return {
         about,
         what: `${about} is in the swarm (${node.Status.State}, ID ${node.ID}), and not in the program`,
-        todo: `If it is nobody's, remove it: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
+        todo: `If nobody needs it or its volumes, remove it: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
       };
     });
-}
-
-function ofServices(swarm: SwarmView): Finding[] {
-  return swarm.services.flatMap(service => {
-    const { Name: name } = service.Spec;
-    const stack = stackOf(service);
-    const [running, wanted] = [tasksRunning(service, swarm), tasksToRun(service, swarm)];
-    if (running >= wanted) return [];
-    const why = latestTasks(service, swarm)
-      .filter(({ Status }) => Status.State !== "running")
-      .flatMap(({ Status }) => Status.Err ?? [])
-      .at(0);
-    return {
-      about: name,
-      what: `the service ${name}${stack ? ` of the stack ${stack}` : ""} runs ${running} of ${wanted} tasks${why ? `: ${why}` : ""}`,
-      todo: `\`docker service ps --no-trunc ${name}\` on a manager says more`,
-    };
-  });
-}
-
-/** Finds the services that a `SwarmStack` has deployed, and that are gone. Its other services have their names in a label. */
-function ofStacks({ services }: SwarmView): Finding[] {
-  const names = services.map(({ Spec }) => Spec.Name);
-  return [...new Set(services.flatMap(one => stackOf(one) ?? []))].flatMap(stack => {
-    const lists = services
-      .filter(one => stackOf(one) === stack)
-      .flatMap(({ Spec }) => Spec.Labels?.["digitalocean-swarm.services"] ?? [])
-      .map(label => label.split(" ").map(key => `${stack}_${key}`));
-    // After a rollback, or without `prune`, they stem from several files.
-    return (lists[0] ?? [])
-      .filter(name => !names.includes(name) && lists.every(list => list.includes(name)))
-      .map(name => ({
-        about: name,
-        what: `the service ${name} of the stack ${stack} is gone`,
-        todo: "Give its `SwarmStack` another value of `redeploy`, and run `pulumi up`",
-      }));
-  });
 }

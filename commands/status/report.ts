@@ -4,6 +4,7 @@ import type { Cluster } from "../cluster";
 import type { Look, SwarmView } from "../look/look";
 import { table } from "../table";
 import { type Copy, dataTable } from "../volumes/list";
+import type { AccountLook } from "./account";
 import { copiesOf, fullnessOf } from "./data";
 import { diagnose } from "./diagnose";
 import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksRunning, tasksToRun } from "./facts";
@@ -54,12 +55,19 @@ export interface StatusReport {
   /** ISO time at which all volumes last got a snapshot. */
   readonly snapshots?: string;
   readonly findings: readonly Finding[];
+  /** Why DigitalOcean was not asked about changes in its console. */
+  readonly unasked?: string;
 }
 
-export function reportOn(cluster: Cluster, look: Look, now = new Date()): StatusReport {
+export function reportOn(
+  cluster: Cluster,
+  look: Look,
+  now = new Date(),
+  account?: AccountLook,
+): StatusReport {
   const swarm = "view" in look.swarm ? look.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => statusOf(node, swarm, look));
-  const findings = diagnose(cluster, look, now);
+  const findings = diagnose(cluster, look, now, account?.findings);
   return {
     healthy: findings.length === 0,
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
@@ -77,6 +85,7 @@ export function reportOn(cluster: Cluster, look: Look, now = new Date()): Status
         }
       : {}),
     findings,
+    ...(account?.unasked ? { unasked: account.unasked } : {}),
   };
 }
 
@@ -155,6 +164,9 @@ export function textOf(report: StatusReport, now = new Date()): string {
           "The nodes run different builds of containerd. Another value of `maintenance` gives all of them the newest.",
           "",
         ]
+      : []),
+    ...(report.unasked
+      ? [`Changes in DigitalOcean's console were not looked for: ${report.unasked}.`, ""]
       : []),
     ...(findings.length === 0
       ? ["Nothing is wrong."]

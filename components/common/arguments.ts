@@ -26,6 +26,12 @@ export function readArguments<Args extends object>(
   return read as Args;
 }
 
+/** Warns of the keys that {@link readArguments} has passed to `ignore`. */
+export function warnOfUnknownKeys(paths: readonly string[], component: pulumi.Resource): void {
+  for (const path of paths)
+    void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, component);
+}
+
 const isMissing = (value: unknown): value is undefined | null => value === undefined || value === null;
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);

@@ -43,3 +43,12 @@ export class InvalidArgsError extends UserError {
 export function raise(subject: string, faults: readonly Fault[]): void {
   if (faults.length > 0) throw new InvalidArgsError(subject, faults);
 }
+
+/** Returns the message of an error of Pulumi's engine, a provider or a program, on one line. */
+export function reasonOf(error: unknown): string {
+  const { stderr = "", message = String(error) } = error as { stderr?: string; message?: string };
+  return (stderr || message)
+    .replace(/^.*(?:returned an error:|\b1 error occurred:\s*\*) /s, "")
+    .replaceAll(/\s+/g, " ")
+    .trim();
+}

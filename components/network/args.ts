@@ -8,6 +8,7 @@ export type ControlEndpoint = (typeof ControlEndpoint)[keyof typeof ControlEndpo
  * The VPC of the cluster. `{}` creates one for this cluster alone, with a range that DigitalOcean chooses. Decide this
  * before the first `up`, as droplets cannot be moved to another VPC. A new VPC is created only if the region already has
  * one: DigitalOcean makes the first VPC of a region its default, and never deletes that one.
+ * @change refused
  */
 export interface VpcOptions {
   /** Id of an existing VPC in the same region, to be used instead of a new one. The program does not change it. */
@@ -30,6 +31,7 @@ export interface VpcOptions {
  *   publish: ["80/tcp", "443"],
  *   inbound: [{ ports: "8080/tcp", loadBalancers: [balancer.id] }, { ports: "icmp", addresses: ["203.0.113.0/24"] }],
  * };
+ * @change applied
  */
 export interface FirewallOptions {
   /**
@@ -62,7 +64,10 @@ export interface FirewallOptions {
   readonly outbound?: FirewallRule[];
 }
 
-/** A firewall rule: ports, and at least one source or destination. */
+/**
+ * A firewall rule: ports, and at least one source or destination.
+ * @change applied
+ */
 export interface FirewallRule {
   /** `port[-port][/tcp|/udp]`, or `icmp`. */
   readonly ports: pulumi.Input<string>;

@@ -1,6 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import type { Findings } from "../account/findings";
 import { raise } from "../common/faults";
 import { isPlain, map } from "../common/reader";
 import { ControlEndpoint } from "./args";
@@ -8,8 +9,7 @@ import { controlAddress } from "./control-address";
 import { type Firewall, inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
 import type { SwarmPorts } from "./ports";
 import type { NetworkSettings } from "./resolve";
-import { type FoundVpc, vpcFor } from "./vpc";
-import { vpcOfDroplets } from "./vpc-of-droplets";
+import { type FoundVpc, keepOwnVpc, vpcFor } from "./vpc";
 
 /** Arguments of {@link Network}. */
 export interface NetworkArgs extends NetworkSettings {
@@ -19,6 +19,7 @@ export interface NetworkArgs extends NetworkSettings {
   readonly ports: SwarmPorts;
   /** Ranges from which overlay networks get their addresses. */
   readonly addressPools: pulumi.Input<readonly string[]>;
+  readonly found: Promise<Findings>;
 }
 
 /**
@@ -28,7 +29,7 @@ export interface NetworkArgs extends NetworkSettings {
 export class Network extends pulumi.ComponentResource {
   /** The cluster's tag. It is deleted only with the whole cluster. */
   public readonly tag: digitalocean.Tag;
-  /** Whether no droplet has the tag yet. */
+  /** Whether the cluster has no droplet yet. */
   public readonly isNew: pulumi.Output<boolean>;
   /** Droplets depend on it, so that none is ever without it. */
   public readonly firewall: digitalocean.Firewall;
@@ -45,10 +46,19 @@ export class Network extends pulumi.ComponentResource {
   public constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:Network", name, {}, opts);
     const child = { parent: this };
-    this.tag = new digitalocean.Tag(name, {}, child);
-    this.isNew = this.tag.name.apply(tag => hasNoDroplet(tag, child));
-    if (args.vpc) this.vpc = vpcFor(args.subject, name, { ...args, ...args.vpc }, child);
-    this.vpcId = this.vpc?.id ?? vpcOfDroplets(name, this.tag.name, this.isNew, child);
+    const { found, vpc } = args;
+    // If the tag was deleted in the console, it comes back with its name: load balancers and databases may name it.
+    const tagName = found.then(({ last }) => last.tag) as Promise<string>;
+    this.tag = new digitalocean.Tag(name, { name: tagName }, { ...child, ignoreChanges: ["name"] });
+    const first = this.tag.name.apply(async tag => (await found).droplets(tag)[0]);
+    this.isNew = first.apply(async droplet => !droplet && (await found).isComplete);
+    if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
+    const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepOwnVpc(all, this));
+    const home = this.vpc?.id ?? first.apply(droplet => droplet?.vpcId);
+    // A droplet treats an Output of `undefined` like a property that is left out, which Pulumi's types do not allow.
+    this.vpcId = pulumi
+      .all([home, pulumi.output(kept).apply(all => all[0]?.id)])
+      .apply(([id]) => id) as pulumi.Output<string>;
     if (args.controlEndpoint === ControlEndpoint.ReservedIp)
       this.reservedIp = controlAddress(`${name}-control`, args, this);
     const { firewall, ports } = args;
@@ -65,7 +75,12 @@ export class Network extends pulumi.ComponentResource {
       },
       child,
     );
-    this.registerOutputs({ vpc: this.vpc, tag: this.tag.name, controlAddress: this.reservedIp?.ipAddress });
+    this.registerOutputs({
+      vpc: this.vpc,
+      tag: this.tag.name,
+      controlAddress: this.reservedIp?.ipAddress,
+      reservedIp: args.reservedIp && this.reservedIp?.ipAddress,
+    });
   }
 
   /** Returns a rule in the provider's form, with keys such as `sourceTags` and `destinationAddresses`. */
@@ -102,18 +117,4 @@ function needTags(subject: string, { inbound, outbound = [] }: Firewall, opts: p
             ]);
         });
     });
-}
-
-/**
- * Returns whether no droplet has the tag. It asks DigitalOcean in each run, as the count in the state is from the day
- * that the tag was created. If DigitalOcean does not find the tag, which may have been created a moment ago, the answer
- * is not known, and this returns `false`.
- *
- * `getReservedIp` would be a shorter way to find out, but it never names a droplet, even if one has the address.
- */
-async function hasNoDroplet(name: string, opts: pulumi.InvokeOptions): Promise<boolean> {
-  return digitalocean.getTag({ name }, opts).then(
-    ({ dropletsCount }) => dropletsCount === 0,
-    () => false,
-  );
 }

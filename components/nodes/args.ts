@@ -27,40 +27,50 @@ export interface NodeOptions {
   /**
    * Droplet size slug. @default "s-1vcpu-2gb"
    * A change takes effect with the next `revision`.
+   * @change for new nodes
    */
   readonly size?: pulumi.Input<string>;
   /**
    * Slug of a Debian or Ubuntu image, or the id of an image or snapshot: `195932981`. @default "ubuntu-24-04-x64"
    * A change takes effect with the next `revision`.
+   * @change for new nodes
    */
   readonly image?: pulumi.Input<string>;
   /**
    * Whether DigitalOcean's agent for metrics is installed, for graphs of memory and disk, and for alerts.
    * A change takes effect with the next `revision`. @default false
+   * @change for new nodes
    */
   readonly monitoring?: pulumi.Input<boolean>;
   /**
    * Whether DigitalOcean makes a backup of the droplet's disk every day and keeps it for a week. Backups cost a part of the
    * droplet's price. A change is applied in place. @default false
+   * @change applied
    */
   readonly backups?: pulumi.Input<boolean>;
   /**
    * Whether the droplet has a public IPv6 address beside its IPv4 one. The outputs show it as `publicIpv6`. The swarm
    * itself uses IPv4 only. On a running droplet IPv6 cannot be turned off again, and turning it on needs work inside the
    * droplet. So a change takes effect with the next `revision`. @default false
+   * @change for new nodes
    */
   readonly ipv6?: pulumi.Input<boolean>;
-  /** Swarm node labels. A change is applied in place. Labels set by hand stay. @default {} */
+  /**
+   * Swarm node labels. A change is applied in place. Labels set by hand stay. @default {}
+   * @change applied
+   */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
    * Whether the swarm gives the node tasks. With `pause` it keeps the tasks that it has and gets no new ones. With
    * `drain` its tasks move to other nodes. A change is applied in place. @default "active"
+   * @change applied
    */
   readonly availability?: pulumi.Input<Availability>;
   /**
    * A word of up to 12 lower case letters, digits and hyphens. Change it to replace the node by one with the present `size`, `image`
    * and other settings. The new node joins before the old one leaves, or after that if the node has volumes. The
    * `revision` of a pool replaces all of its nodes in one update. @default none
+   * @change applied
    */
   readonly revision?: WordOrNumber;
 }
@@ -78,16 +88,23 @@ export interface NodeOptions {
  * };
  */
 export interface PoolOptions extends NodeOptions {
-  /** Number of nodes, from 0 up. */
+  /**
+   * Number of nodes, from 0 up.
+   * @change applied
+   */
   readonly count: number;
   /**
    * Node numbers that are not used, so that you can remove a node from the middle: with `count: 2, skip: [1]` the nodes
    * are 0 and 2. To remove a single node, add its number here and lower `count` by one in the same edit. @default []
+   * @change applied
    */
   readonly skip?: number[];
   /** Settings of single nodes that differ from the pool's, by node number. @default {} */
   readonly nodes?: Record<string, NodeOptions>;
-  /** Version of this pool's engines. It takes the same values as the cluster's, and a change rolls likewise. @default the cluster's */
+  /**
+   * Version of this pool's engines. It takes the same values as the cluster's, and a change rolls likewise. @default the cluster's
+   * @change applied
+   */
   readonly dockerVersion?: pulumi.Input<string>;
   /**
    * Settings of this pool's engines, on top of the cluster's. `labels` and `raw` are merged by key. `logDriver` or `logOptions`
@@ -97,6 +114,7 @@ export interface PoolOptions extends NodeOptions {
   /**
    * Steps for the first boot of this pool's nodes, after the cluster's `cloudInit`. Lists are appended, and other keys replace the
    * cluster's. A change takes effect with the next `revision`. @default none
+   * @change for new nodes
    */
   readonly cloudInit?: pulumi.Input<string>;
 }
@@ -107,27 +125,32 @@ export interface VolumeOptions {
    * Size in GiB, 1 to 16384. A volume can be made larger in place, but never smaller. Its file system gets the new size when
    * the node is replaced, or if you run `resize2fs` on the node. It is required without `snapshot` or `existing`.
    * @default that of `snapshot`
+   * @change applied
    */
   readonly size?: pulumi.Input<number>;
   /**
    * Id of a volume snapshot in this region. Each node's volume begins as a copy of it. It is refused for a volume that
    * exists, whose data would be lost. You may remove it later, if you give `size`. @default none
+   * @change refused
    */
   readonly snapshot?: pulumi.Input<string>;
   /**
    * Id of a volume that your account has in this region, for a pool of one node. It must have a file system, and be attached
    * to no other droplet. It is never formatted or deleted. A change takes effect with the next `revision`. @default none
+   * @change for new nodes
    */
   readonly existing?: pulumi.Input<string>;
   /**
    * Whether the node keeps Docker's volumes on this one, in its folder `docker-volumes`. The named volumes of a compose file
    * then outlive the node, and are in the snapshots. One volume of a pool can have it. A change takes effect with the next
    * `revision`. @default false
+   * @change for new nodes
    */
   readonly docker?: boolean;
   /**
    * The name that the volume has had so far. With it, a renamed volume keeps its data. Its folder in `/mnt` gets the new name
    * with the next `revision`. @default none
+   * @change applied
    */
   readonly formerName?: string;
 }
@@ -144,26 +167,33 @@ export interface WorkerPoolOptions extends PoolOptions {
    * `deleteData` names the volume. On running nodes a new volume takes effect with the next `revision`. But if a pool has a `revision` and
    * no `volumes`, adding them replaces all its nodes at once. To remove a volume, change `revision` in the same edit; `{}`
    * removes all volumes. @default none
+   * @change for new nodes
    */
   readonly volumes?: Record<string, VolumeOptions>;
   /**
    * Whether the nodes have a public address. Without one, they need `ssh.proxy` in their VPC, and a NAT gateway or a proxy to get
    * packages and images. A change takes effect with the next `revision`. @default true
+   * @change for new nodes
    */
   readonly publicAddress?: boolean;
   /**
    * Whether each node has a reserved IP, the output `reservedIp`. It belongs to the node's number: a new droplet gets it when it
    * has joined. A change is applied in place. If you turn it off or scale the node away, the address is lost. @default false
+   * @change applied
    */
   readonly reservedIps?: boolean;
   /**
    * The name that the pool has had so far. With it, a renamed pool keeps its droplets, volumes and addresses, and its nodes get
    * their new names in place. You may remove it after the `pulumi up`. @default none
+   * @change applied
    */
   readonly formerName?: string;
 }
 
-/** The pool of managers. */
+/**
+ * The pool of managers.
+ * @change applied
+ */
 export interface ManagerPoolOptions extends PoolOptions {
   /** Number of managers: 1, 3, 5 or 7. */
   readonly count: number;
@@ -178,6 +208,7 @@ export interface ManagerPoolOptions extends PoolOptions {
  * Settings of the Docker engines, for `/etc/docker/daemon.json`. If the image has that file, only the keys that you set
  * here are replaced. Root on a node can read it. A change rolls through running nodes, but a key that you remove here
  * stays on them.
+ * @change applied
  */
 export interface DaemonOptions {
   /**

@@ -1,6 +1,7 @@
 import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import type { MissingVolume } from "./missing-volumes";
 import type { WantedNode } from "./node";
 import { DROPLET } from "./table";
 
@@ -15,6 +16,7 @@ export function warnOfIgnoredEdits(
   { name, droplet: wanted, volumes }: WantedNode,
   droplet: digitalocean.Droplet,
   disks: readonly digitalocean.Volume[],
+  missing: Promise<readonly MissingVolume[]>,
 ): void {
   const names = volumes && Object.keys(volumes);
   const attached =
@@ -33,9 +35,11 @@ export function warnOfIgnoredEdits(
       },
       { ...of(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
     ])
-    .apply(([is, asked]) => {
+    .apply(async ([is, asked]) => {
       const edits = ignoredEdits(is, asked);
-      if (edits) void pulumi.log.warn(`${name} ${edits}`, droplet);
+      // A volume that is missing has an error of its own, with other advice.
+      if (edits && !(await missing).some(({ node }) => node.name === name))
+        void pulumi.log.warn(`${name} ${edits}`, droplet);
     });
 }
 

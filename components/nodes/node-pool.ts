@@ -2,24 +2,23 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { lastOutputs } from "../common/last-state";
+import { UserError } from "../common/faults";
 import { SLOW_DELETES } from "../common/slow-deletes";
+import type { NodeNote } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
 import { KEPT, warnOfIgnoredEdits } from "./ignored-edits";
-import { DROPLET_TYPE, type SwarmNode, type WantedNode } from "./node";
+import { withoutVolume } from "./missing-volumes";
+import { ofNode, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
-import { type Disk, makeVolumes } from "./volumes";
+import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
 
 /** Properties that a running droplet keeps, as a change would replace or reboot it, or take a volume from it. */
 const IGNORED = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds", "publicNetworking"];
 
 /** Arguments of {@link NodePool}. */
-export interface NodePoolArgs {
-  /** Name of the cluster, with which all hostnames start. */
-  readonly cluster: string;
+export interface NodePoolArgs extends VolumeSite {
   readonly nodes: readonly WantedNode[];
-  readonly region: pulumi.Input<string>;
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
   readonly tags: pulumi.Input<pulumi.Input<string>[]>;
@@ -31,8 +30,6 @@ export interface NodePoolArgs {
   readonly user: pulumi.Input<string>;
   /** The firewall. It is created before the droplets and deleted after them, so that none is ever without it. */
   readonly firewall: pulumi.Resource;
-  /** Fails if an edit would lose a block volume. Until then a pool with volumes creates nothing. */
-  readonly checked: pulumi.Output<unknown>;
   /** Is fulfilled when the swarm knows `deleteData`. Until then no droplet with volumes is replaced, as its node leaves first. */
   readonly permitted: Promise<unknown>;
 }
@@ -55,9 +52,9 @@ export class NodePool extends pulumi.ComponentResource {
   public constructor(name: string, args: NodePoolArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
     const { volumes: wanted, formerPool } = args.nodes[0] ?? {};
-    // Each child has its own alias. It would inherit none if a refused `up` has left this component in the state.
+    // Each child has its own alias. It would inherit none if an interrupted `up` has left this component in the state.
     const formerly = (end: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${end}` }] : []);
-    const child = { parent: this, ...(wanted ? { dependsOn: args.checked.apply(() => []) } : {}) };
+    const child = { parent: this };
     const key = new tls.PrivateKey(
       `${name}-host-key`,
       { algorithm: "ED25519" },
@@ -87,7 +84,7 @@ export class NodePool extends pulumi.ComponentResource {
     const droplets = args.nodes.map(node => {
       const disks = makeVolumes(node, args, child);
       const volumes = disks.map(({ volume }) => volume);
-      const droplet = this.droplet(node, args, disks.length > 0 ? dataWith(disks) : common, volumes);
+      const droplet = this.droplet(node, args, disks.length > 0 ? dataWith(disks) : common, disks);
       const address = node.hasReservedIp
         ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
             parent: this,
@@ -106,7 +103,11 @@ export class NodePool extends pulumi.ComponentResource {
       ...disks.filter(({ isOwn }) => isOwn).map(({ volume }) => volume.volumeUrn),
     ]);
     this.vpcId = droplets[0]?.droplet.vpcUuid;
-    this.registerOutputs({ hostKey: this.hostKey });
+    const notes = droplets.map(({ node, droplet, disks }) => [
+      `${args.cluster}-${node.name}`,
+      wanted && noteOf(node, droplet, disks, args),
+    ]);
+    this.registerOutputs({ hostKey: this.hostKey, notes: wanted && (Object.fromEntries(notes) as object) });
   }
 
   private onDroplet(node: WantedNode, droplet: digitalocean.Droplet, disks: readonly Disk[]): SwarmNode {
@@ -152,9 +153,9 @@ export class NodePool extends pulumi.ComponentResource {
     node: WantedNode,
     args: NodePoolArgs,
     data: pulumi.Output<string>,
-    volumes: readonly digitalocean.Volume[],
+    disks: readonly Disk[],
   ): digitalocean.Droplet {
-    const hasVolumes = volumes.length > 0;
+    const hasVolumes = disks.length > 0;
     const droplet = new digitalocean.Droplet(
       `${args.cluster}-${node.name}`,
       {
@@ -164,7 +165,7 @@ export class NodePool extends pulumi.ComponentResource {
         tags: args.tags,
         sshKeys: args.sshKeys,
         userData: data,
-        ...(hasVolumes ? { volumeIds: volumes.map(({ id }) => id), gracefulShutdown: true } : {}),
+        ...(hasVolumes ? { volumeIds: disks.map(({ id }) => id), gracefulShutdown: true } : {}),
       },
       {
         parent: this,
@@ -177,21 +178,41 @@ export class NodePool extends pulumi.ComponentResource {
         ...(hasVolumes ? { deleteBeforeReplace: true } : {}),
       },
     );
-    warnOfIgnoredEdits(node, droplet, volumes);
+    warnOfIgnoredEdits(
+      node,
+      droplet,
+      disks.map(({ volume }) => volume),
+      args.missing,
+    );
     return droplet;
   }
 }
 
 /** Returns what a droplet with volumes depends on, once its node may be asked to leave. A new node need not wait. */
-async function mayLeave(
-  { name, formerName = name }: WantedNode,
-  args: NodePoolArgs,
-): Promise<pulumi.Resource[]> {
-  const last = await Promise.all(
-    [name, formerName].map(one => lastOutputs(DROPLET_TYPE, `${args.cluster}-${one}`)),
-  );
-  if (last.some(Boolean)) await args.permitted;
+async function mayLeave(node: WantedNode, args: NodePoolArgs): Promise<pulumi.Resource[]> {
+  const { isKnown, droplets } = await args.last;
+  if (!isKnown || ofNode(droplets, args.cluster, node)) await args.permitted;
   return [args.firewall];
+}
+
+/** Returns the note about a node with volumes. The Output fails if its droplet goes on without a volume that it has had. */
+function noteOf(
+  node: WantedNode,
+  droplet: digitalocean.Droplet,
+  disks: readonly Disk[],
+  { missing }: VolumeSite,
+): pulumi.Output<NodeNote> {
+  const volumes = pulumi.all(disks.map(({ resource, volume: { id, name } }) => ({ resource, id, name })));
+  const dropletId = droplet.id.apply(async id => {
+    const lacking = (await missing).filter(one => one.dropletId === id);
+    if (lacking.length > 0) throw new UserError(lacking.map(withoutVolume).join("\n"));
+    return id;
+  });
+  return pulumi.all([dropletId, droplet.volumeIds, volumes]).apply(([id, attached, all]) => ({
+    dropletId: id,
+    revision: node.revision,
+    volumes: all.filter(one => attached.includes(one.id)),
+  }));
 }
 
 /** Returns the folders of the volumes that a droplet has. A renamed volume keeps its folder until the droplet is replaced. */

@@ -3,8 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Availability, NodeOptions, VolumeOptions } from "./args";
 import type { DROPLET } from "./table";
 
-/** Pulumi's type of a droplet. */
-export const DROPLET_TYPE = "digitalocean:index/droplet:Droplet";
+/** The environment variable in which the command `replace` tells the program the ids of the droplets that it replaces. */
+export const REPLACED_DROPLETS = "DIGITALOCEAN_SWARM_REPLACES";
 
 /** Role of a node in the swarm. */
 export type Role = "manager" | "worker";
@@ -105,4 +105,13 @@ export interface WantedNode extends NodeSpec {
   readonly hasReservedIp?: boolean;
   /** Another value replaces the droplet. Empty for none. */
   readonly revision: string;
+}
+
+/** Returns what the last state has under Pulumi's name for a node's droplet, or under its former name. */
+export function ofNode<Fact>(
+  facts: ReadonlyMap<string, Fact>,
+  cluster: string,
+  { name, formerName = name }: Pick<NodeSpec, "name" | "formerName">,
+): Fact | undefined {
+  return facts.get(`${cluster}-${name}`) ?? facts.get(`${cluster}-${formerName}`);
 }

@@ -7,7 +7,7 @@ import type { SwarmNode } from "./node";
 export interface ReservedAddress {
   readonly ip: pulumi.Output<string>;
   /** Moves the address to the node's present droplet, once these resources are done. */
-  assign(after: readonly pulumi.Resource[]): void;
+  assign(after: readonly pulumi.Resource[]): digitalocean.ReservedIpAssignment;
 }
 
 /**
@@ -29,7 +29,7 @@ export function reserveAddress(
   return {
     ip: ipAddress,
     assign(after) {
-      new digitalocean.ReservedIpAssignment(
+      return new digitalocean.ReservedIpAssignment(
         name,
         { ipAddress, dropletId: droplet.id.apply(Number) },
         // An assignment ends with the next one or with its address. Deleting it fails if the droplet is gone.

@@ -2,14 +2,13 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/faults";
-import { lastOutputs } from "../common/last-state";
 import { integer, type Reader, type Report } from "../common/reader";
 import { SLOW_DELETES } from "../common/slow-deletes";
+import type { LastCluster } from "../last-state/cluster";
 import type { VolumeOptions } from "./args";
+import { deletedVolume, type MissingVolume } from "./missing-volumes";
 import type { Volumes, WantedNode } from "./node";
 
-/** Pulumi's type of a block volume. */
-export const VOLUME_TYPE = "digitalocean:index/volume:Volume";
 /** The form of a volume's name. It becomes a folder's name, and the label of an ext4 file system, which has at most 16 bytes. */
 const VOLUME = /^[a-z]([a-z0-9-]{0,14}[a-z0-9])?$/;
 /** Largest size in GiB: https://docs.digitalocean.com/products/volumes/details/limits/ */
@@ -122,17 +121,23 @@ export function hasLastingVolumes({ volumes = {} }: WantedNode): boolean {
   return Object.values(volumes).some(({ docker }) => docker);
 }
 
-/** The cluster and the region of a node's volumes. */
+/** The cluster and the region of a node's volumes, and what has become of its earlier ones. */
 export interface VolumeSite {
   readonly cluster: string;
   readonly region: pulumi.Input<string>;
+  readonly last: Promise<LastCluster>;
+  readonly missing: Promise<readonly MissingVolume[]>;
 }
 
 /** A volume of a node. */
 export interface Disk {
   /** The name of its folder in `/mnt`. */
   readonly name: string;
+  /** Pulumi's name for it. */
+  readonly resource: string;
   readonly volume: digitalocean.Volume;
+  /** Its id. The Output fails if a new droplet could not get the volume. */
+  readonly id: pulumi.Output<string>;
   /** Whether the cluster has created it, and deletes it. */
   readonly isOwn: boolean;
 }
@@ -158,48 +163,59 @@ export function volumeNames(cluster: string, node: VolumesOfNode, name: string):
 }
 
 /** Creates the volumes of one node. They belong to its number in the pool, so that a new droplet for the node gets them. */
-export function makeVolumes(
-  node: WantedNode,
-  { cluster, region }: VolumeSite,
-  opts: pulumi.CustomResourceOptions,
-): Disk[] {
-  return Object.entries(node.volumes ?? {}).map(([name, { size, snapshot, existing }]) => {
-    const names = volumeNames(cluster, node, name);
-    const [resource, ...former] = names;
-    const path = `workers.${node.pool}.volumes.${name}`;
-    if (existing !== undefined) {
-      const id = pulumi.all([existing, lastVolume([resource])]).apply(([wanted, last]) => {
-        if (last && isOwn(last) && last.id !== wanted) refuseLoss(`${path}.existing`);
-        return wanted;
-      });
-      return { name, isOwn: false, volume: digitalocean.Volume.get(resource, id, {}, opts) };
-    }
-    const content =
-      snapshot === undefined
-        ? { size: size ?? 0, initialFilesystemType: "ext4", initialFilesystemLabel: name }
-        : {
-            snapshotId: snapshot,
-            size: pulumi.all([snapshot, lastVolume(names)]).apply(([id, last]) => {
-              if (last && last.snapshotId !== id) refuseLoss(`${path}.snapshot`);
-              // The snapshot is read only once, as it may be deleted later.
-              return pulumi.output(
-                size ?? last?.size ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize,
-              );
-            }),
-          };
-    const volume = new digitalocean.Volume(
-      resource,
-      { region, ...content },
-      {
-        ...opts,
-        ignoreChanges: REPLACING,
-        customTimeouts: SLOW_DELETES,
-        aliases: former.map(one => ({ name: one })),
-      },
-    );
-    if (snapshot !== undefined && size !== undefined) warnIfSmaller(path, volume, size);
-    return { name, isOwn: true, volume };
+export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.CustomResourceOptions): Disk[] {
+  return Object.entries(node.volumes ?? {}).map(([name, { existing }]) => {
+    const [resource] = volumeNames(site.cluster, node, name);
+    const volume =
+      existing === undefined
+        ? createVolume(node, name, site, opts)
+        : digitalocean.Volume.get(resource, existing, {}, opts);
+    const id = pulumi.all([volume.id, volume.region, site.region]).apply(async ([id, region, wanted]) => {
+      if (existing !== undefined && region && region !== wanted)
+        throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${wanted}`);
+      // Without a refresh, the state still has the volume that was deleted.
+      const gone = (await site.missing).find(one => one.isDeleted && one.id === id);
+      if (gone) throw new UserError(deletedVolume(gone));
+      return id;
+    });
+    return { name, resource, volume, id, isOwn: existing === undefined };
   });
+}
+
+const pathOf = ({ pool }: WantedNode, name: string): string => `workers.${pool}.volumes.${name}`;
+
+function createVolume(
+  node: WantedNode,
+  name: string,
+  { cluster, region, last, missing }: VolumeSite,
+  opts: pulumi.CustomResourceOptions,
+): digitalocean.Volume {
+  const { size, snapshot } = node.volumes?.[name] ?? {};
+  const names = volumeNames(cluster, node, name);
+  const [resource, ...former] = names;
+  const sizeFrom = async (id: string): Promise<pulumi.Input<number>> => {
+    const { volumes } = await last;
+    const had = names.map(one => volumes.get(one)).find(Boolean);
+    // The snapshot is read only once, as it may be deleted later.
+    const kept = (await missing).some(one => one.isDeleted && one.id === had?.id) ? undefined : had?.size;
+    return size ?? kept ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
+  };
+  const content =
+    snapshot === undefined
+      ? { size: size ?? 0, initialFilesystemType: "ext4", initialFilesystemLabel: name }
+      : { snapshotId: snapshot, size: pulumi.output(snapshot).apply(id => pulumi.output(sizeFrom(id))) };
+  const volume = new digitalocean.Volume(
+    resource,
+    { region, ...content },
+    {
+      ...opts,
+      ignoreChanges: REPLACING,
+      customTimeouts: SLOW_DELETES,
+      aliases: former.map(one => ({ name: one })),
+    },
+  );
+  if (snapshot !== undefined && size !== undefined) warnIfSmaller(pathOf(node, name), volume, size);
+  return volume;
 }
 
 /** DigitalOcean gives a volume the size of its snapshot, whatever is asked for. The next `up` finds the difference. */
@@ -211,29 +227,4 @@ function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.I
         volume,
       );
   });
-}
-
-/** A volume in the last state. */
-export interface LastVolume {
-  readonly id?: string;
-  readonly name?: string;
-  readonly size?: number;
-  readonly snapshotId?: string;
-  readonly initialFilesystemType?: string;
-}
-
-/** Returns whether the cluster has created a volume, and would delete it. */
-export function isOwn({ initialFilesystemType, snapshotId }: LastVolume): boolean {
-  return [initialFilesystemType, snapshotId].some(Boolean);
-}
-
-/** Returns the volume that had the first of these names. */
-async function lastVolume(names: readonly string[]): Promise<LastVolume | undefined> {
-  return (await Promise.all(names.map(name => lastOutputs(VOLUME_TYPE, name)))).find(Boolean);
-}
-
-function refuseLoss(path: string): never {
-  throw new UserError(
-    `${path} would replace a volume that exists, and its data would be lost. Add a volume with another name for it: see docs/backups.md`,
-  );
 }

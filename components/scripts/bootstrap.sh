@@ -76,7 +76,7 @@ refuse_beside_others() {
     [[ -n $address ]] || continue
     answers "$address" || continue
     [[ $name != - ]] ||
-      fail "a new swarm is not initialised while the control endpoint leads to one that lives, at $address. To go on with that one, take swarm.generation back; if nothing in it is wanted any more, delete the droplets of its managers. Then run the update again"
+      fail "a new swarm is not initialised while the control endpoint leads to one that lives, at $address. To go on with that one, take swarm.generation back; if nothing in it is wanted any more, copy the data off its managers' disks, and delete their droplets. Then run the update again"
     fail "a new swarm is not initialised while $name still serves one at $address. To go on with what $name has, let it be the first manager (managers.skip names the numbers before its own); if nothing on it is wanted any more, replace it. Then run the update again"
   done 3<<<"$OTHERS"
   await_others
@@ -103,7 +103,7 @@ go_on_alone() {
   ((GENERATION > 0)) ||
     fail "the swarm has no leader; see 'journalctl -u docker' on the host. If the other managers are gone for good, raise swarm.generation by one"
   ! is_encrypted ||
-    fail "the swarm has no leader, and Docker cannot make this host its only manager, as swarm.autolock is on. Bring back more than half of the managers; if they are gone for good, so are the services: delete the droplets of all managers, then run the update again with --refresh"
+    fail "the swarm has no leader, and Docker cannot make this host its only manager, as swarm.autolock is on. Bring back more than half of the managers; if they are gone for good, so are the services: copy the data off the managers' disks, delete the droplets of all managers, then run the update again with --refresh"
   if [[ $SWARM_STATE == error || $SWARM_STATE == inactive ]]; then
     refuse_beside_others
     forget_membership
@@ -143,7 +143,7 @@ is_led() {
   curl --silent --fail --output /dev/null --max-time 10 --unix-socket "$DOCKER_SOCKET" http://docker/swarm && return
   look_at_swarm
   [[ $SWARM_STATE != active || $SWARM_MANAGER == true ]] ||
-    fail "this host is in a swarm, but not as a manager: a swarm is not initialised over it. Take it out with 'docker swarm leave --force', or replace it"
+    fail "this host is in a swarm, but not as a manager: a swarm is not initialised over it. If that swarm does not need it, take it out with 'docker swarm leave --force', or replace it"
   return 1
 }
 

@@ -52,7 +52,7 @@ main() {
   done
   # Only managers know which swarm they are in. reconcile-pool.py checks the workers.
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
-    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. Take it out with 'docker swarm leave --force', then run the update again"
+    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, take it out with 'docker swarm leave --force', then run the update again"
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   report_data "${PATHS-}"
   printf '%s\n' "$SWARM_NODE"

@@ -1,5 +1,6 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
+import { isPlugin, known, ofThisRun } from "../common/run";
 import type { SwarmPorts } from "../network/ports";
 
 /** Address and login of a cluster's control endpoint: the `cluster` of a `SwarmStack`, or the `connection` of a Command. */
@@ -42,5 +43,26 @@ export interface OwnCluster {
   readonly generation: number;
 }
 
-/** The clusters of this program by their `access`. A stack waits for its cluster, and needs no removal if that is deleted. */
-export const CLUSTERS_BY_ACCESS = new WeakMap<object, OwnCluster>();
+/** The clusters of this program, by their `access` and by their managers' host key. */
+const clusters = ofThisRun(() => new Map<unknown, OwnCluster>());
+
+/** Notes a cluster for the stacks of this program. A stack waits for its cluster, and needs no removal if that is deleted. */
+export function noteCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
+  const all = clusters().set(access, cluster);
+  hostKey.apply(key => void all.set(key, cluster));
+}
+
+/**
+ * Calls `make` with the cluster of this program that a login leads to, if there is one. YAML and Python pass on only the value of
+ * `access`, so the host key has to tell, once it is known.
+ */
+export function withOwnCluster<Made>(
+  access: pulumi.Input<{ readonly hostKey?: pulumi.Input<string> }>,
+  make: (cluster?: OwnCluster) => pulumi.Output<Made>,
+): pulumi.Output<Made> {
+  const all = clusters();
+  if (!isPlugin() || all.size === 0) return make(all.get(access));
+  return pulumi.output(
+    known(access).then(login => make(all.get(login?.hostKey?.trim()))),
+  ) as pulumi.Output<Made>;
+}

@@ -2,6 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
+import { needed } from "../account/account";
 import { raise } from "../common/faults";
 import type { SshOptions } from "./args";
 import { isFingerprint, keyFaults, type KnownKeys, unknownToAccount } from "./keys";
@@ -55,7 +56,7 @@ async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions)
   const filter = isFingerprint(wanted)
     ? { key: "fingerprint", values: [wanted.toLowerCase()] }
     : { key: "id", values: [wanted] };
-  const { sshKeys } = await digitalocean.getSshKeys({ filters: [filter] }, opts);
+  const { sshKeys } = await needed(digitalocean.getSshKeys({ filters: [filter] }, opts));
   const [found] = sshKeys;
   raise(`SwarmCluster "${name}"`, unknownToAccount(keys, found?.publicKey));
   return found?.fingerprint ?? "";

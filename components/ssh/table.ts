@@ -10,6 +10,7 @@ export const PROXY = {
 export const SSH = keys({
   ...all(text, "publicKey", "privateKey", "existingKey", "user"),
   additionalKeys: list(text),
-  port: now(number),
+  ...all(now(number), "port", "formerPort"),
+  formerUser: now(text),
   proxy: keys(PROXY),
 } satisfies Keys<SshOptions>);

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import type { StackHistory } from "../last-state/stacks";
 import type { OwnCluster } from "../ssh/access";
-import { type Connection, patienceFor } from "../swarm/connections";
+import { type Connection, patienceFor } from "../swarm/commands/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
-import type { StackHistory } from "./former-stacks";
 
 /** How long to try to reach the manager. It has booted long before. */
 const SSH_SECONDS = 60;

@@ -5,9 +5,8 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { OwnCluster } from "../ssh/access";
-import { lastCommands } from "../swarm/last-commands";
-import { ARCHIVE, scriptArchive } from "../swarm/script-archive";
-import { relayWarnings } from "../swarm/warnings";
+import { relayWarnings } from "../swarm/commands/answer";
+import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
 import type { Compose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -52,7 +51,7 @@ export function deploy(
       };
     }),
   );
-  const attempt = attemptOf(stem, versions.all);
+  const attempt = pulumi.interpolate`${versions.all} #${context.history.then(last => last.attempt)}`;
   const copied = copyScripts(context, attempt);
   const deployed = new remote.Command(
     `${stem}-stack-deploy`,
@@ -79,7 +78,10 @@ export function deploy(
       replaceOnChanges: onMove(context.cluster),
     },
   );
-  relayWarnings(deployed, lastCommands(`${stem}-stack`)("deploy"));
+  relayWarnings(
+    deployed,
+    context.history.then(last => last.deployedFor),
+  );
   return deployed;
 }
 
@@ -107,18 +109,6 @@ const onMove = (cluster?: OwnCluster): string[] => (cluster ? [] : ["connection"
 
 /** Each stack has its own folder of scripts, as one may be copied while another one runs. */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
-
-/** Names an attempt to deploy a version. The name changes if the last attempt has copied the scripts, and then failed. */
-function attemptOf(stack: string, version: pulumi.Output<string>): pulumi.Output<string> {
-  const lastOf = lastCommands(`${stack}-stack`);
-  const tries = pulumi
-    .all([lastOf("scripts", "remote:CopyToRemote"), lastOf("deploy")])
-    .apply(([copied, deployed]) => {
-      const [last = "#0"] = copied?.triggers ?? [];
-      return Number(last.split("#")[1]) + (deployed?.triggers?.includes(last) ? 0 : 1);
-    });
-  return pulumi.interpolate`${version} #${pulumi.unsecret(tries)}`;
-}
 
 /** Copies the scripts before each attempt: the address may lead to another manager by now. */
 function copyScripts(

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
+import { withoutState } from "../last-state/read";
 import type { SwarmStackArgs } from "./args";
 import { type Compose, readCompose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
@@ -18,7 +19,7 @@ export interface Plan {
 }
 
 /** Returns the plan. Its Outputs fail with an InvalidArgsError that lists every fault of the files. */
-export function planOf(subject: string, { name, args, cluster }: StackContext): Plan {
+export function planOf(subject: string, { name, args, cluster, history }: StackContext): Plan {
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
@@ -27,9 +28,13 @@ export function planOf(subject: string, { name, args, cluster }: StackContext): 
     variables: pulumi.unsecret(pulumi.output(args.variables ?? {})).apply(all => mapValues(all, String)),
     secret: secretNames(args.variables),
   });
-  const both = sources.apply(({ secret, ...asked }) => {
+  const both = sources.apply(async ({ secret, ...asked }) => {
     const real = readCompose(asked);
     raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {})]);
+    if (!(await history).isKnown && Object.keys(real.file.volumes).length > 0)
+      throw withoutState(
+        `whether the stack ${name} is another one under a new name, and would start on empty volumes`,
+      );
     const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const shown = readCompose({ ...asked, variables, hides: true });
     // With `POSTGRES_USER=postgres`, messages are still to name the image `postgres`.

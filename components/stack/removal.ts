@@ -5,8 +5,8 @@ import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/faults";
-import { quote } from "../swarm/script";
-import { SCRIPTS } from "../swarm/script-archive";
+import { quote } from "../swarm/commands/script";
+import { SCRIPTS } from "../swarm/commands/script-copy";
 import type { StackContext } from "./context";
 
 /** A program for Node.js that fails with ADVICE if nobody answers at HOST and PORT. */

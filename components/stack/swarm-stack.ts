@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { readArguments } from "../common/arguments";
+import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { integer, Reader } from "../common/reader";
-import { CLUSTERS_BY_ACCESS } from "../ssh/access";
+import { historyOf } from "../last-state/stacks";
+import { withOwnCluster } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
-import { answerOf } from "../swarm/answer";
+import { answerOf } from "../swarm/commands/answer";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
-import { historyOf } from "./former-stacks";
 import type * as Plans from "./plan";
 import { removal } from "./removal";
 
@@ -49,28 +49,27 @@ export class SwarmStack extends pulumi.ComponentResource {
     reader.faults.push(...deadAgent());
     reader.raise();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
-    for (const path of ignored)
-      void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, this);
+    warnOfUnknownKeys(ignored, this);
 
-    const context: StackContext = {
+    const common: StackContext = {
       stem: name,
       name: inSwarm,
-      history: historyOf(inSwarm),
+      history: historyOf(name, inSwarm),
       args: read,
       parent: this,
       // With `this.urn` itself, each child would wait for all others.
       owner: pulumi.output(new Promise<string>(resolve => this.urn.apply(resolve))),
-      cluster: CLUSTERS_BY_ACCESS.get(args.cluster),
       connection: connectionTo(read.cluster),
       seconds: read.timeoutSeconds ?? 600,
     };
     // A program without a stack does not load the reader of compose files, which takes a tenth of a second.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
-    const deployed = deploy(context, planOf(reader.subject, context), removal(context));
-    this.services = pulumi
-      .unsecret(answerOf(deployed, "list of services"))
-      .apply(answer => JSON.parse(answer) as ServiceOutput[]);
+    const answer = withOwnCluster(args.cluster, cluster => {
+      const context = { ...common, cluster };
+      return answerOf(deploy(context, planOf(reader.subject, context), removal(context)), "list of services");
+    });
+    this.services = pulumi.unsecret(answer).apply(text => JSON.parse(text) as ServiceOutput[]);
     this.registerOutputs({ services: this.services });
   }
 }

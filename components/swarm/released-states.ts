@@ -7,9 +7,9 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Connection } from "./connections";
-import type { FindLast, LastCommand } from "./last-commands";
-import type { Inputs } from "./script";
+import type { LastSwarm } from "../last-state/swarm";
+import type { SwarmContext } from "./commands/context";
+import type { Inputs } from "./commands/script";
 
 /**
  * Returns the last triggers of all join Commands. A change of `generation` or `reconcile` joins each host again. Joins of
@@ -26,29 +26,15 @@ export function joinsAgainFor(
 }
 
 /**
- * Returns whether a join has already run with the triggers that it has now. Joins of 6a7ebbe have no trigger for
- * `generation` and `reconcile`.
- *
- * @param triggers - The host's identity, and the present `generation` and `reconcile`.
- */
-export function hasRunFor(join: LastCommand, triggers: readonly string[]): boolean {
-  const [host, asked = "0 "] = join.triggers ?? [];
-  return host === triggers[0] && asked === triggers[1];
-}
-
-/**
  * Returns whether running nodes already have the `daemon` settings that the program asks for. Nodes of 05cfbd2 got them
  * at their first boot, so that the first `up` with this program changes nothing on them.
  *
- * @param last - Commands in the last state: the first manager's join, its copy of the scripts, which 05cfbd2 did not
- *   make, and the note of the last software change.
+ * @param first - The name of the first manager. 05cfbd2 made no copy of the scripts there.
  * @param others - The other software settings that the program asks for now.
  */
-export function cameWithDaemon(
-  last: { readonly joined?: LastCommand; readonly copied?: LastCommand; readonly noted?: LastCommand },
-  others: string,
-): boolean {
-  return last.joined !== undefined && !last.copied && (last.noted?.triggers?.[0] ?? "any ") === others;
+export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
+  const { join, copiedTo } = last.node(first);
+  return join !== undefined && copiedTo === undefined && (last.noted("rollout")?.[0] ?? "any ") === others;
 }
 
 /**
@@ -60,8 +46,8 @@ export function cameWithDaemon(
  *   them. The first `up` that succeeds deletes the note.
  */
 export function sentBefore(
-  { stdin: sent = "" }: LastCommand,
-  noted: { readonly triggers?: readonly unknown[] } | undefined,
+  sent: string | undefined,
+  noted: readonly unknown[] | undefined,
   values: Inputs["reconcile-pool"],
 ): string | undefined {
   const words = Object.entries<unknown>({ ...values }).map(([key, value]) => {
@@ -69,9 +55,9 @@ export function sentBefore(
     return `${key.toLowerCase()}=${JSON.stringify(word)}`;
   });
   const nodes = values.ROSTER.map(({ name, labels, availability }) => [name, labels, availability]);
-  const call = sent.slice(sent.lastIndexOf("\nrun(main"));
+  const call = sent?.slice(sent.lastIndexOf("\nrun(main")) ?? "";
   const isSame =
-    (!noted?.triggers || isDeepStrictEqual(noted.triggers.slice(2), nodes)) &&
+    (!noted || isDeepStrictEqual(noted.slice(2), nodes)) &&
     words.every(word => call.includes(`, ${word}, `) || call.includes(`, ${word})\n`));
   return isSame ? sent : undefined;
 }
@@ -80,14 +66,9 @@ export function sentBefore(
  * Keeps the Commands with which 6a7ebbe rotated the tokens and the root CA. They refuse to be deleted, as a rotation
  * cannot be undone. They no longer do anything.
  */
-export function retireRotations(
-  { stem, toControl, lastOf }: { stem: string; toControl: pulumi.Input<Connection>; lastOf: FindLast },
-  parent: pulumi.Resource,
-): void {
-  for (const name of ["ca-rotation", "worker-token-rotated", "manager-token-rotated"])
-    pulumi.output(lastOf(name)).apply(last => {
-      // Commands of later versions have an `update`, and can be deleted.
-      if (last && last.update === undefined)
-        new remote.Command(`${stem}-${name}`, { connection: toControl }, { parent, protect: false });
-    });
+export function retireRotations({ stem, toControl, last, parent }: SwarmContext): void {
+  pulumi.output(last.then(({ formerRotations }) => formerRotations)).apply(names => {
+    for (const name of names)
+      new remote.Command(`${stem}-${name}`, { connection: toControl }, { parent, protect: false });
+  });
 }

@@ -238,12 +238,12 @@ export class CliDriver implements Driver {
   }
 }
 
-/** Returns the runtime of Pulumi.yaml. With SWARM_QUICK_START, quick-start.js loads this project's own program. */
+/** Returns the runtime of Pulumi.yaml. With SWARM_QUICK_START, quick-start.js loads the programs of this repository. */
 async function runtime(project: Project): Promise<ProjectRuntimeInfo> {
   const { runtime: described } = parse(await readFile(path.join(ROOT, "Pulumi.yaml"), "utf8")) as {
     runtime: ProjectRuntimeInfo;
   };
-  if (project !== CLUSTER || !process.env.SWARM_QUICK_START) return described;
+  if (!project.main.startsWith(ROOT) || !process.env.SWARM_QUICK_START) return described;
   const nodeargs = String(described.options?.nodeargs).replace(
     /ts-node\S+/,
     JSON.stringify(path.join(__dirname, "quick-start.js")),

@@ -1,7 +1,7 @@
 /**
  * Takes the place of ts-node in the rehearsal, and in a run of all scenarios, which starts the program a thousand times. It has the
  * same transpiler, keeps its results, and leaves out what Pulumi's SDK loads for source maps and to serialise functions. With the
- * CLI, `npm test`, the pages, the examples and all other programs run without it.
+ * CLI, `npm test`, the pages and the examples run without it.
  */
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");

@@ -1,5 +1,5 @@
 import type { ApiClient } from "../client";
-import { type Props, text, texts } from "./entry";
+import { type Props, text } from "./entry";
 
 /** Answers a call of a provider's function. */
 export type Function = (inputs: Props) => Promise<Props>;
@@ -12,11 +12,8 @@ interface Vpc {
   readonly default: boolean;
 }
 interface Droplet {
-  readonly tags: readonly string[];
   readonly vpc_uuid: string;
-}
-interface Tag {
-  readonly resources: { readonly droplets: { readonly count: number } };
+  readonly volume_ids: readonly string[];
 }
 
 /** Returns the functions of `@pulumi/digitalocean` that the program calls, by token. */
@@ -31,18 +28,29 @@ export function functions(api: ApiClient): Record<string, Function> {
       const { ip_range: ipRange, ...vpc } = found;
       return { ...vpc, ipRange };
     },
-    "digitalocean:index/getTag:getTag": async ({ name }) => {
-      const { tag } = await api.call<{ tag: Tag }>("GET", `tags/${text(name) ?? ""}`);
-      return { dropletsCount: tag.resources.droplets.count };
+    "digitalocean:index/getDroplets:getDroplets": async () => ({
+      droplets: (await api.list<Droplet>("droplets", "droplets")).map(one => ({
+        ...one,
+        vpcUuid: one.vpc_uuid,
+        volumeIds: one.volume_ids,
+      })),
+    }),
+    "digitalocean:index/getTag:getTag": ({ name }) => api.call<Props>("GET", `tags/${text(name) ?? ""}`),
+    "digitalocean:index/getSizes:getSizes": async () => ({ sizes: await api.list("sizes", "sizes") }),
+    "digitalocean:index/getImage:getImage": async ({ id, slug }) => {
+      const found = await api.find<{ image: Props }>(`images/${text(slug) ?? String(id)}`);
+      if (!found) throw new Error("image not found");
+      return { ...found.image, minDiskSize: found.image.min_disk_size };
     },
-    "digitalocean:index/getDroplets:getDroplets": async ({ filters }) => {
-      const [tags] = (filters ?? []) as { readonly values: unknown }[];
-      const droplets = await api.list<Droplet>("droplets", "droplets");
-      return {
-        droplets: droplets
-          .filter(droplet => !tags || texts(tags.values).some(tag => droplet.tags.includes(tag)))
-          .map(({ vpc_uuid: vpcUuid, ...droplet }) => ({ ...droplet, vpcUuid })),
-      };
+    "digitalocean:index/getAccount:getAccount": async () => {
+      const { account } = await api.call<{ account: Props }>("GET", "account");
+      return { status: account.status, dropletLimit: account.droplet_limit };
+    },
+    "digitalocean:index/getReservedIp:getReservedIp": async ({ ipAddress }) => {
+      const found = await api.find<{ reserved_ip: { region: Props } }>(
+        `reserved_ips/${text(ipAddress) ?? ""}`,
+      );
+      return { region: found?.reserved_ip.region.slug };
     },
   };
 }

@@ -61,14 +61,8 @@ export class Stack {
     const api = new ApiClient(options.endpoint, options.token);
     this.functions = {
       ...functions(api),
-      // These functions belong to the engine itself.
-      "pulumi:pulumi:readStackOutputs": () => Promise.resolve({ outputs: journal.outputs.values }),
-      "pulumi:pulumi:readStackResourceOutputs": () =>
-        Promise.resolve({
-          outputs: Object.fromEntries(
-            journal.all().map(({ urn, id, outputs }) => [urn, { outputs: { ...outputs, id } }]),
-          ),
-        }),
+      // This function belongs to the engine itself.
+      "pulumi:pulumi:readStackResourceOutputs": () => Promise.resolve({ outputs: lastState(journal) }),
     };
     this.handlers = {
       ...digitalOcean(api),
@@ -262,4 +256,15 @@ export class Stack {
     if (!handler) throw new Unsupported(`does not know resources of type ${type}`);
     return handler;
   }
+}
+
+/** Returns the outputs of the stack and its resources by URN. As with Pulumi's providers, they include the inputs. */
+function lastState(journal: Journal): Props {
+  const resources = journal.all().filter(({ replaced }) => !replaced);
+  return {
+    "urn:pulumi:lab::lab::pulumi:pulumi:Stack::lab": { outputs: journal.outputs.values },
+    ...Object.fromEntries(
+      resources.map(({ urn, id, inputs, outputs }) => [urn, { outputs: { ...inputs, ...outputs, id } }]),
+    ),
+  };
 }

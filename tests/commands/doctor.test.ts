@@ -7,7 +7,9 @@ import { type Wanted, wantedOf } from "../../commands/doctor/wanted";
 import { Lab } from "../../lab/tests/api/helpers";
 
 const WANTED: Wanted = {
+  name: "swarm",
   region: "fra1",
+  images: ["debian-13-x64"],
   sizes: ["s-1vcpu-2gb"],
   droplets: 5,
   reservedIps: 1,
@@ -56,7 +58,9 @@ test("an unknown region, an unavailable size and a limit that is too low are rep
   const lab = await startLab();
   expect(await account(lab, { region: "fra9" })).toEqual([expect.stringMatching(/no region "fra9"/)]);
   expect(await account(lab, { region: "nyc2", sizes: ["c-2"] })).toEqual([
-    expect.stringMatching(/^nyc2 has no droplets of the size c-2: .* one of these regions: .*fra1/),
+    expect.stringMatching(
+      /^nyc2 has no droplets of the size c-2: Choose another size. This one is in .*fra1/,
+    ),
   ]);
   expect(await account(lab, { droplets: 6 })).toEqual([
     expect.stringMatching(/^0 of 5 droplets are in use, and the cluster needs 6: Ask/),
@@ -76,7 +80,9 @@ test("the configuration is read in the form of this package's program, and in th
     reservedIps: 1,
     token: "the-token",
     endpoint: undefined,
+    name: "swarm",
     region: "nyc3",
+    images: ["ubuntu-24-04-x64"],
     sizes: ["s-2vcpu-4gb", "s-1vcpu-2gb", "c-2"],
     droplets: 5,
     sshFrom: ["192.0.2.0/24"],

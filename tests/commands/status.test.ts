@@ -131,7 +131,7 @@ test.each([
     /^two turns of the backups' schedule went by without a backup: the last one is 3 hours old$/,
     /journalctl -u digitalocean-swarm-backup/,
   ],
-  ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /refresh/],
+  ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /raise `swarm.generation`/],
 ])("%s is the only finding, and comes with advice", (_, look, about, what, todo) => {
   expect(diagnose(CLUSTER, look, NOW)).toEqual([
     { about, what: expect.stringMatching(what) as string, todo: expect.stringMatching(todo) as string },
@@ -264,4 +264,19 @@ test.each([
     return { ...rest, Spec: { ...Spec, Labels } };
   });
   expect(diagnose(CLUSTER, found({ services }), NOW).map(({ what }) => what)).toEqual(wrong);
+});
+
+test("a sound first manager is not blamed if the control address does not lead to it", () => {
+  const engine = { ServerVersion: "28.5.2", Swarm: { LocalNodeState: "active", ControlAvailable: true } };
+  const look = { ...found({}, { "manager-0": { ...HOST, engine } }), controlFault: "timed out" };
+  expect(diagnose(CLUSTER, look, NOW).map(({ todo }) => todo)).toEqual([
+    expect.stringMatching(/^The first manager works/),
+  ]);
+  const deleted = { about: CLUSTER.controlEndpoint, what: "it was deleted", todo: "Make another one" };
+  expect(diagnose(CLUSTER, look, NOW, [deleted])).toEqual([deleted]);
+});
+
+test("nobody is told to replace a node while no manager can say whether it has data", () => {
+  const look = { ...found({}, { "manager-0": "timed out" }), swarm: { fault: "the swarm has no leader" } };
+  expect(JSON.stringify(diagnose(CLUSTER, look, NOW))).not.toContain("digitalocean-swarm replace");
 });

@@ -15,6 +15,11 @@ export function ask<T>(world: World, method: string, path: string, body?: object
   return new ApiClient(world.lab.endpoint, world.lab.token).call<T>(method, path, body);
 }
 
+/** Starts an action on `droplets/ID`, `volumes/ID` or `reserved_ips/IP`, and waits for its end. */
+export function askToAct(world: World, target: string, action: object): Promise<void> {
+  return new ApiClient(world.lab.endpoint, world.lab.token).act(target, action);
+}
+
 /** Returns all VPCs of the account. */
 export async function vpcs(world: World): Promise<readonly Vpc[]> {
   return (await ask<{ vpcs: Vpc[] }>(world, "GET", "vpcs?per_page=200")).vpcs;

@@ -8,6 +8,14 @@ import type { World } from "./world";
 const CLI = path.resolve(__dirname, "../../commands/cli.ts");
 const LONGEST_MS = 300_000;
 
+/** Returns the arguments with which Node.js runs `digitalocean-swarm`. A run of all scenarios starts it as it starts the program. */
+export function cli(): string[] {
+  const loader = process.env.SWARM_QUICK_START
+    ? "../../lab/drivers/quick-start.js"
+    : "ts-node/register/transpile-only";
+  return ["--require", require.resolve(loader), CLI];
+}
+
 /** The exit code and the output of a command. */
 export interface CommandResult {
   readonly exitCode: number;
@@ -33,7 +41,7 @@ export async function swarm(
   try {
     const { exitCode, stdout, stderr } = await execa(
       process.execPath,
-      ["--require", require.resolve("ts-node/register/transpile-only"), CLI, "--outputs", file, ...args],
+      [...cli(), "--outputs", file, ...args],
       { cwd, env, reject: false, stdin: "ignore", timeout: LONGEST_MS * world.labs },
     );
     return { exitCode, stdout, stderr };

@@ -1,30 +1,20 @@
 /** Helps scenarios with data: files in volumes, and the commands of a stack that has a state. */
 import * as assert from "node:assert/strict";
 import { once } from "node:events";
-import * as path from "node:path";
 
 import execa from "execa";
 
 import { CliDriver } from "../../lab/drivers/cli";
-import { lastOfItsCluster, type Scenario } from "./scenario";
+import { cli } from "./commands";
+import { ofItsOwnCluster, type Scenario } from "./scenario";
 import { WITH_STACKS } from "./with-stacks";
 import type { World } from "./world";
 
-const COMMAND = [
-  "--require",
-  require.resolve("ts-node/register/transpile-only"),
-  path.resolve(__dirname, "../../commands/cli.ts"),
-];
-
 /** Returns a scenario on a new cluster, with the program that has stacks. */
 export function withStacks(name: string, run: (world: World) => Promise<void>): Scenario {
-  return lastOfItsCluster({
-    name,
-    async run(world) {
-      await world.destroy();
-      await world.use(WITH_STACKS);
-      await run(world);
-    },
+  return ofItsOwnCluster(name, async world => {
+    await world.use(WITH_STACKS);
+    await run(world);
   });
 }
 
@@ -47,7 +37,7 @@ export function startCommand(
   options: execa.Options = {},
 ): execa.ExecaChildProcess {
   assert.ok(world.driver instanceof CliDriver);
-  return execa(process.execPath, [...COMMAND, "--stack", "lab", ...args], {
+  return execa(process.execPath, [...cli(), "--stack", "lab", ...args], {
     ...world.driver.place,
     all: true,
     reject: false,
@@ -70,6 +60,16 @@ export async function command(
   world.report(`$ ${line}\n${all}\n`);
   assert.equal(child.exitCode, status, `${line}:\n${all}`);
   return all;
+}
+
+/** Runs a command of the Pulumi CLI on the world's stack. It must succeed. */
+export async function pulumi(world: World, args: readonly string[]): Promise<void> {
+  assert.ok(world.driver instanceof CliDriver);
+  const { all = "" } = await execa("pulumi", [...args, "--stack", "lab"], {
+    ...world.driver.place,
+    all: true,
+  });
+  world.report(all);
 }
 
 /** Runs the `volumes move` that an error advises. `node` takes the place of NODE. */

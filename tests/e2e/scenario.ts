@@ -31,6 +31,17 @@ export function lastOfItsCluster(scenario: Scenario): Scenario {
   };
 }
 
+/** Returns a scenario that begins without a cluster, and destroys the one that it makes. */
+export function ofItsOwnCluster(name: string, run: Scenario["run"]): Scenario {
+  return lastOfItsCluster({
+    name,
+    async run(world) {
+      await world.destroy();
+      await run(world);
+    },
+  });
+}
+
 /** The error of a scenario that cannot run on this machine. Its message is the reason. */
 export class Skipped extends Error {
   public override readonly name = "Skipped";

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 
-import type { Inputs } from "../../components/swarm/script";
+import type { Inputs } from "../../components/swarm/commands/script";
 import { FakeHost, type Outcome, where } from "./fake-host";
 import { FakeStorage } from "./fake-storage";
 

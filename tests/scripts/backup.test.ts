@@ -1,6 +1,6 @@
 import { existsSync, statSync, utimesSync } from "node:fs";
 
-import type { Inputs } from "../../components/swarm/script";
+import type { Inputs } from "../../components/swarm/commands/script";
 import { FakeHost, type Outcome } from "./fake-host";
 
 const SETTINGS = "etc/backup.json";

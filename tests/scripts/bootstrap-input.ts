@@ -1,4 +1,4 @@
-import { input, type Inputs } from "../../components/swarm/script";
+import { input, type Inputs } from "../../components/swarm/commands/script";
 
 /** The input of report-swarm.py. */
 export const REPORT: Inputs["report-swarm"] = {

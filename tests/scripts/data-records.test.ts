@@ -1,7 +1,7 @@
 import { readlinkSync } from "node:fs";
 
-import { PLACE } from "../../components/swarm/copied-scripts";
-import type { DiskReport, Inputs } from "../../components/swarm/script";
+import type { DiskReport, Inputs } from "../../components/swarm/commands/script";
+import { PLACE } from "../../components/swarm/commands/script-copy";
 import { addNode, DATA, DISPOSABLE, PIN, records, ROWS, swarmWith } from "./data-host";
 import { type FakeHost, SCRIPTS } from "./fake-host";
 

@@ -47,7 +47,7 @@ test.each<[string, Others, string]>([
   expect(stderr).toContain(
     `${WAITED}manager-0: error: is not restarted: without it fewer than half of the ${said}. `,
   );
-  expect(stderr).toMatch(/ Bring them back, or remove them with 'docker node demote' and /);
+  expect(stderr).toMatch(/ Bring them back, or demote them with 'docker node demote', /);
   expect(restarts(host)).toBe(0);
   expect([dropIn(host), host.read("api/key.pem")]).toEqual(["", ""]);
 });

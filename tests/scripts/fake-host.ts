@@ -13,9 +13,14 @@ import {
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { PLACE } from "../../components/swarm/copied-scripts";
-import { type BOUNDS, command, input, type Inputs, type ScriptName } from "../../components/swarm/script";
-import { SCRIPTS } from "../../components/swarm/script-archive";
+import {
+  type BOUNDS,
+  command,
+  input,
+  type Inputs,
+  type ScriptName,
+} from "../../components/swarm/commands/script";
+import { PLACE, SCRIPTS } from "../../components/swarm/commands/script-copy";
 import { nodeOf, type NodeState } from "./engine-objects";
 import { FakeEngine } from "./fake-engine";
 import { gossip, routesText } from "./machine";

@@ -1,5 +1,5 @@
 /** `docker stack deploy` for the fake engine, and a way to run deploy-stack.py. */
-import { PLACE } from "../../components/swarm/copied-scripts";
+import { PLACE } from "../../components/swarm/commands/script-copy";
 import { stackInput } from "../stack-input";
 import type { FakeEngine } from "./fake-engine";
 import type { FakeHost, Outcome } from "./fake-host";

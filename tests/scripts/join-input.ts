@@ -1,4 +1,4 @@
-import type { Inputs } from "../../components/swarm/script";
+import type { Inputs } from "../../components/swarm/commands/script";
 
 export const TOKEN = "SWMTKN-1-very-secret";
 /** The input of join.sh. Each test changes the values that it is about. */

@@ -127,7 +127,7 @@ describe("a member", () => {
     const { code, stdout, stderr } = await join(host);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toMatch(
-      /error: this host is in swarm their-cluster, not in the-cluster\. Take it out with/,
+      /error: this host is in swarm their-cluster, not in the-cluster\. If nothing of that swarm is needed any more, take it out with/,
     );
     expect(host.engine.changes).toEqual([]);
   });

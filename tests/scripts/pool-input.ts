@@ -1,6 +1,6 @@
 import type { Availability } from "../../components";
-import { rosterOf } from "../../components/swarm/roster";
-import type { Inputs } from "../../components/swarm/script";
+import type { Inputs } from "../../components/swarm/commands/script";
+import { rosterOf } from "../../components/swarm/membership/reconcile-pool";
 
 /** Returns the roster of reconcile-pool.py for these nodes, which are named `node-0`, `node-1` and so on. */
 export const roster = (

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 
-import { input, type Inputs } from "../../components/swarm/script";
+import { input, type Inputs } from "../../components/swarm/commands/script";
 import { backupHost, KEY, KEY_FILE, manager, restoring, take } from "./backup-host";
 import { BOOTSTRAP, LABELS } from "./bootstrap-input";
 import type { FakeHost } from "./fake-host";

@@ -1,4 +1,4 @@
-import type { Inputs } from "../../components/swarm/script";
+import type { Inputs } from "../../components/swarm/commands/script";
 import { FakeHost, type Outcome } from "./fake-host";
 
 export const CLUSTER = "the-cluster";

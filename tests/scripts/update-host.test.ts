@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
-import type { Inputs } from "../../components/swarm/script";
+import type { Inputs } from "../../components/swarm/commands/script";
 import { type FakeHost, type Outcome, SCRIPTS } from "./fake-host";
 import { calls as all, confined, MIRROR, stockHost, WANTED, withEngine } from "./prepared-host";
 

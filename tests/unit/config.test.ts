@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { Table } from "../../components/common/kinds";
 import { readConfig } from "../../components/config";
-import { STATE_FORMAT } from "../../components/state-format";
+import { STATE_FORMAT } from "../../components/guards/state-format";
 import { CLUSTER } from "../../components/table";
 import program from "../../index";
 import { quiet, startRecording } from "./mocks";
@@ -67,6 +67,8 @@ const EVERYTHING = {
     additionalKeys: ["12:34"],
     port: 2222,
     user: "ops",
+    formerPort: 22,
+    formerUser: "root",
     proxy: { host: "192.0.2.1", port: 22, user: "jump", privateKey: "ITS", hostKey: "OPEN" },
   },
   swarm: {
@@ -266,20 +268,22 @@ test("the program makes nothing when its configuration is faulty", async () => {
   expect(world.resources).toEqual([]);
 });
 
-const outputs = { stateFormat: STATE_FORMAT + 1 };
+const outputs = {
+  "urn:pulumi:test::p::pulumi:pulumi:Stack::p": { outputs: { stateFormat: STATE_FORMAT + 1 } },
+};
 test.each([
   ["", () => ({ outputs })],
   [
     ", also in files that know it by its name alone",
-    ({ name }: Record<string, unknown>) => {
-      if (name !== "test") throw new Error("a stack name may only contain alphanumeric, hyphens ...");
+    ({ stackName }: Record<string, unknown>) => {
+      if (stackName !== "test") throw new Error("a stack name may only contain alphanumeric, hyphens ...");
       return { outputs };
     },
   ],
 ])(
   "a stack that a newer version has changed is refused before anything is registered%s",
-  async (_, readStackOutputs) => {
-    const world = await startRecording({ answers: { readStackOutputs } });
+  async (_, readStackResourceOutputs) => {
+    const world = await startRecording({ answers: { readStackResourceOutputs } });
     await expect(program()).rejects.toThrow(
       /newer version of this program: its state has format 5, and this version writes 4\. Nothing was changed\. Update/,
     );

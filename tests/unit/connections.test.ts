@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isToBeRepeated } from "../../components/ssh/redial";
-import { answerIn } from "../../components/swarm/answer";
+import { answerIn } from "../../components/swarm/commands/answer";
 import { makeCluster } from "./cluster";
 import { COMMAND, type MockOptions, valueOf } from "./mocks";
 import { PROXY } from "./validate-access-cases";

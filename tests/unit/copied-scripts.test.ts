@@ -1,18 +1,21 @@
 import type { SwarmClusterArgs } from "../../components";
-import { COPY, PLACE } from "../../components/swarm/copied-scripts";
+import { COPY, PLACE } from "../../components/swarm/commands/script-copy";
 import { makeCluster } from "./cluster";
-import type { MockOptions } from "./mocks";
+import { type MockOptions, RUNNING } from "./mocks";
 
 type State = Readonly<Record<string, object>>;
 
 /** Returns mock answers with the Commands and copies that the last `up` left. Their names in `state` omit the prefix `demo-`. */
 const after = (state: State): MockOptions["answers"] => ({
-  getTag: () => ({ dropletsCount: 5 }),
+  ...RUNNING,
   readStackResourceOutputs: () => ({
     outputs: Object.fromEntries(
       Object.entries(state).map(([name, outputs]) => {
         const type = name.endsWith("-scripts") ? "CopyToRemote" : "Command";
-        return [`urn:pulumi:test::p::Swarm$command:remote:${type}::demo-${name}`, { outputs }];
+        return [
+          `urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:remote:${type}::demo-${name}`,
+          { outputs },
+        ];
       }),
     ),
   }),
@@ -27,7 +30,7 @@ async function copiedTo(args: Partial<SwarmClusterArgs>, state: State): Promise<
 
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
 const WORKERS = ["web-0", "web-1"];
-const joined = (asked?: string, stdin = '"image_days": 14') => ({
+const joined = (asked?: string, stdin = '{"image_days": 14}') => ({
   "web-0-join": { stdin, triggers: ["7060", ...(asked === undefined ? [] : [asked])] },
   "web-1-join": { stdin, triggers: ["7061", ...(asked === undefined ? [] : [asked])] },
 });
@@ -82,7 +85,7 @@ test("workers get their copies after the first manager, so that the bootstrap do
 const BASTION = { ssh: { proxy: { host: "192.0.2.9" } } };
 const CHANGED = {
   ...joined("0 "),
-  "web-0-image-cleanup": { stdin: '"image_days": 7', triggers: ["7060", "7"] },
+  "web-0-image-cleanup": { stdin: '{"image_days": 7}', triggers: ["7060", "7"] },
 };
 
 test.each<[string, Partial<SwarmClusterArgs>, State, boolean, string[], RegExp]>([

@@ -1,5 +1,5 @@
 import { type SwarmClusterArgs, SwarmStack, type WorkerPoolOptions } from "../../components";
-import { volumesAgainstState } from "../../components/nodes/lost-volumes";
+import { lookFirst } from "../../components/guards/guards";
 import { resolve } from "../../components/resolve";
 import { readCompose } from "../../components/stack/compose/compose";
 import { reservedPorts } from "../../components/stack/ports";
@@ -13,10 +13,11 @@ const data = { size: 1 };
 
 /** Returns the answers of an engine whose last state has these resources: parent, type, name and outputs. */
 const lastState = (...resources: (readonly [string, string, string, object])[]) => ({
+  getVolume: () => ({ id: ID }),
   readStackResourceOutputs: () => ({
     outputs: Object.fromEntries(
       resources.map(([parent, type, name, outputs]) => [
-        `urn:pulumi:test::p::x:index:${parent}$${type}::${name}`,
+        `urn:pulumi:test::p::digitalocean-swarm:index:${parent}$${type}::${name}`,
         { outputs },
       ]),
     ),
@@ -37,8 +38,12 @@ async function check(
   answers = WITH_VOLUME,
 ) {
   await startRecording({ answers });
-  const { nodes, existingVolumes } = resolve("demo", { ...CLUSTER, workers });
-  return volumesAgainstState({ cluster: "demo", nodes, existing: existingVolumes, deleteData });
+  const { unmatched, handedOver } = await lookFirst(
+    "demo",
+    resolve("demo", { ...CLUSTER, workers, deleteData }),
+    {},
+  );
+  return { unmatched, handedOver };
 }
 
 describe("a block volume", () => {
@@ -113,7 +118,7 @@ test("a droplet that leaves first waits until the swarm knows deleteData", async
   expect(world.get("demo-db-0", "Droplet").started).toBeGreaterThan(world.get("demo-delete-data").finished);
 });
 
-test("the account is asked which droplets are gone, but only if a node is to leave", async () => {
+test("the swarm is told which of the nodes that leave have no droplet any more", async () => {
   const leave = (name: string, droplet: string, line: string) =>
     [
       "Swarm",
@@ -123,14 +128,12 @@ test("the account is asked which droplets are gone, but only if a node is to lea
     ] as const;
   const answers = {
     ...lastState(leave("web-8", "8", "python3 -ES leave.py"), leave("web-9", "9", "python3 -I -S - leave")),
-    getDroplets: () => ({ droplets: [{ id: 9 }] }),
+    getDroplets: () => ({ droplets: [{ id: 9, name: "demo-web-9", tags: [], volumeIds: [] }] }),
   };
   expect(sentTo(await makeCluster({}, { answers }), "demo-data")).toMatchObject({
     GONE: '["id-of-web-8"]',
     UNGUARDED: '["id-of-web-9"]',
   });
-  const unchanged = await makeCluster({}, { answers: lastState(leave("web-0", "7060", "leave.py")) });
-  expect(unchanged.calls.map(({ name }) => name)).not.toContain("getDroplets");
 });
 
 test("a new stack is told which stacks go, and its removal is a new resource", async () => {

@@ -30,7 +30,7 @@ test("outputs of other resources are used like plain values", async () => {
     workers: {
       web: {
         count: 1,
-        size: known("s-4"),
+        size: known("s-4vcpu-8gb"),
         image: known("debian-13-x64"),
         labels: { tier: known("front"), plain: "yes" },
         nodes: { "0": { labels: known({ own: "a" }), availability: known("drain" as const) } },
@@ -48,7 +48,7 @@ test("outputs of other resources are used like plain values", async () => {
   });
   expect(world.get("demo-web-0").inputs).toMatchObject({
     region: "nyc3",
-    size: "s-4",
+    size: "s-4vcpu-8gb",
     image: "debian-13-x64",
     tags: ["demo-tag", "prod"],
     userData: expect.stringMatching(/DOCKER_VERSION=28\.5\.1[^]*SECURITY_UPDATES=on/) as string,

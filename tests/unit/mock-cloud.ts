@@ -39,14 +39,36 @@ export const CLUSTER_ID = "cluster0000000000000000000";
 export const COMMAND = "command:remote:Command";
 export const DROPLET = "digitalocean:index/droplet:Droplet";
 
+const SIZES = [
+  "s-1vcpu-1gb",
+  "s-1vcpu-2gb",
+  "s-2vcpu-2gb",
+  "s-2vcpu-4gb",
+  "s-4vcpu-8gb",
+  "s-8vcpu-16gb",
+  "c-2",
+  "c-4",
+];
+
+/** The answers of an account in which the cluster `demo` has a droplet. */
+export const RUNNING = {
+  getDroplets: () => ({
+    droplets: [{ id: 1, name: "demo-manager-0", vpcUuid: "the-default", tags: ["demo-tag"], volumeIds: [] }],
+  }),
+};
+
 /** The default results of provider functions. */
 export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   getVpc: ({ id = "the-default" }) => ({ id, region: "fra1", ipRange: "10.114.0.0/20" }),
-  // The cluster is new.
-  getTag: () => ({ dropletsCount: 0 }),
   getReservedIp: () => ({ region: "fra1" }),
+  // The cluster is new.
   getDroplets: () => ({ droplets: [] }),
-  readStackOutputs: () => ({ outputs: {} }),
+  getSizes: () => ({
+    sizes: SIZES.map(slug => ({ slug, available: true, regions: ["fra1", "nyc3"], disk: 50 })),
+  }),
+  getImage: () => ({ regions: ["fra1", "nyc3"], minDiskSize: 7 }),
+  getSshKeys: () => ({ sshKeys: [{ id: 512190, fingerprint: "12:34" }] }),
+  getAccount: () => ({ status: "active", dropletLimit: 10_000 }),
   readStackResourceOutputs: () => ({ outputs: {} }),
 };
 

@@ -14,6 +14,7 @@ export {
   FIRST_TOKENS,
   type MockOptions,
   nodeIdOf,
+  RUNNING,
   SECOND_TOKENS,
 } from "./mock-cloud";
 
@@ -56,6 +57,8 @@ export interface Recording {
   readonly list: () => string[];
   readonly get: (name: string, type?: string) => Recorded;
   readonly commands: () => Recorded[];
+  /** The outputs of all resources by URN, as the next `up` finds them in the state. */
+  readonly state: Record<string, { outputs: Record<string, unknown> }>;
   readonly warnings: string[];
   /** The provider functions that were called, by the last part of their token, and the provider that each was sent to. */
   readonly calls: { readonly name: string; readonly provider: string }[];
@@ -79,7 +82,13 @@ interface Request {
   getCustomtimeouts(): { getDelete(): string } | undefined;
 }
 type Callback = (error: unknown, response: unknown) => void;
+interface Outputs {
+  getUrn(): string;
+  getObject?(): { toJavaScript(): object };
+  getOutputs?(): { toJavaScript(): object };
+}
 interface Monitor {
+  registerResourceOutputs(request: Outputs, callback: Callback): void;
   registerResource(request: Request, callback: Callback): Promise<void>;
 }
 
@@ -117,7 +126,8 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
     options.preview ?? false,
     "organization",
   );
-  record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, stillness);
+  const state: Recording["state"] = {};
+  record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, state, stillness);
   jest.spyOn(silence, "answers").mockResolvedValue(!options.areOff);
   const warnings: string[] = [];
   jest.spyOn(pulumi.log, "warn").mockImplementation(message => {
@@ -126,6 +136,7 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
   });
   return {
     resources,
+    state,
     warnings,
     calls,
     tree: () => resources.map(({ type, name, parent }) => `${short(type)} ${name} < ${parent}`).sort(),
@@ -139,8 +150,21 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
   };
 }
 
-function record(monitor: Monitor, resources: Recorded[], stillness: Stillness): void {
+function record(
+  monitor: Monitor,
+  resources: Recorded[],
+  state: Recording["state"],
+  stillness: Stillness,
+): void {
   let clock = 0;
+  const keep = (of: Outputs, id?: string) => {
+    const values = unwrap((of.getObject?.() ?? of.getOutputs?.())?.toJavaScript() ?? {}, "", []) as object;
+    state[of.getUrn()] = { outputs: { ...values, id } };
+  };
+  monitor.registerResourceOutputs = (request, callback) => {
+    keep(request);
+    callback(null, {});
+  };
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (request, callback) => {
     const secrets: string[] = [];
@@ -168,6 +192,7 @@ function record(monitor: Monitor, resources: Recorded[], stillness: Stillness): 
     stillness.moved();
     return register(request, (error, response) => {
       entry.finished = clock++;
+      if (!error) keep(response as Outputs, (response as { getId(): string }).getId());
       stillness.moved();
       callback(error, response);
     });

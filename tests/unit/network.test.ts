@@ -39,7 +39,9 @@ test.each(["theirs", output("theirs")])("`vpc.id` uses an existing VPC of the sa
 describe("the region's default VPC", () => {
   const state = (name: string, id: string) => {
     const urn = `urn:pulumi:test::digitalocean-swarm::digitalocean-swarm:index:SwarmCluster$digitalocean-swarm:index:Network$digitalocean:index/vpc:Vpc::${name}`;
-    return { readStackResourceOutputs: () => ({ outputs: { [urn]: { outputs: { id } } } }) };
+    const tag = urn.replace("vpc:Vpc", "tag:Tag");
+    const outputs = { [urn]: { outputs: { id } }, [tag]: { outputs: { name: `${name}-tag` } } };
+    return { readStackResourceOutputs: () => ({ outputs }) };
   };
   const getVpc = () => ({ ...DEFAULT, name: "demo-1a2b3c4" });
 
@@ -58,8 +60,9 @@ describe("the region's default VPC", () => {
 
   test("also stays if a released commit made it for the cluster", async () => {
     const answers = {
-      getTag: () => ({ dropletsCount: 5 }),
-      getDroplets: () => ({ droplets: [{ vpcUuid: DEFAULT.id }] }),
+      getDroplets: () => ({
+        droplets: [{ id: 1, name: "demo-manager-0", vpcUuid: DEFAULT.id, tags: ["demo-tag"] }],
+      }),
       getVpc: () => ({ ...DEFAULT, ipRange: "10.110.0.0/20", default: true }),
       ...state("demo", DEFAULT.id),
     };

@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 
 import { SwarmCluster } from "../../components";
 import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
-import { quiet, type Recording, startRecording } from "./mocks";
+import { quiet, type Recording, RUNNING, startRecording } from "./mocks";
 
 /** Asserts that every one of the resources `later` began after every one of `earlier` had ended. */
 function expectOrder(world: Recording, earlier: RegExp, later: RegExp): void {
@@ -54,16 +54,8 @@ test("a new cluster's reserved IP is assigned while the first manager boots", as
   expect(assignment.finished).toBeLessThan(world.get("demo-bootstrap").finished);
 });
 
-test.each<[string, () => object]>([
-  ["may lead to a droplet that is there", () => ({ dropletsCount: 1 })],
-  [
-    "has a tag that is not found yet",
-    () => {
-      throw new Error("404 (request 1) The resource you were accessing could not be found.");
-    },
-  ],
-])("a reserved IP that %s waits until the first manager is in the swarm", async (_, getTag) => {
-  const answers = { getTag };
+test("a reserved IP that may lead to a droplet that is there waits until the first manager is in the swarm", async () => {
+  const answers = RUNNING;
   // A new first manager may have the address of the one that created the swarm.
   const replaced = { slow: ["demo-manager-0-join"], bornOn: "demo-manager-0-old" };
   expectOrder(

@@ -8,8 +8,8 @@ import { contains, isNetworkAddress, overlap, parseCidr } from "../../components
 import { guardedPorts } from "../../components/network/firewall";
 import { swarmPorts } from "../../components/network/ports";
 import { indices, resolvePool } from "../../components/nodes/resolve";
-import { rosterOf } from "../../components/swarm/roster";
-import { quote } from "../../components/swarm/script";
+import { quote } from "../../components/swarm/commands/script";
+import { rosterOf } from "../../components/swarm/membership/reconcile-pool";
 import { faultsOf } from "./cluster";
 
 /** Ranges within 10.0.0.0/24, small enough to list all their addresses. */

@@ -1,5 +1,5 @@
 import type { SwarmOptions } from "../../components";
-import { knownOf } from "../../components/swarm/known-members";
+import { knownOf } from "../../components/swarm/membership/known-members";
 import { makeCluster, sharedCluster } from "./cluster";
 import { CLUSTER_ID, FIRST_TOKENS, type Recording } from "./mocks";
 import { sentTo, tokenOf } from "./sent";

@@ -35,7 +35,9 @@ test("no two of its headings have the same anchor", () => {
 });
 
 test("choices and defaults are spelt out, and `Input` types and inherited properties are marked", () => {
-  expect(page).toContain('| `availability` | `Input<"active" \\| "pause" \\| "drain">` | `"active"` | ');
-  expect(page).toContain("| `sshFrom` | `Input<string[]>` | **required** | CIDR ranges");
+  expect(page).toContain(
+    '| `availability` | `Input<"active" \\| "pause" \\| "drain">` | `"active"` | applied | ',
+  );
+  expect(page).toContain("| `sshFrom` | `Input<string[]>` | **required** | applied | CIDR ranges");
   expect(page).toContain("It has what [PoolOptions](#pooloptions) has, and:");
 });

@@ -35,10 +35,7 @@ async function makeEveryKind(options: () => pulumi.ComponentResourceOptions): Pr
   const worlds: Recording[] = [];
   for (const args of EVERY_KIND) {
     const getSshKeys = () => ({ sshKeys: [{ id: 512190, name: "laptop", publicKey, fingerprint: "12:34" }] });
-    const world = await startRecording({
-      // The cluster's droplets are looked up only if its tag has any.
-      answers: { getSshKeys, getTag: () => ({ dropletsCount: 1 }) },
-    });
+    const world = await startRecording({ answers: { getSshKeys } });
     new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...args }, options());
     await quiet();
     worlds.push(world);
@@ -88,7 +85,10 @@ test("providers that are given by `providers` make everything, and answer every 
   );
   expect([...new Set(made.map(({ type }) => type.split(":").at(-1)))].sort()).toEqual(resourceKinds());
   expect(calls.filter(({ provider }) => provider !== "digitalocean mine")).toEqual([]);
-  expect([...new Set(calls.map(({ name }) => name))].sort()).toEqual(functionNames());
+  expect([...new Set(calls.map(({ name }) => name))].sort()).toEqual(
+    // A new cluster has lost no volume, and these name no tag of others.
+    functionNames().filter(name => !["getVolume", "getTag"].includes(name)),
+  );
 });
 
 test("a provider that is given by `provider` makes the resources of its package", async () => {

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "../../components";
-import { batches } from "../../components/swarm/batches";
+import { batches } from "../../components/swarm/updates/rollout";
 import { makeCluster, sharedCluster } from "./cluster";
-import type { MockOptions } from "./mocks";
+import { type MockOptions, RUNNING } from "./mocks";
 import { sentTo } from "./sent";
 
 /** The mock options for a cluster that already has nodes. */
-const USED: MockOptions = { answers: { getTag: () => ({ dropletsCount: 5 }) } };
+const USED: MockOptions = { answers: RUNNING };
 const commandsOf = async (args: Partial<SwarmClusterArgs>, options?: MockOptions) => {
   const world = await (options ? makeCluster(args, options) : sharedCluster(args));
   return {
@@ -78,13 +78,16 @@ describe("settings of the engine", () => {
       ...USED.answers,
       readStackResourceOutputs: () => ({
         outputs: {
-          "urn:pulumi:test::p::Swarm$command:remote:Command::demo-manager-0-join": { outputs: {} },
+          "urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:remote:Command::demo-manager-0-join": {
+            outputs: {},
+          },
           ...(text === undefined
             ? {}
             : {
-                "urn:pulumi:test::p::Swarm$command:local:Command::demo-rollout-settings": {
-                  outputs: { triggers: [text] },
-                },
+                "urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:local:Command::demo-rollout-settings":
+                  {
+                    outputs: { triggers: [text] },
+                  },
               }),
         },
       }),

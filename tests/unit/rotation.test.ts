@@ -59,7 +59,7 @@ test("the tokens of a swarm that an earlier release initialised are read by the 
 });
 
 test("a rotation that is taken back runs the script, which refuses the earlier number", async () => {
-  const urn = "urn:pulumi:test::p::Swarm$command:remote:Command::demo-rotation";
+  const urn = "urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:remote:Command::demo-rotation";
   const readStackResourceOutputs = () => ({ outputs: { [urn]: { outputs: { create: "it ran" } } } });
   const world = await makeCluster(ONE_NODE, { answers: { readStackResourceOutputs } });
   expect(world.get("demo-rotation").inputs.create).toMatch(ROTATES);

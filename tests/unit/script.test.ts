@@ -2,7 +2,6 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { COPY, PLACE } from "../../components/swarm/copied-scripts";
 import {
   BOUNDS,
   command,
@@ -10,8 +9,8 @@ import {
   input,
   type Inputs,
   type ScriptName,
-} from "../../components/swarm/script";
-import { scriptArchive } from "../../components/swarm/script-archive";
+} from "../../components/swarm/commands/script";
+import { COPY, PLACE, scriptArchive } from "../../components/swarm/commands/script-copy";
 import { FakeHost, SCRIPTS } from "../scripts/fake-host";
 import { makeCluster } from "./cluster";
 
@@ -118,7 +117,7 @@ describe("a command line", () => {
     const members = () => host.run("members", { CLUSTER: "the-cluster", ASKED: "", JOIN_SECONDS: 1 });
     rmSync(host.path(PLACE));
     mkdirSync(host.path(PLACE));
-    writeFileSync(host.path(COPY), archive.subarray(0, archive.length / 2 + 1));
+    writeFileSync(host.path(COPY), archive.subarray(0, 1100));
     expect(await members()).toMatchObject({ code: 2, stderr: expect.stringMatching(/^tar: /) as string });
     writeFileSync(host.path(COPY), archive);
     const outcomes = await Promise.all([members(), members(), members(), members()]);

@@ -46,9 +46,17 @@ test("a resource's position in the source is found", async () => {
 test("the state gets one stack frame for this package's resources, and the whole trace for others", async () => {
   const said = await stackIn(`
     require("@pulumi/pulumi/runtime/resource").registerResource = (...args) => console.log(args[10].length);
-    require("./components/swarm/copied-scripts").copyScripts("ours", { connection: {}, triggers: [] }, {});
+    require("./components/swarm/commands/script-copy").copyScripts("ours", { connection: {}, triggers: [] }, {});
     new (require("@pulumi/command").local.Command)("theirs", {})`);
   const [ours, theirs] = said.split("\n").map(Number);
   expect(ours).toBe(1);
   expect(theirs).toBeGreaterThan(1);
+});
+
+test("the package leaves the stack traces of its user's program alone", async () => {
+  const program = `require("@pulumi/pulumi"); const own = Error.prepareStackTrace; require("./components"); console.log(own === Error.prepareStackTrace)`;
+  const args = ["--require", "ts-node/register/transpile-only", "--eval", program];
+  expect((await execa(process.execPath, args, { cwd: path.resolve(__dirname, "../..") })).stdout).toBe(
+    "true",
+  );
 });

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { STATE_FORMAT } from "../../components/state-format";
+import { STATE_FORMAT } from "../../components/guards/state-format";
 import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
 import { programFor } from "./released-program";
@@ -51,7 +51,7 @@ interface Resource {
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs: Readonly<Record<string, unknown>>;
 }
-/** The state's resources, from which a preview's questions about VPCs, droplets and the tag are answered. */
+/** The state's resources, from which a preview's questions about VPCs and droplets are answered. */
 let resources: readonly Resource[] = [];
 const outputsOf = (type: string) =>
   resources.filter(resource => resource.type.endsWith(`:${type}`)).map(({ outputs }) => outputs);
@@ -66,18 +66,22 @@ function answer(url: string): object | undefined {
   // If the cluster has no VPC of its own, its droplets are in the default one.
   const id = own.length > 0 ? "default" : outputsOf("Droplet")[0]?.vpcUuid;
   const vpcs = [{ ...DEFAULT_VPC, id }, ...own] as { id: string }[];
-  const droplets = outputsOf("Droplet").map(({ id, name, tags, vpcUuid }) => ({
-    ...{ id: Number(id), name, tags, vpc_uuid: vpcUuid, status: "active", networks: { v4: [], v6: [] } },
-    ...{ region: { slug: "fra1" }, size: { slug: "s-1vcpu-2gb" }, image: { slug: "ubuntu-24-04-x64" } },
+  const droplets = outputsOf("Droplet").map(({ id, name, tags, vpcUuid, volumeIds }) => ({
+    id: Number(id),
+    name,
+    tags,
+    vpc_uuid: vpcUuid,
+    volume_ids: volumeIds,
+    status: "active",
+    networks: { v4: [], v6: [] },
+    region: { slug: "fra1" },
+    size: { slug: "s-1vcpu-2gb" },
+    image: { slug: "ubuntu-24-04-x64" },
   }));
   const path = new URL(url, "http://here").pathname;
   if (path === "/v2/vpcs") return { vpcs };
   if (path === "/v2/droplets") return { droplets };
-  if (path.startsWith("/v2/vpcs/")) return { vpc: vpcs.find(vpc => path.endsWith(vpc.id)) };
-  if (!path.startsWith("/v2/tags/")) return undefined;
-  const count = { count: droplets.length };
-  const kinds = { droplets: count, images: count, volumes: count, volume_snapshots: count, databases: count };
-  return { tag: { name: "swarm", resources: { ...count, ...kinds } } };
+  return path.startsWith("/v2/vpcs/") ? { vpc: vpcs.find(vpc => path.endsWith(vpc.id)) } : undefined;
 }
 const api = createServer(({ url = "" }, response) => {
   const found = answer(url);

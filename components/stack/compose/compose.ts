@@ -24,7 +24,7 @@ export interface Sources {
 
 /** A stack as a manager gets it. It is sound only if it has no faults. */
 export interface Compose {
-  readonly file: { readonly services: Record<string, Tree> };
+  readonly file: { readonly services: Record<string, Tree>; readonly volumes: Record<string, unknown> };
   /** The contents of the configs and secrets that are not external, in base64. */
   readonly contents: Record<Kind, Record<string, string>>;
   /** Values that no message may show. */

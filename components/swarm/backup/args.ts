@@ -1,6 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** The backup that a new swarm is restored from. */
+/**
+ * The backup that a new swarm is restored from.
+ * @change for new nodes
+ */
 export interface RestoreOptions {
   /**
    * The age secret key that belongs to the backup's `recipient`: the line `AGE-SECRET-KEY-1...`, or the whole file that
@@ -15,6 +18,7 @@ export interface RestoreOptions {
  * Backups of the swarm's state: its services, networks, secrets and configs, but not the data in volumes. For each backup, one
  * manager copies the state, encrypts it and uploads it to storage with an S3 API. Old backups are not deleted: use the bucket's
  * lifecycle rules for that.
+ * @change applied
  */
 export interface BackupOptions {
   /** URL of the storage's S3 API: https, without a path, e.g. `https://fra1.digitaloceanspaces.com`. */
@@ -40,6 +44,7 @@ export interface BackupOptions {
    * Restores a backup instead of initialising an empty swarm. This happens in a new stack, or after you raised
    * `swarm.generation` if no manager is left. A swarm that exists stays as it is.
    * @default none
+   * @change for new nodes
    */
   readonly restore?: RestoreOptions;
 }
@@ -47,6 +52,7 @@ export interface BackupOptions {
 /**
  * Snapshots of the workers' volumes, which the leader asks DigitalOcean for. A snapshot has what a power cut would leave on the
  * volume. A change is applied in place. Snapshots stay if you remove this argument, the volume or the cluster.
+ * @change applied
  */
 export interface VolumeSnapshotOptions {
   /** An API token for nothing but snapshots: docs/backups.md lists its scopes. Secret. On the managers, only root can read it. */

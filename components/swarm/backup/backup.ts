@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SwarmContext } from "../context";
-import { input, type Inputs } from "../script";
+import type { SwarmContext } from "../commands/context";
+import { input, type Inputs } from "../commands/script";
 import { snapshotValues } from "./snapshots";
 
 /**

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Reader, Report } from "../../common/reader";
-import type { Inputs } from "../script";
+import type { Inputs } from "../commands/script";
 import type { BackupOptions } from "./args";
 import { isRecipient } from "./recipient";
 

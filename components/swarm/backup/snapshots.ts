@@ -2,7 +2,7 @@ import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { integer, type Reader } from "../../common/reader";
-import { input, type Inputs } from "../script";
+import { input, type Inputs } from "../commands/script";
 import type { VolumeSnapshotOptions } from "./args";
 
 /** `volumeSnapshots`, with defaults for what was left out. */

@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { formerly } from "../../common/former-urns";
 import { DOCKER_API_PORT } from "../../network/ports";
 import type { SwarmNode } from "../../nodes/node";
-import type { SwarmContext } from "../context";
-import { input, type Inputs, type ServerFiles } from "../script";
+import type { SwarmContext } from "../commands/context";
+import { input, type Inputs, type ServerFiles } from "../commands/script";
 import { Authority } from "./certificates";
 
 /** Address and credentials for a client of the Docker API. */

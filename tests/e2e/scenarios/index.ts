@@ -5,6 +5,7 @@ import { BACKUPS } from "./backups";
 import { BLOCK_DATA } from "./block-data";
 import { CHANGES } from "./changes";
 import { CHANGING_COMMANDS, COMMANDS } from "./commands";
+import { CONSOLE } from "./console";
 import { DATA } from "./data";
 import { DESTROY } from "./destroy";
 import { SURVIVED } from "./disasters";
@@ -12,6 +13,7 @@ import { DOCS } from "./docs";
 import { ENGINES } from "./engines";
 import { EXAMPLES } from "./examples";
 import { FAULTS } from "./faults";
+import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
 import { GENERATION } from "./generation";
 import { HOST_FIREWALLS } from "./host-firewalls";
@@ -21,9 +23,11 @@ import { STRUCK } from "./injected";
 import { INSTALLED } from "./installed";
 import { INTERRUPTED_BOOTS } from "./interrupted-boots";
 import { KILLS } from "./kills";
+import { LAST_STATE } from "./last-state";
 import { LEDGERS } from "./ledgers";
 import { LOAD_BALANCERS } from "./load-balancers";
 import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
+import { NEW_DROPLETS } from "./new-droplets";
 import { NODE_VOLUMES } from "./node-volumes";
 import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
@@ -74,6 +78,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(UPGRADE, 3),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
+  ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE], 1),
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,

@@ -90,8 +90,14 @@ async function comesAndGoes(world: World, project: UserProject, name: string): P
   assert.deepEqual([...secrets].sort(), ["managerToken", "sshPrivateKey", "workerToken"]);
   assert.match(values.sshPrivateKey as string, /^-----BEGIN OPENSSH PRIVATE KEY-----\n/);
 
-  const { changes } = await project.up(config);
+  await assert.rejects(
+    project.up({ ...config, [`${name}:region`]: "nyc3" }),
+    /region: is nyc3, and the running cluster has fra1/,
+  );
+  const { changes } = await project.up({ ...config, [`${name}:region`]: "fra1" });
   assert.deepEqual(Object.keys(changes), ["same"]);
+  // The stack goes with its cluster, so nobody has to answer.
+  await world.lab.act(nodes[0]?.hostname ?? "", "power_off");
   await project.destroy();
   assert.deepEqual(await world.lab.leftovers(), before);
 }

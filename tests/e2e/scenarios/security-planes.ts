@@ -24,7 +24,9 @@ export const PLANES: readonly Scenario[] = [
 async function planes(world: World): Promise<void> {
   await world.destroy();
   const swarm = { listenPort: 2378, dataPathPort: 7789, dataPath: "public" };
-  await world.up({ ...(await secured(world)), managers: managers(1), workers: workers(1), swarm });
+  const config = { ...(await secured(world)), managers: managers(1), workers: workers(1), swarm };
+  await world.up(config);
+  await world.unchanged(config);
   await wellFormed(world);
   assert.equal(await world.onControl("docker info --format '{{.Swarm.Cluster.DataPathPort}}'"), "7789");
   await withHosts(world, { outsider: undefined, neighbour: await clusterVpc(world) }, async () => {

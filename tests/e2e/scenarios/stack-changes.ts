@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { eachOf } from "../../../commands/process";
-import { PLACE } from "../../../components/swarm/copied-scripts";
+import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ssh, type SshResult } from "../../../lab/ssh";
 import { type Change, CHANGES, DECLARED, SERVICE_VALUES } from "../../stack-changes";
 import { stackInput } from "../../stack-input";

@@ -1,5 +1,6 @@
 import * as assert from "node:assert/strict";
 
+import { command } from "../data";
 import { lastOfItsCluster, type Scenario } from "../scenario";
 import { serves } from "../service";
 import { wellFormed } from "../swarm";
@@ -7,17 +8,23 @@ import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const BEFORE = { managers: managers(1), workers: workers(2), timeouts: { drain: 20 } };
+/** Far longer than the whole `up` takes on a busy machine. */
+const DRAIN = 600;
 
 /** A node leaves only if no service is worse off. */
 export const WORSE_OFF: readonly Scenario[] = [
   lastOfItsCluster({
-    name: "a pool is replaced whose service has an image that the new nodes cannot fetch: the old ones stay",
+    name: "a pool is replaced whose service has an image that the new nodes cannot fetch: the old ones stay, and get their tasks back at once (C5)",
     async run(world) {
-      await world.up(BEFORE);
+      const patient = { ...BEFORE, timeouts: { drain: DRAIN } };
+      await world.up(patient);
       await tag(world);
       await deploy(world, "only/here:1");
-      const replaced = { ...BEFORE, workers: workers(2, { revision: "r2" }) };
+      const replaced = { ...patient, workers: workers(2, { revision: "r2" }) };
+      const began = Date.now();
       const log = await world.upFails(replaced);
+      assert.ok(Date.now() - began < DRAIN * 1000, "the service lacked a replica for all of timeouts.drain");
+      assert.doesNotMatch(await command(world, "status", 1), /docker node rm/);
       assert.match(
         log,
         /error: stays in the swarm, .* without it: web runs 1 of 2 tasks \(No such image: only/,

@@ -1,0 +1,131 @@
+/** Finds what somebody has changed in DigitalOcean's console, by a comparison of the account with the stack's state. */
+import { clusterIn, type LastCluster } from "../../components/last-state/cluster";
+import { LastState } from "../../components/last-state/read";
+import { attachAgain } from "../../components/nodes/missing-volumes";
+import { Api } from "../api";
+import type { Cluster } from "../cluster";
+import { readConfig } from "../config";
+import { type Wanted, wantedOf } from "../doctor/wanted";
+import type { Source } from "../outputs";
+import { CommandFailed } from "../process";
+import { readState, type StateResource } from "../state";
+import type { Finding } from "./finding";
+
+/** The findings in the account, or the reason why it was not looked at. */
+export interface AccountLook {
+  readonly findings: readonly Finding[];
+  readonly unasked?: string;
+}
+
+const REFRESH = "Run `pulumi up --refresh`";
+const NEW_ADDRESS =
+  "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which makes another one. Point your DNS records to that";
+
+/** Returns a function that looks at the account. A file of outputs comes without a token and a state, and finds nothing. */
+export function accountOf(cluster: Cluster, source: Source): () => Promise<AccountLook> {
+  let stack: Promise<[Wanted, readonly StateResource[]]> | undefined;
+  return async () => {
+    if (source.outputs !== undefined) return { findings: [] };
+    try {
+      stack ??= Promise.all([readConfig(source).then(wantedOf), readState(source)]);
+      const [{ token, endpoint }, state] = await stack;
+      if (!token)
+        return { findings: [], unasked: "there is no API token in the configuration or the environment" };
+      return await lookAtAccount(cluster, state, new Api(token, endpoint));
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error;
+      return { findings: [], unasked: error.message };
+    }
+  };
+}
+
+/** Compares the account with the state. @throws CommandFailed if DigitalOcean refuses a request. */
+async function lookAtAccount(
+  cluster: Cluster,
+  resources: readonly StateResource[],
+  api: Api,
+): Promise<AccountLook> {
+  const state = new LastState(
+    Object.fromEntries(resources.filter(one => !one.delete).map(one => [one.urn, one])),
+  );
+  const [name] =
+    [...state.byName<Cluster>("SwarmCluster")].find(
+      ([, one]) => one.controlEndpoint === cluster.controlEndpoint,
+    ) ?? [];
+  if (name === undefined) return { findings: [] };
+  const last = clusterIn(state, name);
+  const ids = new Set(cluster.nodes.map(({ dropletId }) => dropletId));
+  const droplets = new Map((await api.droplets()).filter(({ id }) => ids.has(id)).map(one => [one.id, one]));
+  if (droplets.size === 0)
+    return {
+      findings: [],
+      unasked: "the token's account has none of the droplets: they are gone, or in another account",
+    };
+  const [home] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
+  const ofNodes = cluster.nodes.map(async ({ name: node, dropletId = "" }): Promise<Finding[]> => {
+    const droplet = droplets.get(dropletId);
+    const finding = (what: string, todo: string) => ({ about: node, what, todo });
+    if (!droplet) return [finding(`the droplet of ${node} was deleted`, `${REFRESH}: it makes a new one`)];
+    if (droplet.vpcId !== home)
+      return [
+        finding(
+          `${node} is in another VPC than the managers, so its containers do not reach those of other nodes`,
+          `Replace it: \`digitalocean-swarm replace ${node}\``,
+        ),
+      ];
+    const lacking = last.notes
+      .get(`${name}-${node}`)
+      ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));
+    return Promise.all(
+      (lacking ?? []).map(async ({ id, resource }) => {
+        const volume = `the block volume ${resource.slice(name.length + 1)}`;
+        return (await api.find(`volumes/${id}`, "volume"))
+          ? finding(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
+          : finding(
+              `${volume} of ${node} was deleted`,
+              `${REFRESH}: it changes nothing, and names the ways to a new one`,
+            );
+      }),
+    );
+  });
+  const untagged = cluster.nodes
+    .filter(({ dropletId = "" }) => last.tag && droplets.get(dropletId)?.tags.includes(last.tag) === false)
+    .map(node => node.name);
+  const ofTag = {
+    about: "firewall",
+    what: `the tag ${last.tag} was removed from ${untagged.join(", ")}, and the firewall protects only droplets that have it`,
+    todo: REFRESH,
+  };
+  const others = await Promise.all([ofFirewall(last, api), ofAddresses(last, api, droplets), ...ofNodes]);
+  return { findings: [...(untagged.length > 0 ? [ofTag] : []), ...others.flat()] };
+}
+
+async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<Finding[]> {
+  if (firewallId === undefined || tag === undefined) return [];
+  const firewall = await api.find<{ tags: readonly string[] }>(`firewalls/${firewallId}`, "firewall");
+  if (firewall?.tags.includes(tag)) return [];
+  const what = firewall ? `no longer applies to the tag ${tag}` : "was deleted";
+  return [
+    { about: "firewall", what: `the firewall ${what}, so all ports of the nodes are open`, todo: REFRESH },
+  ];
+}
+
+/** @param droplets - Those of the cluster that exist, by their ids. */
+async function ofAddresses(
+  { addresses }: LastCluster,
+  api: Api,
+  droplets: ReadonlyMap<string, unknown>,
+): Promise<Finding[]> {
+  const findings = addresses.map(async ({ ip, node, dropletId = "" }): Promise<Finding[]> => {
+    const found = await api.find<{ droplet: { id: number; name: string } | null }>(
+      `reserved_ips/${ip}`,
+      "reserved_ip",
+    );
+    if (!found)
+      return [{ about: ip, what: `the reserved IP ${ip} of ${node} was deleted`, todo: NEW_ADDRESS }];
+    if (String(found.droplet?.id) === dropletId || !droplets.has(dropletId)) return [];
+    const what = `the reserved IP ${ip} of ${node} leads to ${found.droplet?.name ?? "no droplet"}`;
+    return [{ about: ip, what, todo: `${REFRESH}: it gives the address back to ${node}` }];
+  });
+  return (await Promise.all(findings)).flat();
+}

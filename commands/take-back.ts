@@ -1,0 +1,48 @@
+/**
+ * Undoes a replacement of the control address or the VPC that an earlier version has begun, after an edit of `region` or
+ * `vpc.range`. Pulumi has then made a new one, and would delete the one that is in use with the next `up` that succeeds.
+ */
+import { pulumi, type Source } from "./outputs";
+import { DROPLET, type StateResource } from "./state";
+
+/**
+ * Swaps each such pair of resources in a state, so that Pulumi keeps the old one and deletes the new one.
+ *
+ * @returns What is kept, a line each.
+ */
+export function swapBack(resources: readonly StateResource[]): string[] {
+  const present = resources.filter(one => !one.delete);
+  const managers = present.filter(({ type, urn }) => type === DROPLET && /-manager-\d[^:]*$/.test(urn));
+  const inUse = new Set([
+    ...present
+      .filter(({ type }) => type.endsWith(":ReservedIpAssignment"))
+      .map(({ outputs }) => outputs?.ipAddress),
+    ...managers.map(({ outputs }) => outputs?.vpcUuid),
+  ]);
+  return resources.flatMap(old => {
+    const successor = present.find(({ urn }) => urn === old.urn);
+    const isOurs = old.urn.includes("digitalocean-swarm:index:");
+    if (!old.delete || !successor || !isOurs || !inUse.has(old.id) || inUse.has(successor.id)) return [];
+    const [kept, dropped] = [old, successor].map(({ id, inputs, outputs, external }) => ({
+      id,
+      inputs,
+      outputs,
+      external,
+    }));
+    Object.assign(successor, kept);
+    Object.assign(old, dropped);
+    const kind = old.type.endsWith(":Vpc") ? "VPC" : "reserved IP";
+    return `The ${kind} ${successor.id} stays, and the next \`pulumi up\` deletes ${old.id}.`;
+  });
+}
+
+/** Edits the state of a stack, and returns what to tell the user. Its secrets stay encrypted. */
+export async function takeBack(source: Source): Promise<string> {
+  const state = JSON.parse(await pulumi(source, ["stack", "export"])) as {
+    deployment?: { resources?: StateResource[] };
+  };
+  const kept = swapBack(state.deployment?.resources ?? []);
+  if (kept.length === 0) return "No replacement of a reserved IP or a VPC was begun. Nothing was changed.\n";
+  await pulumi(source, ["stack", "import"], JSON.stringify(state));
+  return `${kept.join("\n")}\n`;
+}

@@ -1,0 +1,119 @@
+/** Asks the account whether it can make the droplets of this `up`, before any is made or deleted. */
+import { type Check, checkImage, checkRoom, checkSizes, checkStatus } from "../account/checks";
+import type { Findings } from "../account/findings";
+import { UserError } from "../common/faults";
+import { known } from "../common/run";
+import { ofNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
+import { volumeNames } from "../nodes/volumes";
+import type { Wanted } from "./wanted";
+
+/** A droplet that this `up` may make. A preview may know neither size nor image. */
+interface NewDroplet {
+  readonly node: WantedNode;
+  readonly size?: string;
+  readonly image?: string;
+  /** The id of the droplet that it replaces. */
+  readonly replaces?: string;
+}
+
+/** A check, and the droplets that it is about. */
+type Finding = Check & { readonly of?: readonly NewDroplet[] };
+
+/** @throws UserError that lists all that DigitalOcean would refuse. */
+export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise<void> {
+  if (!found.last.isKnown) return;
+  const droplets = (await Promise.all(wanted.nodes.map(node => newDroplet(node, found)))).flat();
+  if (droplets.length === 0) return;
+  const findings = await Promise.all([
+    ofCatalogue(droplets, await known(wanted.region), found),
+    ofLimits(droplets, found),
+    ofKeys(wanted, found),
+    ...droplets.map(droplet => ofVolumes(droplet, found)),
+  ]);
+  const lines = findings.flat().flatMap(({ what, todo, of = [] }) => {
+    const nodes = of.map(({ node }) => node.name).join(", ");
+    return todo === undefined ? [] : `  - ${nodes && `${nodes}: `}${what}. ${todo}`;
+  });
+  if (lines.length > 0)
+    throw new UserError(
+      [`${wanted.subject}: DigitalOcean would refuse a new droplet, so nothing was changed`, ...lines].join(
+        "\n",
+      ),
+    );
+}
+
+/** Returns the droplet that a node may get. A program cannot see `--replace`, so an edit of a node that leaves first counts. */
+async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promise<NewDroplet[]> {
+  const had = ofNode(last.droplets, cluster, node);
+  const isNamed = process.env[REPLACED_DROPLETS]?.split(" ").includes(had?.id ?? "none");
+  if (had && !isNamed && !node.volumes) return [];
+  const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
+  const { revision = "" } = ofNode(last.notes, cluster, node) ?? {};
+  const isSame = had && !isNamed && revision === node.revision && size === had.size && image === had.image;
+  return isSame ? [] : [{ node, size, image, replaces: had?.id }];
+}
+
+async function ofCatalogue(
+  droplets: readonly NewDroplet[],
+  region: string | undefined,
+  { account }: Findings,
+): Promise<Finding[]> {
+  const each = (key: "size" | "image") => [...new Set(droplets.flatMap(droplet => droplet[key] ?? []))];
+  const [sizes, ...images] = await Promise.all([
+    account.sizes(),
+    ...each("image").map(one => account.image(one)),
+  ]);
+  const findings = new Map<string, Check & { of: NewDroplet[] }>();
+  for (const droplet of droplets) {
+    const { size, image } = droplet;
+    const answer = image === undefined ? undefined : images[each("image").indexOf(image)];
+    const disk = sizes?.find(({ slug }) => slug === size);
+    const checks = [
+      ...(sizes && size ? checkSizes(sizes, region, [size]) : []),
+      ...(answer && image ? [checkImage(image, answer[0], region, disk)] : []),
+    ];
+    for (const check of checks)
+      findings.set(check.what, { ...check, of: [...(findings.get(check.what)?.of ?? []), droplet] });
+  }
+  return [...findings.values()];
+}
+
+async function ofLimits(droplets: readonly NewDroplet[], { account, all }: Findings): Promise<Finding[]> {
+  const limits = await account.limits();
+  if (!limits) return [];
+  // Old droplets are deleted at the end, unless their node leaves first.
+  const more = droplets.filter(({ node, replaces }) => !(node.volumes && replaces)).length;
+  const status = limits.status === "locked" ? checkStatus(limits.status, limits.statusMessage) : [];
+  if (!all || more === 0 || all.length + more <= limits.dropletLimit || !limits.dropletLimit) return status;
+  const { what, todo = "" } = checkRoom("droplets", more, all.length, limits.dropletLimit);
+  const batches =
+    "New droplets are made before old ones are deleted: `digitalocean-swarm replace` takes one at a time";
+  return [...status, { what: `${what} more`, todo: `${todo}. ${batches}` }];
+}
+
+async function ofKeys({ args }: Wanted, { account }: Findings): Promise<Finding[]> {
+  const named = (await known(args.ssh?.additionalKeys)) ?? [];
+  const keys = named.length > 0 ? await account.keys() : undefined;
+  return named
+    .filter(key => keys?.includes(key.toLowerCase()) === false)
+    .map(key => ({
+      what: `the account has no key ${key}, which \`ssh.additionalKeys\` names`,
+      todo: "`doctl compute ssh-key list` shows its keys",
+    }));
+}
+
+async function ofVolumes(droplet: NewDroplet, { cluster, last, all = [] }: Findings): Promise<Finding[]> {
+  const { node, replaces } = droplet;
+  const findings = Object.entries(node.volumes ?? {}).map(async ([key, { existing }]) => {
+    const own = volumeNames(cluster, node, key).map(name => last.volumes.get(name)?.id);
+    const id = (existing === undefined ? own.find(Boolean) : await known(existing)) ?? "";
+    return all
+      .filter(holder => holder.id !== replaces && holder.volumeIds.includes(id))
+      .map(holder => ({
+        of: [droplet],
+        what: `its volume \`${key}\` is attached to the droplet ${holder.name}`,
+        todo: `Unmount it there, then detach it: \`doctl compute volume-action detach ${id} ${holder.id}\`. If a killed \`pulumi up\` has left that droplet, \`digitalocean-swarm orphans\` names it`,
+      }));
+  });
+  return (await Promise.all(findings)).flat();
+}

@@ -1,0 +1,82 @@
+/** The settings that a running cluster was made with. They come from what has run on its nodes, and not from what was asked last. */
+import type { LastState } from "./read";
+import { type CommandOutputs, valuesIn } from "./swarm";
+
+/** A value for each argument's path. There are several if an earlier version has let an edit through, in part or in whole. */
+export type RunningSettings = Readonly<Record<string, readonly string[] | undefined>>;
+
+/** The outputs of a cluster that tell its control endpoint. */
+interface Endpoint {
+  readonly controlEndpoint?: string;
+  readonly managers?: readonly { readonly name: string; readonly publicAddress: string }[];
+}
+
+type Commands = ReadonlyMap<string, Partial<CommandOutputs>>;
+
+/**
+ * Returns the settings of a cluster's swarm, its SSH and its control endpoint.
+ *
+ * @param managers - The names of its managers.
+ */
+export function runningSettings(
+  state: LastState,
+  cluster: string,
+  managers: readonly string[],
+  outputs: Endpoint,
+): RunningSettings {
+  const commands: Commands = state.byName("Command");
+  // The Command for the Docker API logs in whenever its connection changes, and keeps the last one that has worked.
+  const logins = managers.flatMap(
+    name =>
+      (commands.get(`${cluster}-${name}-docker-api`) ?? commands.get(`${cluster}-${name}-join`))
+        ?.connection ?? [],
+  );
+  const found: Record<string, string | number | (string | number)[] | undefined> = {
+    ...ofSwarm(commands, cluster),
+    "ssh.port": logins.map(({ port = 22 }) => port),
+    "ssh.user": logins.map(({ user = "root" }) => user),
+    controlEndpoint: endpointsOf(commands, cluster, outputs),
+  };
+  return Object.fromEntries(
+    Object.entries(found).map(([path, values]) => [path, [values ?? []].flat().map(String)]),
+  );
+}
+
+function ofSwarm(commands: Commands, cluster: string): Record<string, string | number | undefined> {
+  const [, bootstrap] =
+    [...commands].find(([name]) => name.replace(/-g\d+$/, "") === `${cluster}-bootstrap`) ?? [];
+  const began = valuesIn(bootstrap?.stdin);
+  if (began.advertise === undefined) return {};
+  const [advertised, listenPort] = String(began.advertise).split(":");
+  const kindOf = (address?: string | number) =>
+    address === bootstrap?.connection?.host ? "public" : "private";
+  const [listening] = String(began.listen).split(":");
+  // A restored swarm has the ports of its backup. Reconciling compares them with those that are asked for.
+  const own = began.restore ? {} : { listenPort, dataPathPort: began.data_path_port };
+  const compared = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
+  return {
+    "swarm.advertise": kindOf(advertised),
+    "swarm.listen": listening === "0.0.0.0" ? "any" : kindOf(listening),
+    "swarm.dataPath": kindOf(began.data_path === "" ? advertised : began.data_path),
+    "swarm.listenPort": compared.listen_port ?? own.listenPort,
+    "swarm.dataPathPort": Number(compared.data_path_port) || own.dataPathPort,
+    "swarm.addressPools": String(began.pools).replaceAll(" ", ", "),
+    "swarm.addressPoolSize": began.pool_size,
+    "swarm.ingressSize": began.ingress_size,
+  };
+}
+
+/** Returns the kind of the control endpoint now, and when the first manager joined: the last of its peers was that address. */
+function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
+  const [first] = managers ?? [];
+  if (!first || controlEndpoint === undefined) return [];
+  const {
+    listen,
+    peers,
+    managers: others = peers,
+  } = valuesIn(commands.get(`${cluster}-${first.name}-join`)?.stdin);
+  const then = String(listen).startsWith("0.0.0.0:") ? /([\d.]+):\d+$/.exec(String(others))?.[1] : undefined;
+  return [controlEndpoint, then ?? controlEndpoint].map(address =>
+    address === first.publicAddress ? "firstManager" : "reservedIp",
+  );
+}

@@ -1,0 +1,77 @@
+import type { types } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import { loginAddress, type SwarmNode } from "../../nodes/node";
+import type { SshSettings } from "../../ssh/resolve";
+
+/**
+ * `@pulumi/command` waits 100 ms after the first failed dial, then 1.5 times as long after each further one, up to 5 s. The
+ * first ten waits take 11 s together. The dial itself fails at once if it is refused, and after 5 s if nobody answers. So each
+ * later dial takes 5 to 10 s, counted as 7.5 s here.
+ */
+const FIRST_DIALS = 10;
+const SECONDS_PER_DIAL = 7.5;
+
+/** The connection of a Command to a host. */
+export type Connection = pulumi.Unwrap<types.input.remote.ConnectionArgs>;
+/** The part of a connection that all hosts with the same host key share. */
+type Login = Pick<Connection, "port" | "user" | "privateKey" | "hostKey" | "proxy">;
+
+/** Returns the settings with which a connection is tried for about so many seconds. */
+export function patienceFor(seconds: number): Pick<Connection, "perDialTimeout" | "dialErrorLimit"> {
+  return { perDialTimeout: 5, dialErrorLimit: FIRST_DIALS + Math.ceil(seconds / SECONDS_PER_DIAL) };
+}
+
+/** Makes the connections to a swarm's hosts. */
+export class Connections {
+  /** The logins by host key. All nodes of a pool have the same host key, so they share one Output. */
+  private readonly logins = new Map<SwarmNode["hostKey"], pulumi.Output<Login>>();
+
+  /** @param seconds - How long to try to reach a host, unless a connection has a limit of its own. */
+  public constructor(
+    private readonly ssh: SshSettings & { readonly privateKey: pulumi.Input<string> },
+    private readonly seconds: number,
+  ) {}
+
+  /** Returns the connection to a node. */
+  public toNode(
+    { host, hostKey }: SwarmNode,
+    seconds?: number | pulumi.Output<number>,
+  ): pulumi.Output<Connection> {
+    return this.to(host.apply(loginAddress), hostKey, seconds);
+  }
+
+  /** Returns the connection to an address whose host has this key. */
+  public to(
+    address: pulumi.Input<string>,
+    hostKey: SwarmNode["hostKey"],
+    seconds: number | pulumi.Output<number> = this.seconds,
+  ): pulumi.Output<Connection> {
+    if (typeof seconds !== "number") return seconds.apply(known => this.to(address, hostKey, known));
+    const patience = patienceFor(seconds);
+    return pulumi.output(address).apply(host =>
+      this.login(hostKey).apply(({ proxy, ...who }) => ({
+        host,
+        ...who,
+        ...(proxy ? { proxy: { ...proxy, ...patience } } : {}),
+        ...patience,
+      })),
+    );
+  }
+
+  private login(hostKey: SwarmNode["hostKey"]): pulumi.Output<Login> {
+    let login = this.logins.get(hostKey);
+    if (!login) {
+      const { port, user, privateKey, proxy } = this.ssh;
+      login = pulumi.output({
+        port,
+        user,
+        privateKey,
+        ...(hostKey === undefined ? {} : { hostKey }),
+        ...(proxy ? { proxy: { ...proxy, privateKey: proxy.privateKey ?? privateKey } } : {}),
+      });
+      this.logins.set(hostKey, login);
+    }
+    return login;
+  }
+}

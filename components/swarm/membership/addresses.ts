@@ -1,0 +1,26 @@
+import type { SwarmSettings } from "../resolve";
+
+/** Addresses that a node's engine gets when it initialises or joins the swarm. */
+export interface EngineAddresses {
+  /** `ip:port` at which the other nodes reach this one. */
+  readonly advertise: string;
+  /** `ip:port` that a manager listens on. */
+  readonly listen: string;
+  /** Address for the traffic of containers. Empty: the advertised address. */
+  readonly dataPath: string;
+}
+
+/** Returns the addresses of a node that the swarm's options choose. */
+export function engineAddresses(
+  node: { privateAddress: string; publicAddress: string },
+  swarm: Pick<SwarmSettings, "ports" | "advertise" | "listen" | "dataPath">,
+): EngineAddresses {
+  const { listen: port } = swarm.ports;
+  const of = (which: "private" | "public") =>
+    which === "private" ? node.privateAddress : node.publicAddress;
+  return {
+    advertise: `${of(swarm.advertise)}:${port}`,
+    listen: `${swarm.listen === "any" ? "0.0.0.0" : of(swarm.listen)}:${port}`,
+    dataPath: swarm.dataPath === undefined ? "" : of(swarm.dataPath),
+  };
+}

@@ -1,0 +1,120 @@
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Role } from "../../nodes/node";
+import { answerOf } from "../commands/answer";
+import type { SwarmContext } from "../commands/context";
+import { BOUNDS, input, type Inputs } from "../commands/script";
+import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange } from "../updates/software";
+import { engineAddresses } from "./addresses";
+
+/** The report of `report-swarm.py`. It stays the same as long as the swarm lives. */
+export interface Bootstrap {
+  readonly clusterId: string;
+  /** Advertise address of the manager that the bootstrap ran on, as `ip:port`. */
+  readonly address: string;
+  readonly workerRotation: number;
+  readonly managerRotation: number;
+  readonly caRotation: number;
+  /** Hostname of that manager. Another host may have its address by now. */
+  readonly hostname: string;
+  /** Whether the report has the join tokens. Earlier releases did not report them. */
+  readonly hasTokens: boolean;
+}
+
+/** The join token for each role. Secret. */
+export type JoinTokens = Readonly<Record<Role, string>>;
+
+/** The result of the bootstrap. */
+export interface Initialised {
+  readonly bootstrapped: pulumi.Output<Bootstrap>;
+  /** The join tokens that the swarm began with. A rotation makes them invalid. Empty if they were not reported. */
+  readonly firstTokens: pulumi.Output<JoinTokens>;
+}
+
+/** Time to install age and to fetch a backup. */
+const RESTORE_SECONDS = 900;
+
+/** Initialises the swarm, once in each generation. The Command does not run again if the first manager or the script changes. */
+export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initialised {
+  const { firstManager, settings } = context;
+  const { timeouts } = settings;
+  // Only a later generation needs the addresses of the other managers. The script checks that no swarm lives there, because a
+  // second swarm would do harm. If all managers are new, only the control address leads to the old swarm.
+  const isLater = settings.generation > 0;
+  const others = isLater ? context.managers.filter(node => node !== firstManager) : [];
+  const hosts = pulumi.all([
+    ...others.map(({ name, host }) =>
+      host.apply(facts => `${name} ${engineAddresses(facts, settings).advertise}`),
+    ),
+    ...(isLater && settings.listen === "any"
+      ? [pulumi.interpolate`- ${context.controlAddress}:${settings.ports.listen}`]
+      : []),
+  ]);
+  const stdin = pulumi
+    .all([
+      firstManager.host,
+      hosts,
+      settings.addressPools,
+      context.args.backup?.restore,
+      change?.wanted ?? NO_SOFTWARE,
+      pulumi.output(change?.pools ?? {}),
+    ])
+    .apply(([facts, OTHERS, pools, backup, software, ofPools]) => {
+      const engine = engineAddresses(facts, settings);
+      const report = input({
+        HOST: facts.hostname,
+        ADVERTISE: engine.advertise,
+        WORKER_ROTATION: settings.workerTokenRotation,
+        MANAGER_ROTATION: settings.managerTokenRotation,
+        CA_ROTATION: settings.caRotation,
+        UNLOCK_ROTATION: settings.unlockKeyRotation,
+        DAEMON: digest(software.DAEMON),
+        ...poolDaemons(ofPools),
+        MAINTENANCE: software.MAINTENANCE,
+      } satisfies Inputs["report-swarm"]);
+      return input({
+        ADVERTISE: engine.advertise,
+        LISTEN: engine.listen,
+        DATA_PATH: engine.dataPath,
+        DATA_PATH_PORT: settings.ports.dataPath,
+        POOLS: pools.join(" "),
+        POOL_SIZE: settings.addressPoolSize,
+        INGRESS_SIZE: settings.ingressSize,
+        BOOT_SECONDS: timeouts.boot,
+        GENERATION: settings.generation,
+        OTHERS: OTHERS.join("\n"),
+        RESTORE: backup
+          ? input({
+              ADVERTISE: engine.advertise,
+              LISTEN: engine.listen,
+              DATA_PATH: engine.dataPath,
+              ...backup,
+            } satisfies Inputs["restore-backup"])
+          : "",
+        REPORT: report,
+      } satisfies Inputs["bootstrap"]);
+    });
+  const command = context.run(
+    {
+      name: context.inGeneration("bootstrap"),
+      script: "bootstrap",
+      about: firstManager.name,
+      on: firstManager,
+      stdin,
+      // The four waits: for the engine to find its swarm, for a leader, for a leader again if this host became the only
+      // manager, and for the report.
+      seconds:
+        timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.args.backup?.restore ? RESTORE_SECONDS : 0),
+    },
+    { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
+  );
+  const report = answerOf(command, "report of the swarm").apply(
+    text => JSON.parse(text) as Bootstrap & { readonly tokens?: JoinTokens },
+  );
+  return {
+    bootstrapped: pulumi.unsecret(
+      report.apply(({ tokens, ...others }) => ({ ...others, hasTokens: tokens !== undefined })),
+    ),
+    firstTokens: pulumi.secret(report.apply(({ tokens }) => tokens ?? { worker: "", manager: "" })),
+  };
+}

@@ -1,0 +1,84 @@
+/** The join tokens, the root CA and the unlock key, and their rotations. */
+import type { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Role } from "../../nodes/node";
+import { answerOf } from "../commands/answer";
+import type { SwarmContext } from "../commands/context";
+import { BOUNDS, input, type Inputs } from "../commands/script";
+import type { Initialised, JoinTokens } from "./bootstrap";
+
+/** Time for all nodes to renew their certificates. */
+const ROTATE_SECONDS = 600;
+
+/**
+ * Returns the join tokens: those that the swarm began with, or those of the last rotation. Secret. A new root CA replaces them
+ * too. A return to an earlier rotation is refused.
+ *
+ * A rotation needs the control endpoint, which may be assigned later. A new cluster does not wait for it: an `apply` that
+ * returns one of two Outputs waits only for that one.
+ */
+export function joinTokens(
+  context: SwarmContext,
+  { bootstrapped, firstTokens }: Initialised,
+): Readonly<Record<Role, pulumi.Output<string>>> {
+  const { caRotation, workerTokenRotation, managerTokenRotation } = context.settings;
+  const isFirst = pulumi.all([bootstrapped, context.last.then(last => last.hasRotated)]).apply(
+    ([found, hasRotated]) =>
+      found.hasTokens &&
+      found.caRotation === caRotation &&
+      found.workerRotation === workerTokenRotation &&
+      found.managerRotation === managerTokenRotation &&
+      // After a rotation the script must run, to refuse the return to the first tokens.
+      !hasRotated,
+  );
+  const rotation = context.apply({
+    name: "rotation",
+    script: "rotate",
+    alsoOnCreate: isFirst.apply(same => !same),
+    about: "control endpoint",
+    on: "control",
+    stdin: bootstrapped.clusterId.apply(CLUSTER =>
+      input({
+        CLUSTER,
+        CA_ROTATION: caRotation,
+        WORKER_TOKEN_ROTATION: workerTokenRotation,
+        MANAGER_TOKEN_ROTATION: managerTokenRotation,
+        ROTATE_SECONDS,
+      } satisfies Inputs["rotate"]),
+    ),
+    // This includes the wait for the lock.
+    seconds: 2 * BOUNDS.LOCK_SECONDS + ROTATE_SECONDS + 4 * BOUNDS.WAIT_SECONDS,
+    secret: true,
+  });
+  const tokens = isFirst.apply(same =>
+    same ? firstTokens : answerOf(rotation, "join tokens").apply(text => JSON.parse(text) as JoinTokens),
+  );
+  return {
+    worker: pulumi.secret(tokens.apply(({ worker }) => worker)),
+    manager: pulumi.secret(tokens.apply(({ manager }) => manager)),
+  };
+}
+
+/**
+ * Returns the key that unlocks managers. A rotation replaces it. The key is read again whenever the managers were reconciled,
+ * because autolock has a new key if it was turned off and on again.
+ */
+export function unlockKey(
+  context: SwarmContext,
+  clusterId: pulumi.Output<string>,
+  managersReconciled: remote.Command,
+): pulumi.Output<string> {
+  const { unlockKeyRotation: ROTATION } = context.settings;
+  const read = context.apply({
+    name: "unlock-key",
+    script: "unlock-key",
+    about: "control endpoint",
+    on: "control",
+    stdin: clusterId.apply(CLUSTER => input({ CLUSTER, ROTATION } satisfies Inputs["unlock-key"])),
+    triggers: [managersReconciled.id, String(ROTATION)],
+    seconds: BOUNDS.LOCK_SECONDS + 60,
+    secret: true,
+  });
+  return pulumi.secret(answerOf(read, "unlock key"));
+}

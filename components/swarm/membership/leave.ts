@@ -1,0 +1,51 @@
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { SwarmContext } from "../commands/context";
+import { BOUNDS, input, type Inputs } from "../commands/script";
+import type { Member } from "./join";
+
+/**
+ * Creates the Command that takes a node out of the swarm. It runs when Pulumi deletes it: when the node is removed, or when its
+ * host was replaced and the new one is reconciled. It does not run if the whole cluster is deleted.
+ *
+ * @param recorded - The Command that records data.
+ */
+export function leave(
+  context: SwarmContext,
+  { node, id }: Member,
+  clusterId: pulumi.Output<string>,
+  recorded: pulumi.Resource,
+): void {
+  const { generation, timeouts } = context.settings;
+  const { drain } = timeouts;
+  context.run(
+    {
+      name: `${node.name}-leave`,
+      script: "leave",
+      at: "delete",
+      about: node.name,
+      on: "control",
+      stdin: clusterId.apply(CLUSTER =>
+        id.apply(NODE_ID =>
+          input({
+            CLUSTER,
+            GENERATION: generation,
+            NODE_ID,
+            DRAIN_SECONDS: drain,
+            ...(node.leavesFirst ? { LEAVES_FIRST: "true" } : {}),
+          } satisfies Inputs["leave"]),
+        ),
+      ),
+      seconds: BOUNDS.LOCK_SECONDS + 2 * drain + 300,
+      triggers: [node.identity, id],
+    },
+    {
+      deletedWith: context.args.deletedWith,
+      // If the last one has no guard for data, `record-data` stands in for it, and finds it only while it is not replaced.
+      dependsOn: context.last.then<pulumi.Resource[]>(last =>
+        last.isUnguarded(node.name) ? [recorded] : [],
+      ),
+      ...(node.formerName ? { aliases: [{ name: `${context.stem}-${node.formerName}-leave` }] } : {}),
+    },
+  );
+}

@@ -1,0 +1,110 @@
+import type { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import { map } from "../../common/reader";
+import type { NodeOutput, Role } from "../../nodes/node";
+import type { SwarmContext } from "../commands/context";
+import { BOUNDS, input, type Inputs, type RosterEntry, type SwarmWide } from "../commands/script";
+import { sentBefore } from "../released-states";
+import type { SwarmSettings } from "../resolve";
+import type { Member } from "./join";
+
+/** Members that get their labels and availability together. */
+export interface Pool {
+  readonly name: string;
+  readonly role: Role;
+  readonly members: readonly Member[];
+}
+
+/**
+ * Gives a pool's nodes their role, labels and availability, in one session on the first manager. With the pool of managers, it
+ * also changes the settings of the swarm itself.
+ */
+export function reconcilePool(
+  context: SwarmContext,
+  { name, role, members }: Pool,
+  clusterId: pulumi.Output<string>,
+  firstManagerJoined: pulumi.Resource,
+): remote.Command {
+  const { settings } = context;
+  const wide = role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
+  const roster = members.map(({ node: { name, labels, availability, formerName }, id }) =>
+    pulumi.output({ name, labels, availability, id, former_name: formerName }),
+  );
+  const wanted = pulumi.all([clusterId, pulumi.all(roster), wide]).apply(
+    ([CLUSTER, entries, wide]) =>
+      ({
+        CLUSTER,
+        ROLE: role,
+        READY_SECONDS: BOUNDS.WAIT_SECONDS,
+        LISTEN_PORT: settings.ports.listen,
+        DATA_PATH_PORT: carriesOnSamePlane(settings) ? settings.ports.dataPath : 0,
+        RECONCILE: settings.reconcile,
+        ...wide,
+        ROSTER: rosterOf(entries),
+      }) satisfies Inputs["reconcile-pool"],
+  );
+  const stdin = wanted.apply(async values => {
+    const last = await context.last;
+    return sentBefore(last.sentTo(name), last.noted(`${name}-pool`), values) ?? input(values);
+  });
+  return context.apply(
+    {
+      name: `${name}-reconcile`,
+      script: "reconcile-pool",
+      about: name,
+      on: context.firstManager,
+      stdin,
+      seconds: BOUNDS.LOCK_SECONDS + 420 + 60 * members.length,
+    },
+    { dependsOn: [firstManagerJoined] },
+  );
+}
+
+/**
+ * Returns the output for a node, known when its pool is reconciled. It waits for the Command's URN, which a preview knows, so a
+ * preview shows everything that does not change about the node.
+ */
+export function nodeOutput({ node, id }: Member, reconciled: remote.Command): pulumi.Output<NodeOutput> {
+  return reconciled.urn.apply(() =>
+    id.apply(nodeId =>
+      pulumi.all([node.host, node.hostKey]).apply(([facts, hostKey]) => ({
+        ...facts,
+        name: node.name,
+        role: node.role,
+        pool: node.pool,
+        nodeId,
+        ...(hostKey === undefined ? {} : { sshHostKey: hostKey.trim() }),
+      })),
+    ),
+  );
+}
+
+/** Returns whether nodes use their advertised address for the traffic between containers, too. */
+function carriesOnSamePlane({ advertise, dataPath = advertise }: SwarmSettings): boolean {
+  return dataPath === advertise;
+}
+
+/** Returns the settings that can be changed while the swarm lives, as `reconcile-pool.py` takes them. */
+function swarmWide(settings: SwarmSettings, externalCas: readonly string[]): SwarmWide {
+  return {
+    CERT_HOURS: 24 * (settings.certificateDays ?? 0),
+    AUTOLOCK: settings.autolock === undefined ? "" : settings.autolock ? "true" : "false",
+    EXTERNAL_CAS: externalCas.join(" "),
+    ...(settings.allowMissingReplicas ? { ALLOW_MISSING_REPLICAS: "true" } : {}),
+  };
+}
+
+/** Returns a pool's nodes with their keys and labels in a fixed order, so that another order does not count as a change. */
+export function rosterOf(entries: readonly RosterEntry[]): readonly RosterEntry[] {
+  return entries.map(({ id, name, availability, labels, former_name }) => {
+    const sorted = Object.entries(labels).sort(([one], [other]) => (one < other ? -1 : 1));
+    return {
+      id,
+      name,
+      availability,
+      labels: Object.fromEntries(sorted),
+      ...(former_name ? { former_name } : {}),
+    };
+  });
+}

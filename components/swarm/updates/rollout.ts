@@ -1,0 +1,200 @@
+import type { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Role } from "../../nodes/node";
+import { relayWarnings } from "../commands/answer";
+import type { Run, SwarmContext } from "../commands/context";
+import { BOUNDS, input, type Inputs } from "../commands/script";
+import type { Member } from "../membership/join";
+import type { Pool } from "../membership/reconcile-pool";
+import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange, softwareText } from "./software";
+
+/** Time to fetch and install packages, and for the engine to start. */
+const UPDATE_SECONDS = 1200;
+/**
+ * The most batches that a pool is split into by default. Each batch has its own Commands, so more batches would make a cluster
+ * of hundreds of nodes slow to create.
+ */
+const MOST_BATCHES = 20;
+
+/** A software change and the nodes that get it. */
+export interface Rollout {
+  readonly pools: readonly Pool[];
+  readonly change: SoftwareChange;
+  /** How many workers of a pool are changed at a time. */
+  readonly parallel?: number;
+  readonly clusterId: pulumi.Output<string>;
+  /** Resources that must be ready before engines are restarted. */
+  readonly after: pulumi.Output<pulumi.Resource[]>;
+  /** Unlocks managers after their engines were restarted, if the swarm is locked. Secret. */
+  readonly unlockKey?: pulumi.Output<string>;
+}
+
+/**
+ * Changes the software of running nodes, batch after batch. The managers drain the nodes of a batch, the hosts are changed, and
+ * the nodes get tasks again before the next batch is drained. If a node fails, the rollout stops, and the next `up` continues
+ * there.
+ *
+ * The Commands for this exist only while the program sets a Docker version, settings of the engine or a maintenance.
+ */
+export function rollOut(context: SwarmContext, rollout: Rollout): void {
+  const { pools, parallel, unlockKey } = rollout;
+  let earlier: readonly pulumi.Resource[] = [giveUp(context, rollout)];
+  for (const batch of batches(pools, parallel)) {
+    const drained = drain(context, rollout, batch, earlier);
+    earlier = batch.map(member => update(context, rollout, member, drained));
+    const [manager] = batch;
+    if (unlockKey && manager?.node.role === "manager")
+      earlier = [unlock(context, rollout, manager, unlockKey, earlier)];
+  }
+  drain(context, rollout, [], earlier);
+}
+
+/**
+ * Creates a Command that runs when Pulumi deletes it, because the program sets none of these any more. If a rollout stopped and
+ * left nodes drained, the Command gives them their tasks back.
+ */
+function giveUp(context: SwarmContext, { clusterId, after }: Rollout): remote.Command {
+  return context.run(
+    { name: "rollout", at: "delete", ...leading(context, clusterId, [], { wanted: NO_SOFTWARE, pools: {} }) },
+    { dependsOn: after, deletedWith: context.args.deletedWith },
+  );
+}
+
+/** Gives the previous batch its tasks back, and drains this one. An empty batch ends the rollout. */
+function drain(
+  context: SwarmContext,
+  rollout: Rollout,
+  batch: readonly Member[],
+  after: readonly pulumi.Resource[],
+): remote.Command {
+  const [first] = batch;
+  const name = first ? `${first.node.name}-rollout` : "rollout-end";
+  const made = updateCommand(context, rollout, after, {
+    name,
+    ...leading(context, rollout.clusterId, batch, rollout.change),
+    triggers: [batch.map(({ node }) => node.name).join(" ")],
+  });
+  relayWarnings(
+    made,
+    context.last.then(last => last.triggersOf(name)),
+  );
+  return made;
+}
+
+/** Returns the script that the managers run for a batch. */
+function leading(
+  { settings: { timeouts } }: SwarmContext,
+  clusterId: pulumi.Output<string>,
+  batch: readonly Member[],
+  { wanted, pools }: Pick<SoftwareChange, "wanted" | "pools">,
+): Omit<Run, "name" | "at"> {
+  const { name: about = "swarm", pool = "" } = batch[0]?.node ?? {};
+  return {
+    script: "rollout",
+    about,
+    on: "control",
+    stdin: pulumi
+      .all([clusterId, wanted, pulumi.output(pools)])
+      .apply(([CLUSTER, { DOCKER_VERSION, DAEMON, MAINTENANCE }, own]) =>
+        input({
+          CLUSTER,
+          POOL: pool,
+          ...poolDaemons(own),
+          VERSION: own[pool]?.DOCKER_VERSION ?? DOCKER_VERSION,
+          DAEMON: digest(DAEMON),
+          MAINTENANCE,
+          NAMES: batch.map(({ node }) => node.name).join(" "),
+          READY_SECONDS: timeouts.boot,
+          DRAIN_SECONDS: timeouts.drain,
+        } satisfies Inputs["rollout"]),
+      ),
+    seconds: BOUNDS.LOCK_SECONDS + (timeouts.boot + 3 * timeouts.drain) * Math.max(1, batch.length) + 300,
+  };
+}
+
+function update(
+  context: SwarmContext,
+  rollout: Rollout,
+  { node }: Member,
+  drained: pulumi.Resource,
+): remote.Command {
+  return updateCommand(context, rollout, [drained], {
+    name: `${node.name}-update`,
+    script: "update-host",
+    about: node.name,
+    on: node,
+    stdin: pulumi
+      .output(rollout.change.pools[node.pool] ?? rollout.change.wanted)
+      .apply(wanted => input(wanted)),
+    seconds: UPDATE_SECONDS,
+    triggers: [node.identity],
+  });
+}
+
+function unlock(
+  context: SwarmContext,
+  rollout: Rollout,
+  { node }: Member,
+  unlockKey: pulumi.Output<string>,
+  after: readonly pulumi.Resource[],
+): remote.Command {
+  const { boot } = context.settings.timeouts;
+  const stdin = pulumi
+    .all([unlockKey, rollout.change.pools[node.pool] ?? rollout.change.wanted])
+    .apply(([UNLOCK_KEY, wanted]) =>
+      input({
+        UNLOCK_KEY,
+        AFTER: `its host was updated (${softwareText(wanted)})`,
+        BOOT_SECONDS: boot,
+      } satisfies Inputs["unlock"]),
+    );
+  return updateCommand(context, rollout, after, {
+    name: `${node.name}-unlock`,
+    script: "unlock",
+    about: node.name,
+    on: node,
+    stdin: pulumi.secret(stdin),
+    seconds: boot + 5 * BOUNDS.WAIT_SECONDS,
+    triggers: [node.identity],
+  });
+}
+
+/**
+ * Creates a Command that runs when the program asks for other software. It also runs when it is created, if there are running
+ * nodes without that software. The hosts of a new cluster are created with it.
+ */
+function updateCommand(
+  context: SwarmContext,
+  { change }: Rollout,
+  after: readonly pulumi.Resource[],
+  run: Omit<Run, "at" | "triggers"> & { readonly triggers: pulumi.Input<string>[] },
+): remote.Command {
+  return context.apply(
+    {
+      ...run,
+      triggers: [change.id, ...run.triggers],
+      alsoOnCreate: pulumi.all([context.isNew, change.isThere]).apply(are => !are.includes(true)),
+    },
+    { dependsOn: [...after] },
+  );
+}
+
+/**
+ * Groups nodes into batches, in the order in which running hosts are changed: the managers one by one, then each pool of
+ * workers.
+ *
+ * @param parallel - How many workers of a pool are in a batch.
+ * @default one, or a twentieth of a pool that is larger than 20
+ */
+export function batches<Item>(
+  pools: readonly { readonly role: Role; readonly members: readonly Item[] }[],
+  parallel?: number,
+): Item[][] {
+  return pools.flatMap(({ role, members }) => {
+    const size = role === "manager" ? 1 : (parallel ?? Math.ceil(members.length / MOST_BATCHES));
+    return Array.from({ length: Math.ceil(members.length / (size || 1)) }, (_, i) =>
+      members.slice(i * size, (i + 1) * size),
+    );
+  });
+}
