@@ -166,6 +166,11 @@ function ofNode(
         );
   if (!host.view.engine)
     return finding("has a Docker engine that does not answer", "Run `systemctl restart docker` on it");
+  const { LocalNodeState: state, NodeID: own } = host.view.engine.Swarm ?? {};
+  const rejoin = "`swarm.reconcile` to another value and run `pulumi up`: it joins again";
+  if (isDown && state === "inactive") return finding("has left the swarm", `Set ${rejoin}`);
+  if (isDown && state === "active" && own && !swarm?.nodes.some(({ ID }) => ID === own))
+    return finding("is in another swarm", `If nothing of that one is needed, set ${rejoin}`);
   if (isDown)
     return finding(
       `is ${seen.Status.State} in the swarm, and its host is up`,

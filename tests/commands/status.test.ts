@@ -45,6 +45,13 @@ test.each([
     /swarm\.reconcile/,
   ],
   [
+    "a host that has left by hand",
+    found(withNode("web-0", down), { "web-0": inSwarm("inactive") }),
+    "web-0",
+    /^web-0 has left the swarm/,
+    /reconcile/,
+  ],
+  [
     "a node that the managers do not reach",
     found(withNode("web-0", down)),
     "web-0",

@@ -70,7 +70,7 @@ export const BLOCK_DATA: readonly Scenario[] = [
       const full = await command(world, "status", 1);
       assert.match(full, /\/mnt\/data of db-0 is 9\d % full/);
       assert.match(full, /^\/mnt\/data +db-0 +9\d % +shop_db +yes$/m);
-      await must(world, node, "rm /mnt/data/filler; umount --lazy /mnt/data");
+      await must(world, node, "rm /mnt/data/filler; sync; umount --lazy /mnt/data");
       assert.match(await command(world, "status", 1), /\/mnt\/data of db-0 is not mounted/);
       const heal = await powerOff(world, node);
       await world.eventually(90, "status to miss the task", async () =>

@@ -1,6 +1,7 @@
 import type { Scenario } from "../scenario";
 import { ACCESS } from "./access";
 import { ACCOUNT } from "./account";
+import { ADVICE } from "./advice";
 import { BACKUPS } from "./backups";
 import { BLOCK_DATA } from "./block-data";
 import { CHANGES } from "./changes";
@@ -78,7 +79,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(UPGRADE, 3),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
-  ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE], 1),
+  ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE, ...ADVICE], 1),
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,
