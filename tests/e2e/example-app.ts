@@ -1,3 +1,4 @@
+import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import { UserProject } from "./project";
@@ -7,8 +8,11 @@ import type { World } from "./world";
 export const THIS_CLUSTER = { "digitalocean-swarm/dev": "digitalocean-swarm/lab" };
 
 /** Calls `act` with a copy of examples/app that can refer to the running cluster's stack. */
-export function withApp(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
-  return UserProject.nodejs(world, "app", act, path.join(world.dir, "state"));
+export async function withApp(world: World, act: (project: UserProject) => Promise<void>): Promise<void> {
+  const backend = path.join(world.dir, "state");
+  // `pulumi destroy` in an earlier scenario on this lab has left its empty stack.
+  await rm(path.join(backend, ".pulumi/stacks/swarm-app"), { recursive: true, force: true });
+  return UserProject.nodejs(world, "app", act, backend);
 }
 
 /** Starts examples/app on the running cluster, as its README says, and calls `act` with it. */

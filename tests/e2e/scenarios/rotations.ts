@@ -39,6 +39,7 @@ export const ROTATIONS: readonly Scenario[] = [
         "digitalocean-swarm.root-ca": "0",
         "digitalocean-swarm.unlock-key": "0",
         "digitalocean-swarm.maintenance": "",
+        "digitalocean-swarm.data.known": "true",
       });
       const taken = await world.upFails({ ...both, swarm: { managerTokenRotation: 1 } });
       assert.match(taken, /error: the worker token was rotated, .* cannot be taken back/);
