@@ -76,7 +76,8 @@ def left_worse_off(who: str, seconds: int, look: Callable[[], dict[str, str]]) -
         if max(Counter(task.get("Slot") for task in new).values(), default=0) >= MOST_REJECTIONS:
             return True
         lacking = [task for task in tasks if is_waiting(task)]
-        return bool(lacking) and all(map(has_no_node, lacking)) and time.monotonic() - since >= NO_NODE_SECONDS
+        is_stuck = bool(lacking) and all(map(has_no_node, lacking))
+        return is_stuck and time.monotonic() - since >= NO_NODE_SECONDS
 
     def is_decided() -> bool:
         now = look()
