@@ -67,7 +67,7 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
     sizes: SIZES.map(slug => ({ slug, available: true, regions: ["fra1", "nyc3"], disk: 50 })),
   }),
   getImage: () => ({ regions: ["fra1", "nyc3"], minDiskSize: 7 }),
-  getSshKeys: () => ({ sshKeys: [{ id: 512190, fingerprint: "12:34" }] }),
+  getSshKeys: () => ({ sshKeys: [512190, 12345].map(id => ({ id, fingerprint: "12:34" })) }),
   getAccount: () => ({ status: "active", dropletLimit: 10_000 }),
   readStackResourceOutputs: () => ({ outputs: {} }),
 };
