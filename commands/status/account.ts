@@ -1,6 +1,7 @@
 /** Finds what somebody has changed in DigitalOcean's console, by a comparison of the account with the stack's state. */
+import { inOtherVpc, withoutTag } from "../../components/account/checks";
 import { clusterIn, type LastCluster } from "../../components/last-state/cluster";
-import { LastState } from "../../components/last-state/read";
+import { byUrn, LastState } from "../../components/last-state/read";
 import { attachAgain } from "../../components/nodes/missing-volumes";
 import { Api } from "../api";
 import type { Cluster } from "../cluster";
@@ -45,9 +46,7 @@ async function lookAtAccount(
   resources: readonly StateResource[],
   api: Api,
 ): Promise<AccountLook> {
-  const state = new LastState(
-    Object.fromEntries(resources.filter(one => !one.delete).map(one => [one.urn, one])),
-  );
+  const state = new LastState(byUrn(resources));
   const [name] =
     [...state.byName<Cluster>("SwarmCluster")].find(
       ([, one]) => one.controlEndpoint === cluster.controlEndpoint,
@@ -66,13 +65,7 @@ async function lookAtAccount(
     const droplet = droplets.get(dropletId);
     const finding = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet) return [finding(`the droplet of ${node} was deleted`, `${REFRESH}: it makes a new one`)];
-    if (droplet.vpcId !== home)
-      return [
-        finding(
-          `${node} is in another VPC than the managers, so its containers do not reach those of other nodes`,
-          `Replace it: \`digitalocean-swarm replace ${node}\``,
-        ),
-      ];
+    if (droplet.vpcId !== home) return [{ about: node, ...inOtherVpc(node) }];
     const lacking = last.notes
       .get(`${name}-${node}`)
       ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));
@@ -93,7 +86,7 @@ async function lookAtAccount(
     .map(node => node.name);
   const ofTag = {
     about: "firewall",
-    what: `the tag ${last.tag} was removed from ${untagged.join(", ")}, and the firewall protects only droplets that have it`,
+    what: withoutTag(String(last.tag), untagged),
     todo: REFRESH,
   };
   const others = await Promise.all([ofFirewall(last, api), ofAddresses(last, api, droplets), ...ofNodes]);

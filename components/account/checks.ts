@@ -128,3 +128,16 @@ export function checkNamesakes(
     },
   ];
 }
+
+/** Says that droplets have lost the cluster's tag. */
+export function withoutTag(tag: string, names: readonly string[]): string {
+  return `the tag ${tag} was removed from ${names.join(", ")}, and the firewall protects only droplets that have it`;
+}
+
+/** Says that a node is in another VPC than the managers, and what to do. */
+export function inOtherVpc(name: string): { readonly what: string; readonly todo: string } {
+  return {
+    what: `${name} is in another VPC than the managers, so its containers do not reach those of other nodes`,
+    todo: `Replace it: \`digitalocean-swarm replace ${name}\``,
+  };
+}

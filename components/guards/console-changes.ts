@@ -2,13 +2,14 @@
 import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { inOtherVpc, withoutTag } from "../account/checks";
 import type { Findings } from "../account/findings";
 import { UserError } from "../common/faults";
 import { known } from "../common/run";
 import type { LastCluster } from "../last-state/cluster";
 import { deletedVolume, type MissingVolume } from "../nodes/missing-volumes";
 import { ofNode, type WantedNode } from "../nodes/node";
-import { volumeNames } from "../nodes/volumes";
+import { namesInDeleteData, volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
 /** Warns of droplets that have lost the cluster's tag, or that are in another VPC than the first manager. */
@@ -18,13 +19,11 @@ export function warnOfDroplets(found: Findings): void {
   const { tag } = found.last;
   const untagged = droplets.filter(({ tags }) => tag && !tags.includes(tag)).map(({ name }) => name);
   if (untagged.length > 0)
-    void pulumi.log.warn(
-      `the tag ${tag} was removed from ${untagged.join(", ")}, and the firewall protects only droplets that have it. \`pulumi up --refresh\` puts it back`,
-    );
-  for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId))
-    void pulumi.log.warn(
-      `${name} is in another VPC than the managers, so its containers do not reach those of other nodes. Replace it: \`digitalocean-swarm replace ${name}\``,
-    );
+    void pulumi.log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` puts it back`);
+  for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId)) {
+    const { what, todo } = inOtherVpc(name);
+    void pulumi.log.warn(`${what}. ${todo}`);
+  }
 }
 
 /**
@@ -55,7 +54,7 @@ async function missingVolume(node: WantedNode, key: string, found: Findings): Pr
   const { existing = volume.id } = node.volumes?.[key] ?? {};
   if ((await known(existing)) !== volume.id) return [];
   const isDeleted = (await account.hasVolume(volume)) === false;
-  const names = [resources[0].slice(cluster.length + 1), resources[0], volume.name, volume.id] as const;
+  const names = namesInDeleteData(cluster, resources[0], volume);
   return isDeleted || droplet ? [{ node, key, id: volume.id, names, dropletId, isDeleted }] : [];
 }
 

@@ -9,7 +9,7 @@ import type { VolumeOutputs } from "../last-state/cluster";
 import { withoutState } from "../last-state/read";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import type { WantedNode } from "../nodes/node";
-import { volumeNames } from "../nodes/volumes";
+import { namesInDeleteData, volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
 /** The outcome of {@link checkVolumes}. */
@@ -43,9 +43,14 @@ export async function checkVolumes(
     }
   const own = [...last.volumes]
     .filter(([, volume]) => isOwn(volume))
-    .map(([name, { id = "", name: inAccount }]) => {
-      const short = name.slice(cluster.length + 1);
-      return { name, id, short, mayGo: deleteData.filter(one => [short, name, inAccount, id].includes(one)) };
+    .map(([name, volume]) => {
+      const names = namesInDeleteData(cluster, name, volume);
+      return {
+        name,
+        id: volume.id ?? "",
+        short: names[0],
+        mayGo: deleteData.filter(one => names.includes(one)),
+      };
     });
   const dropped = own.filter(({ name }) => !kept.has(name));
   const lost = dropped.filter(({ id, mayGo }) => !existing.includes(id) && mayGo.length === 0);

@@ -58,22 +58,24 @@ async function ofCatalogue(
   region: string | undefined,
   { account }: Findings,
 ): Promise<Finding[]> {
-  const each = (key: "size" | "image") => [...new Set(droplets.flatMap(droplet => droplet[key] ?? []))];
-  const [sizes, ...images] = await Promise.all([
+  const names = [...new Set(droplets.flatMap(({ image }) => image ?? []))];
+  const [sizes, answers] = await Promise.all([
     account.sizes(),
-    ...each("image").map(one => account.image(one)),
+    Promise.all(names.map(one => account.image(one))),
   ]);
   const findings = new Map<string, Check & { of: NewDroplet[] }>();
   for (const droplet of droplets) {
     const { size, image } = droplet;
-    const answer = image === undefined ? undefined : images[each("image").indexOf(image)];
+    const answer = image === undefined ? undefined : answers[names.indexOf(image)];
     const disk = sizes?.find(({ slug }) => slug === size);
     const checks = [
       ...(sizes && size ? checkSizes(sizes, region, [size]) : []),
       ...(answer && image ? [checkImage(image, answer[0], region, disk)] : []),
     ];
-    for (const check of checks)
-      findings.set(check.what, { ...check, of: [...(findings.get(check.what)?.of ?? []), droplet] });
+    for (const check of checks) {
+      if (!findings.has(check.what)) findings.set(check.what, { ...check, of: [] });
+      findings.get(check.what)?.of.push(droplet);
+    }
   }
   return [...findings.values()];
 }
@@ -84,8 +86,9 @@ async function ofLimits(droplets: readonly NewDroplet[], { account, all }: Findi
   // Old droplets are deleted at the end, unless their node leaves first.
   const more = droplets.filter(({ node, replaces }) => !(node.volumes && replaces)).length;
   const status = limits.status === "locked" ? checkStatus(limits.status, limits.statusMessage) : [];
-  if (!all || more === 0 || all.length + more <= limits.dropletLimit || !limits.dropletLimit) return status;
-  const { what, todo = "" } = checkRoom("droplets", more, all.length, limits.dropletLimit);
+  if (!all || more === 0 || !limits.dropletLimit) return status;
+  const { what, todo } = checkRoom("droplets", more, all.length, limits.dropletLimit);
+  if (todo === undefined) return status;
   const batches =
     "New droplets are made before old ones are deleted: `digitalocean-swarm replace` takes one at a time";
   return [...status, { what: `${what} more`, todo: `${todo}. ${batches}` }];

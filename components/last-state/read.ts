@@ -14,6 +14,13 @@ const EXPORT_MS = 120_000;
 
 type OutputsByUrn = Readonly<Record<string, { readonly outputs?: object }>>;
 
+/** A resource as `pulumi stack export` prints it. */
+interface Exported {
+  readonly urn: string;
+  readonly delete?: boolean;
+  readonly outputs?: object;
+}
+
 /** A resource of the last state. A state of another version may lack any output. */
 export interface LastResource<Outputs> {
   readonly urn: string;
@@ -124,11 +131,14 @@ async function fromExport(stack: string): Promise<OutputsByUrn> {
   const args = ["stack", "export", "--show-secrets", "--non-interactive", "--stack", stack];
   const { stdout } = await promisify(execFile)("pulumi", args, { maxBuffer: Infinity, timeout: EXPORT_MS });
   const { deployment } = JSON.parse(stdout, inClear) as {
-    deployment?: { resources?: { urn: string; delete?: boolean; outputs?: object }[] };
+    deployment?: { resources?: Exported[] };
   };
-  return Object.fromEntries(
-    (deployment?.resources ?? []).filter(one => !one.delete).map(one => [one.urn, one]),
-  );
+  return byUrn(deployment?.resources ?? []);
+}
+
+/** Returns the resources of an exported state by their URNs, without those that were replaced and are still to be deleted. */
+export function byUrn(resources: readonly Exported[]): OutputsByUrn {
+  return Object.fromEntries(resources.filter(one => !one.delete).map(one => [one.urn, one]));
 }
 
 /** Turns a secret of an exported state into its value. */

@@ -162,6 +162,19 @@ export function volumeNames(cluster: string, node: VolumesOfNode, name: string):
   return [own, ...[...former].filter(one => one !== own)];
 }
 
+/**
+ * Returns the names by which `deleteData` can name a volume. The first is the usual one: `db-0-data`.
+ *
+ * @param resource - Pulumi's name for it.
+ */
+export function namesInDeleteData(
+  cluster: string,
+  resource: string,
+  { id, name }: { readonly id?: string; readonly name?: string },
+): [string, ...string[]] {
+  return [resource.slice(cluster.length + 1), resource, ...[name, id].flatMap(one => one ?? [])];
+}
+
 /** Creates the volumes of one node. They belong to its number in the pool, so that a new droplet for the node gets them. */
 export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.CustomResourceOptions): Disk[] {
   return Object.entries(node.volumes ?? {}).map(([name, { existing }]) => {
