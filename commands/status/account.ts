@@ -74,10 +74,7 @@ async function lookAtAccount(
         const volume = `the block volume ${resource.slice(name.length + 1)}`;
         return (await api.find(`volumes/${id}`, "volume"))
           ? finding(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
-          : finding(
-              `${volume} of ${node} was deleted`,
-              `${REFRESH}: it changes nothing, and names the ways to a new one`,
-            );
+          : finding(`${volume} of ${node} was deleted`, `${REFRESH}: it names the ways to a new one`);
       }),
     );
   });

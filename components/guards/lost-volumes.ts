@@ -54,8 +54,9 @@ export async function checkVolumes(
     });
   const dropped = own.filter(({ name }) => !kept.has(name));
   const lost = dropped.filter(({ id, mayGo }) => !existing.includes(id) && mayGo.length === 0);
-  // An id that a preview does not know may be that of a dropped volume. The update knows it.
-  if (lost.length > 0 && !existing.includes(undefined)) refuseLoss(lost.map(({ short }) => short));
+  // An id that a preview does not know may be that of a dropped volume. An update must not count on that.
+  const isUndecided = pulumi.runtime.isDryRun() && existing.includes(undefined);
+  if (lost.length > 0 && !isUndecided) refuseLoss(lost.map(({ short }) => short));
   return {
     unmatched: deleteData.filter(name => !own.some(({ mayGo }) => mayGo.includes(name))),
     handedOver: dropped.filter(({ id }) => existing.includes(id)).map(({ name, id }) => ({ name, id })),

@@ -21,7 +21,7 @@ export function deletedVolume({ node, key, names: [name] }: MissingVolume): stri
     node.volumes?.[key]?.existing === undefined
       ? [
           `  - Restore a snapshot: set \`${path}.snapshot\` to its id.`,
-          `  - Begin with an empty volume: add "${name}" to \`deleteData\`.`,
+          `  - Begin with an empty volume: add "${name}" to \`deleteData\`, and take it out afterwards.`,
         ]
       : [`  - Set \`${path}.existing\` to the id of another volume.`, "  - Remove the volume from the pool."];
   return [

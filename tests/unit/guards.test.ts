@@ -1,3 +1,5 @@
+import * as pulumi from "@pulumi/pulumi";
+
 import type { SwarmClusterArgs } from "../../components";
 import { refuseOtherName } from "../../components/guards/fixed-settings";
 import { STATE_FORMAT } from "../../components/guards/state-format";
@@ -205,6 +207,13 @@ describe("new droplets", () => {
       "sizes",
     ]);
   });
+});
+
+test("an `existing` id that an update does not learn lets no block volume go", async () => {
+  const unknown = pulumi.output<string>(pulumi.unknown as string);
+  const other = { count: 1, volumes: { data: { existing: unknown } } };
+  const { refusal } = await guarded({ ...ONE_NODE, workers: { other } }, after(await sharedCluster(db())));
+  expect(refusal).toContain("nothing is deleted: db-0-data");
 });
 
 describe("the console", () => {
