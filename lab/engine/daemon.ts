@@ -77,20 +77,23 @@ export async function stopDaemon(report: Report): Promise<void> {
     },
     () => Promise.resolve(isAlive(pid) ? undefined : true),
   );
+  await unmountData();
   if ((await exists(ownChainsMark())) && !(await engineRuns())) await removeChains();
   await rm(paths.run, { recursive: true, force: true });
 }
 
-/**
- * Removes the data of a stopped engine. dockerd mounts its data directory on itself. If dockerd was killed, the mount stays,
- * and the next dockerd does not recognize it as its own.
- */
-export async function removeData(): Promise<void> {
-  const { directory, dataRoot } = enginePaths();
+/** dockerd mounts its data directory on itself. If it was killed, the mount stays, and no later dockerd takes it for its own. */
+async function unmountData(): Promise<void> {
+  const { dataRoot } = enginePaths();
   const mounts = await readFile("/proc/self/mounts", "utf8");
   if (mounts.split("\n").some(line => line.split(" ")[1] === dataRoot))
     await execa("umount", ["--recursive", dataRoot], { env: { PATH: searchPath() }, timeout: 10_000 });
-  await rm(directory, { recursive: true, force: true });
+}
+
+/** Removes the data of a stopped engine. */
+export async function removeData(): Promise<void> {
+  await unmountData();
+  await rm(enginePaths().directory, { recursive: true, force: true });
 }
 
 /** Returns whether an engine that a lab started has left data. The engine may be running or not. */
