@@ -80,6 +80,11 @@ const FIRST = [
 const AGAIN =
   "grep -qsx ok /var/lib/digitalocean-swarm/prepared || rm -f /var/lib/cloud/instance/sem/config_*";
 const UNIT = "digitalocean-swarm-prepare.service";
+/**
+ * After each run of apt, Ubuntu's needrestart restarts every unit that has a replaced library. It would cut the preparation or a
+ * backup in the middle, and run it again: https://github.com/canonical/cloud-init/issues/5109
+ */
+const SPARE_UNITS = "$nrconf{override_rc}{qr(^digitalocean-swarm-)} = 0;\n";
 
 /**
  * Returns the user data for cloud-init. It is secret, as it has the host's private key.
@@ -117,6 +122,7 @@ export function userData(args: UserData): string {
         encoding: "gz+b64",
         content,
       })),
+      { path: "/etc/needrestart/conf.d/digitalocean-swarm.conf", permissions: "0644", content: SPARE_UNITS },
       { path: DAEMON, permissions: "0600", content: JSON.stringify(args.daemon) },
       {
         path: `/etc/systemd/system/${UNIT}`,

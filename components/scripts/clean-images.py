@@ -15,13 +15,18 @@ from shared.progress import run_step, say
 
 # Has an empty file for each unused image. Its time is when the image was first seen unused.
 UNUSED = pathlib.Path(os.environ.get("UNUSED", "/var/lib/digitalocean-swarm/unused-images"))
+# Has the digests of each image that is from a registry. In containerd's store an image loses them with its
+# tag.
+SOURCES = UNUSED.with_name("image-sources.json")
 NEEDS_LOGIN = "unauthorized|denied|no basic auth credentials|authentication required"
 
 
 def main(node: str, days: int) -> None:
     used = {one["ImageID"] for one in ask("GET", "/containers/json", all=1)}
-    unused = {one["Id"]: one for one in ask("GET", "/images/json") if one["Id"] not in used}
+    images = ask("GET", "/images/json")
+    unused = {one["Id"]: one for one in images if one["Id"] not in used}
     UNUSED.mkdir(parents=True, exist_ok=True)
+    sources = note_sources(images)
     for mark in UNUSED.iterdir():
         if mark.name not in unused:
             mark.unlink()
@@ -30,22 +35,35 @@ def main(node: str, days: int) -> None:
         if not mark.exists():
             mark.touch()
         elif time.time() - mark.stat().st_mtime >= days * 86400:
-            clean(node, image)
+            clean(node, image, sources[image_id])
             # An image that stays is looked at again a day later: registries count requests.
             again = time.time() - (days - 1) * 86400
             os.utime(mark, (again, again))
 
 
-def clean(node: str, image: Json) -> None:
+def digests_of(image: Json) -> list[str]:
+    return [one for one in image["RepoDigests"] or [] if "<none>" not in one]
+
+
+def note_sources(images: list[Json]) -> dict[str, list[str]]:
+    """Returns the digests that each image has, or had when it last had any."""
+    before = json.loads(SOURCES.read_text(encoding="utf-8")) if SOURCES.exists() else {}
+    sources = {one["Id"]: digests_of(one) or before.get(one["Id"], []) for one in images}
+    partial = SOURCES.with_suffix(".new")
+    partial.write_text(json.dumps(sources), encoding="utf-8")
+    partial.replace(SOURCES)
+    return sources
+
+
+def clean(node: str, image: Json, sources: list[str]) -> None:
     tags = [one for one in image["RepoTags"] or [] if "<none>" not in one and "@" not in one]
-    digests = [one for one in image["RepoDigests"] or [] if "<none>" not in one]
-    names = tags + digests
-    reason = why_it_stays(tags, digests) or remove(names)
+    names = tags + digests_of(image)
+    reason = why_it_stays(tags, sources, bool(names)) or remove(names or [image["Id"]])
     about = ", ".join(names) or image["Id"]
     say(node, f"keeps {about}: {reason}" if reason else f"removed {about}")
 
 
-def why_it_stays(tags: list[str], digests: list[str]) -> str:
+def why_it_stays(tags: list[str], digests: list[str], has_name: bool) -> str:
     """Returns an empty text if the image can be pulled again."""
     sources = {one.partition("@")[0] for one in digests}
     if not digests or any(one.rpartition(":")[0] not in sources for one in tags):
@@ -55,7 +73,7 @@ def why_it_stays(tags: list[str], digests: list[str]) -> str:
             ask("GET", f"/distribution/{digest}/json")
         except EngineError as error:
             # A node has no login of its own. So it is enough that the image came from that registry.
-            if not (re.search(NEEDS_LOGIN, str(error), re.IGNORECASE) and was_pulled(tags)):
+            if not (re.search(NEEDS_LOGIN, str(error), re.IGNORECASE) and has_name and was_pulled(tags)):
                 return f"its registry does not confirm that it has it: {error}"
     return ""
 

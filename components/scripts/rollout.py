@@ -96,9 +96,9 @@ def parts(version: str) -> list[int]:
 
 
 def drops_old_clients(node: Json, version: str) -> bool:
-    """Returns whether a node changes to Docker 29 or later. These refuse clients of an API before 1.44, which
-    Docker 25 brought: https://docs.docker.com/engine/release-notes/29/"""
-    return version != "any" and parts(engine_of(node)) < [29] <= parts(version)
+    """Returns whether a node changes to Docker 29.0, 29.1 or 29.2. These refuse clients of an API before 1.44,
+    which Docker 25 brought: https://docs.docker.com/engine/release-notes/29/"""
+    return version != "any" and parts(engine_of(node)) < [29] <= parts(version) < [29, 3]
 
 
 def warn_of_clients(who: str, version: str) -> None:

@@ -75,3 +75,17 @@ test("with containerd's store, a digest does not prove that a tagged image is fr
       .removed,
   ).toEqual([]);
 });
+
+test.each<[string, string | Error, string[]]>([
+  ["is removed if its registry has it", "sha256:1", ["remove images id"]],
+  ["stays if its registry does not confirm it", DENIED, []],
+])("an image that has lost its digest with its tag %s", async (_, answer, removed) => {
+  const host = new FakeHost().write("unused/id", "");
+  const run = () => host.run("clean-images", { DAYS: 14 }, { env: { UNUSED: host.path("unused") } });
+  Object.assign(host.engine.objects, { images: [{ Id: "id", ...PULLED }] }).registry["web@sha256:1"] = answer;
+  await run();
+  Object.assign(host.engine.objects, { images: [{ Id: "id", RepoTags: [], RepoDigests: [] }] });
+  utimesSync(host.path("unused/id"), 0, 0);
+  await run();
+  expect(host.engine.changes).toEqual(removed);
+});

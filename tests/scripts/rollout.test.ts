@@ -78,6 +78,9 @@ describe("the next nodes", () => {
     expect((await roll(host, { VERSION: "29.1.0" })).stderr).toMatch(warning);
     const other = new FakeHost().manager().node("w0", named("web-0"));
     expect((await roll(other)).stderr).not.toContain("warning");
+    const later = new FakeHost().manager().node("w0", named("web-0"));
+    Object.assign(later.engine, { services: host.engine.services, mounts: host.engine.mounts });
+    expect((await roll(later, { VERSION: "29.3.0" })).stderr).not.toContain("warning");
   });
 
   test("stop the rollout if they are down", async () => {

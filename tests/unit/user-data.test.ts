@@ -54,6 +54,7 @@ describe("user data", () => {
       ["/usr/local/sbin/digitalocean-swarm-engine", "0755"],
       ["/usr/local/sbin/digitalocean-swarm-guard", "0755"],
       ["/usr/local/sbin/digitalocean-swarm-daemon", "0755"],
+      ["/etc/needrestart/conf.d/digitalocean-swarm.conf", "0644"],
       ["/var/lib/digitalocean-swarm/daemon.json", "0600"],
       ["/etc/systemd/system/digitalocean-swarm-prepare.service", "0644"],
     ]);
