@@ -27,6 +27,7 @@ import { Ssh } from "./ssh";
 import { CONTROL } from "./ssh-files";
 import { readState, type StateResource } from "./state";
 import { accountOf } from "./status/account";
+import { askPorts } from "./status/ports";
 import { reportOn, textOf } from "./status/report";
 import { takeBack } from "./take-back";
 import { mermaid } from "./topology/mermaid";
@@ -97,7 +98,7 @@ program
     await Ssh.within(cluster, async ssh => {
       do {
         const [seen, account] = await Promise.all([look(cluster, ssh), askAccount()]);
-        const report = reportOn(cluster, seen, new Date(), account);
+        const report = reportOn(cluster, seen, new Date(), account, await askPorts(cluster, seen));
         // Clears the screen only now, when there is something new to show.
         if (options.watch && !options.json) say("\u001b[2J\u001b[H");
         show(options, report, textOf);

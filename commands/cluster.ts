@@ -1,3 +1,4 @@
+import type { OpenPortsOutput } from "../components/network/ports";
 import type { NodeOutput } from "../components/nodes/node";
 import { CommandFailed } from "./process";
 
@@ -28,6 +29,7 @@ export interface Cluster {
   /** Secret. */
   readonly unlockKey?: string;
   readonly dockerApi?: DockerApi;
+  readonly openPorts?: OpenPortsOutput;
 }
 
 /** The address of the Docker API over TLS, and the certificates for it. */
@@ -96,6 +98,7 @@ export function readCluster(outputs: Values): Cluster {
     port: port ?? door?.port ?? 22,
     bastion: bastionIn(objects, controlEndpoint),
     dockerApi,
+    openPorts: objects.find(isOpenPorts),
     clusterId: find("clusterId"),
     unlockKey: find("unlockKey", /^SWMKEY-/),
   };
@@ -176,4 +179,8 @@ function doorOf(dockerHost: string | undefined): { host: string; user: string; p
   if (dockerHost === undefined || !URL.canParse(dockerHost)) return undefined;
   const { hostname, username, port } = new URL(dockerHost);
   return { host: hostname, user: username || "root", port: Number(port || 22) };
+}
+
+function isOpenPorts(value: object): value is OpenPortsOutput {
+  return ["toAll", "toSome"].every(key => Array.isArray((value as Values)[key]));
 }

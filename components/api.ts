@@ -3,6 +3,7 @@ export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmCluste
 export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
 export { type Fault, InvalidArgsError, UserError } from "./common/faults";
 export { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
+export type { OpenPortsOutput } from "./network/ports";
 export {
   Availability,
   type DaemonOptions,

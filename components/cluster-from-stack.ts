@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "./common/faults";
 import { OUTPUTS, type Presence } from "./outputs";
+import { openPortsElsewhere } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { SwarmCluster } from "./swarm-cluster";
@@ -44,7 +45,12 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
   const outputs = {};
   for (const [name, there] of Object.entries(EVERY))
     Object.defineProperty(outputs, name, { enumerable: true, get: () => look(reference, name, there) });
-  return Object.defineProperty(outputs, "access", { get: () => accessOf(reference) }) as ClusterOutputs;
+  const get = () => {
+    const access = accessOf(reference);
+    openPortsElsewhere.set(access, reference.getOutput("openPorts"));
+    return access;
+  };
+  return Object.defineProperty(outputs, "access", { get }) as ClusterOutputs;
 }
 
 /** Derives `access`. Earlier templates exported neither user nor port, which are in `dockerHost`, too. */

@@ -19,6 +19,7 @@ export const OUTPUTS = {
   dockerApi: "sometimes",
   tag: "always",
   firewallId: "always",
+  openPorts: "always",
   vpcId: "always",
   vpcRange: "always",
 } as const satisfies Readonly<Record<string, Presence>>;

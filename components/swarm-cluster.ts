@@ -8,7 +8,10 @@ import { type Clearance, lookFirst } from "./guards/guards";
 import { handOver, refuseUnseenLoss } from "./guards/lost-volumes";
 import { STATE_FORMAT } from "./guards/state-format";
 import { isWorld } from "./network/cidr";
+import { openPorts } from "./network/firewall";
+import { cutsConnections } from "./network/mesh";
 import { Network } from "./network/network";
+import type { OpenPortsOutput } from "./network/ports";
 import { vpcOf } from "./network/vpc";
 import { warningOf } from "./nodes/daemon";
 import { warnOfSameNames } from "./nodes/droplet-names";
@@ -71,6 +74,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
   public readonly tag: pulumi.Output<string>;
   /** Id of the cluster's firewall. */
   public readonly firewallId: pulumi.Output<string>;
+  /** The ports that the firewall opens for services. `status` and `SwarmStack` tell by them that a published port is closed. */
+  public readonly openPorts: pulumi.Output<OpenPortsOutput>;
   /** Id of the VPC that the droplets are in. */
   public readonly vpcId: pulumi.Output<string>;
   /** CIDR range of that VPC. */
@@ -202,10 +207,12 @@ export class SwarmCluster extends pulumi.ComponentResource {
       hostKey: this.sshHostKey,
       ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
     });
+    this.openPorts = openPorts(settings.network.firewall);
     noteCluster(this.access, this.sshHostKey, {
       resource: this,
       privateKey: ssh.privateKey,
       ports: swarmSettings.ports,
+      openPorts: this.openPorts,
       generation: swarmSettings.generation,
     });
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
@@ -230,5 +237,13 @@ function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: 
   pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
     const warning = daemons.map(warningOf).find(Boolean);
     if (warning) void pulumi.log.warn(warning, cluster);
+  });
+  pulumi.all(Object.values(software).map(({ dockerVersion }) => dockerVersion)).apply(versions => {
+    const cutting = versions.find(cutsConnections);
+    if (cutting)
+      void pulumi.log.warn(
+        `Docker ${cutting} cuts open connections through the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
+        cluster,
+      );
   });
 }

@@ -8,6 +8,7 @@ import type { Ssh } from "../ssh";
 import { CONTROL } from "../ssh-files";
 import { type DataView, lookAtData } from "../volumes/list";
 import type { EngineInfo, EngineNetwork, EngineNode, EngineService, EngineTask } from "./engine-objects";
+import { tasksIn, type TaskView } from "./listeners";
 
 const SCRIPT = ["../../components/scripts/shared/whole.sh", "scripts/look.sh"]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))
@@ -50,6 +51,8 @@ export interface HostView {
   readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
   /** The size of the memory, and the part that programs can still use. */
   readonly memory: Share;
+  /** The containers of its tasks. */
+  readonly tasks: readonly TaskView[];
   /** The host's fault, as the end of a sentence about it. Empty if it is whole. */
   readonly lacking: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
@@ -142,6 +145,7 @@ async function lookAtHost(ssh: Ssh, name: string): Promise<HostView> {
       ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
     })),
     memory: share("memory"),
+    tasks: tasksIn(told.get("tasks") ?? ""),
     lacking: told.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
   };

@@ -9,6 +9,7 @@ import { copiesOf, fullnessOf } from "./data";
 import { diagnose } from "./diagnose";
 import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksRunning, tasksToRun } from "./facts";
 import type { Finding } from "./finding";
+import type { PortStatus } from "./ports";
 
 /** A node as the program wants it, and as it was found. A field is missing if its value could not be found out. */
 export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {
@@ -47,6 +48,7 @@ export interface StatusReport {
   readonly looked: boolean;
   readonly nodes: readonly NodeStatus[];
   readonly services: readonly ServiceStatus[];
+  readonly ports: readonly PortStatus[];
   /** The volumes and paths with data. `disk` is the part of their file system that is in use: `12 %`. */
   readonly data: readonly (Copy & { readonly disk: string })[];
   readonly raft?: Raft;
@@ -64,15 +66,20 @@ export function reportOn(
   look: Look,
   now = new Date(),
   account?: AccountLook,
+  ports: readonly PortStatus[] = [],
 ): StatusReport {
   const swarm = "view" in look.swarm ? look.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => statusOf(node, swarm, look));
-  const findings = diagnose(cluster, look, now, account?.findings);
+  const findings = [
+    ...diagnose(cluster, look, now, account?.findings),
+    ...ports.flatMap(({ causes }) => causes).filter(({ mayBeMeant }) => !mayBeMeant),
+  ];
   return {
     healthy: findings.length === 0,
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
     services: swarm ? servicesOf(swarm) : [],
+    ports,
     data: (swarm ? copiesOf(swarm) : []).map(copy => ({
       ...copy,
       disk: fullnessOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, look),
@@ -148,6 +155,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     stack,
     `${running}/${desired}`,
   ]);
+  const notes = report.ports.flatMap(({ causes }) => causes).filter(({ mayBeMeant }) => mayBeMeant);
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
     headOf(report, now),
@@ -155,6 +163,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     table(head, rows),
     "",
     ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
+    ...(report.ports.length > 0 ? [portTable(report), ""] : []),
     ...(report.data.length > 0
       ? [dataTable(nodes, { copies: report.data, missed: [] }, ["DISK", ({ disk }) => disk]), ""]
       : []),
@@ -168,14 +177,24 @@ export function textOf(report: StatusReport, now = new Date()): string {
     ...(report.unasked
       ? [`Changes in DigitalOcean's console were not looked for: ${report.unasked}.`, ""]
       : []),
+    ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...(findings.length === 0
-      ? ["Nothing is wrong."]
+      ? [`Nothing ${notes.length > 0 ? "else " : ""}is wrong.`]
       : [
           findings.length === 1 ? "One thing is wrong:" : `${findings.length} things are wrong:`,
-          ...findings.map(({ what, todo }) => `\n  ${what}.\n    ${todo}.`),
+          ...findings.map(paragraphOf),
         ]),
     "",
   ].join("\n");
+}
+
+const paragraphOf = ({ what, todo }: Finding): string => `\n  ${what}.\n    ${todo}.`;
+
+function portTable({ ports, nodes }: StatusReport): string {
+  const where = (names?: readonly string[]) =>
+    !names ? "not asked" : names.length === nodes.length ? "all nodes" : names.join(", ") || "no node";
+  const rows = ports.map(({ port, service, answersOn }) => [port, service, where(answersOn)]);
+  return table(["PORT", "SERVICE", "ANSWERS THIS MACHINE ON"], rows);
 }
 
 function headOf({ nodes, raft, backup, snapshots }: StatusReport, now: Date): string {

@@ -1,9 +1,17 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import { map, type Report } from "../common/reader";
 import type { FirewallRule } from "./args";
 import { isWorld, parseCidr } from "./cidr";
-import { DOCKER_API_PORT, GOSSIP_PORT, parsePorts, type PortRange, portText, type SwarmPorts } from "./ports";
+import {
+  DOCKER_API_PORT,
+  GOSSIP_PORT,
+  type OpenPortsOutput,
+  parsePorts,
+  type PortRange,
+  portText,
+  type SwarmPorts,
+} from "./ports";
 
 /** The sources or destinations of a rule. */
 export interface Peers {
@@ -178,6 +186,15 @@ export function outboundRules(
     ...(control === undefined ? [] : [ruleOf(tcp(ports.listen), { addresses: [control] })]),
     ...firewall.outbound.map(({ ports: range, peers }) => ruleOf(range, peers)),
   ];
+}
+
+/** Returns the ports that the firewall opens for services. */
+export function openPorts({ publish, inbound }: Firewall): pulumi.Output<OpenPortsOutput> {
+  const texts = (ranges: readonly (PortRange | undefined)[]) =>
+    ranges.flatMap(range => (range ? `${portText(range)}/${range.protocol}` : []));
+  return pulumi
+    .output({ toAll: publish, toSome: inbound.map(({ ports }) => ports) })
+    .apply(({ toAll, toSome }) => ({ toAll: texts(toAll), toSome: texts(toSome) }));
 }
 
 /** Reports if there are more rules than a firewall takes, inbound and outbound together. */

@@ -15,6 +15,14 @@ export interface SwarmPorts {
   readonly dataPath: number;
 }
 
+/** The ports that a cluster's firewall opens for services, such as `80/tcp` and `8000-8100/udp`. */
+export interface OpenPortsOutput {
+  /** Those of `firewall.publish`. */
+  readonly toAll: string[];
+  /** Those of `firewall.inbound`. */
+  readonly toSome: string[];
+}
+
 export const DOCKER_API_PORT = 2376;
 /** The port on which members find each other, TCP and UDP. It cannot be chosen. */
 export const GOSSIP_PORT = 7946;
@@ -34,6 +42,13 @@ export function parsePorts(text: string): PortRange | undefined {
 /** Returns the ports in the form that DigitalOcean's firewalls take: `80` or `8000-8100`. */
 export function portText({ first, last }: PortRange): string {
   return first === last ? String(first) : `${first}-${last}`;
+}
+
+/** Returns whom a firewall lets reach a port. */
+export function accessTo(port: number, protocol: string, open: OpenPortsOutput): "all" | "some" | "nobody" {
+  const has = (texts: readonly string[]) =>
+    texts.map(parsePorts).some(one => one?.protocol === protocol && one.first <= port && port <= one.last);
+  return has(open.toAll) ? "all" : has(open.toSome) ? "some" : "nobody";
 }
 
 /** Returns the ports that a swarm's options ask for. The defaults are Docker's own: 2377/tcp and 4789/udp. */

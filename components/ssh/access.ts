@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isPlugin, known, ofThisRun } from "../common/run";
-import type { SwarmPorts } from "../network/ports";
+import type { OpenPortsOutput, SwarmPorts } from "../network/ports";
 
 /** Address and login of a cluster's control endpoint: the `cluster` of a `SwarmStack`, or the `connection` of a Command. */
 export interface AccessOutput {
@@ -39,12 +39,16 @@ export interface OwnCluster {
   /** The key for SSH. Unlike `access`, it does not depend on the pools. */
   readonly privateKey: pulumi.Output<string>;
   readonly ports: SwarmPorts;
+  readonly openPorts: pulumi.Output<OpenPortsOutput>;
   /** `swarm.generation`. Another one may have no services, or those of a backup. */
   readonly generation: number;
 }
 
 /** The clusters of this program, by their `access` and by their managers' host key. */
 const clusters = ofThisRun(() => new Map<unknown, OwnCluster>());
+
+/** The open ports of other stacks' clusters, by their `access`. A stack that an earlier version has made does not tell them. */
+export const openPortsElsewhere = new WeakMap<object, pulumi.Output<OpenPortsOutput | undefined>>();
 
 /** Notes a cluster for the stacks of this program. A stack waits for its cluster, and needs no removal if that is deleted. */
 export function noteCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { StackHistory } from "../last-state/stacks";
+import type { OpenPortsOutput } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
 import { type Connection, patienceFor } from "../swarm/commands/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
@@ -21,6 +22,8 @@ export interface StackContext {
   readonly owner: pulumi.Output<string>;
   /** The cluster, if it is of the same program. */
   readonly cluster?: OwnCluster;
+  /** What the firewall opens, if the program knows it. */
+  readonly openPorts?: pulumi.Output<OpenPortsOutput | undefined>;
   readonly connection: pulumi.Output<Connection>;
   /** `timeoutSeconds`, or its default. */
   readonly seconds: number;

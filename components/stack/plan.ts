@@ -8,7 +8,7 @@ import { type Compose, readCompose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import { HIDDEN } from "./compose/variables";
 import type { StackContext } from "./context";
-import { reservedPorts } from "./ports";
+import { closedPorts, reservedPorts } from "./ports";
 
 /** The stack that the program asks for. */
 export interface Plan {
@@ -19,7 +19,10 @@ export interface Plan {
 }
 
 /** Returns the plan. Its Outputs fail with an InvalidArgsError that lists every fault of the files. */
-export function planOf(subject: string, { name, args, cluster, history }: StackContext): Plan {
+export function planOf(
+  subject: string,
+  { name, args, cluster, history, openPorts, parent }: StackContext,
+): Plan {
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
@@ -45,6 +48,9 @@ export function planOf(subject: string, { name, args, cluster, history }: StackC
     const plain = real.plain.filter(value => !secrets.includes(value));
     const hidden = [...real.hidden, ...secrets].filter(value => !names.some(one => one.includes(value)));
     return { real: { ...real, hidden, plain }, shown };
+  });
+  pulumi.all([both.shown, openPorts]).apply(([compose, open]) => {
+    for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);
   });
   // The login of another project's cluster may be unknown in a preview, which is to find all other faults even so.
   const real = cluster

@@ -1,10 +1,40 @@
-/** Finds published ports that the nodes need themselves. The routing mesh would take them on every node. */
+/** Holds the ports that a stack publishes against its cluster. */
 import type { Fault } from "../common/faults";
-import { DOCKER_API_PORT, GOSSIP_PORT, type SwarmPorts } from "../network/ports";
+import {
+  accessTo,
+  DOCKER_API_PORT,
+  GOSSIP_PORT,
+  type OpenPortsOutput,
+  type SwarmPorts,
+} from "../network/ports";
 import type { Compose } from "./compose/compose";
+import type { Tree } from "./compose/tree";
+
+/** A port of a service. Without `published` the swarm chooses one. */
+interface Port {
+  readonly published?: number;
+  readonly target: number;
+  readonly protocol?: string;
+}
+
+const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];
+
+/** Returns a warning for each service with published ports that the firewall opens to nobody. */
+export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] {
+  return Object.entries(file.services).flatMap(([name, service]) => {
+    const closed = portsOf(service)
+      .filter(
+        ({ published, protocol = "tcp" }) => published && accessTo(published, protocol, open) === "nobody",
+      )
+      .map(({ published, protocol = "tcp" }) => `${published}/${protocol}`);
+    if (closed.length === 0) return [];
+    const named = closed.length > 5 ? `${closed[0]} and ${closed.length - 1} more` : closed.join(", ");
+    return `services.${name} publishes ${named}, which the cluster's firewall keeps closed. Open a port in \`firewall.publish\` or \`firewall.inbound\`. Other services need no \`ports\` to reach this one`;
+  });
+}
 
 /**
- * Returns a fault for each such port.
+ * Returns a fault for each port that the nodes need themselves. The routing mesh would take it on every node.
  *
  * @param ports - Those that the program knows. The manager checks the others: see scripts/stack/ports.py.
  */
@@ -19,16 +49,14 @@ export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): Fa
   if (listen) taken.set(`${listen}/tcp`, "the swarm's managers");
   if (dataPath) taken.set(`${dataPath}/udp`, "the swarm's overlay networks");
   return Object.entries(file.services).flatMap(([name, service]) =>
-    ((service.ports ?? []) as { published?: number; target: number; protocol?: string }[]).flatMap(
-      ({ published = 0, target, protocol = "tcp" }) => {
-        const use = taken.get(`${published}/${protocol}`);
-        if (!use) return [];
-        const other = `${20_000 + (published % 10_000)}:${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
-        return {
-          path: `services.${name}.ports`,
-          reason: `the nodes need ${published}/${protocol} for ${use}, and a service would take it from them; publish another port, as in "${other}"`,
-        };
-      },
-    ),
+    portsOf(service).flatMap(({ published = 0, target, protocol = "tcp" }) => {
+      const use = taken.get(`${published}/${protocol}`);
+      if (!use) return [];
+      const other = `${20_000 + (published % 10_000)}:${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
+      return {
+        path: `services.${name}.ports`,
+        reason: `the nodes need ${published}/${protocol} for ${use}, and a service would take it from them; publish another port, as in "${other}"`,
+      };
+    }),
   );
 }

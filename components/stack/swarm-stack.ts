@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { integer, Reader } from "../common/reader";
 import { historyOf } from "../last-state/stacks";
-import { withOwnCluster } from "../ssh/access";
+import { openPortsElsewhere, withOwnCluster } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
 import { answerOf } from "../swarm/commands/answer";
 import { STACK, type SwarmStackArgs } from "./args";
@@ -66,7 +66,11 @@ export class SwarmStack extends pulumi.ComponentResource {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
     const answer = withOwnCluster(args.cluster, cluster => {
-      const context = { ...common, cluster };
+      const context = {
+        ...common,
+        cluster,
+        openPorts: cluster?.openPorts ?? openPortsElsewhere.get(args.cluster),
+      };
       return answerOf(deploy(context, planOf(reader.subject, context), removal(context)), "list of services");
     });
     this.services = pulumi.unsecret(answer).apply(text => JSON.parse(text) as ServiceOutput[]);

@@ -8,8 +8,8 @@ config = pulumi.Config()
 swarm = digitalocean_swarm.SwarmCluster(
     "swarm",
     region=config.get("region") or "fra1",
-    managers={"count": 1},
-    workers={"web": {"count": 1, "labels": {"tier": "web"}}},
+    managers={"count": 1, "image": "debian-13-x64"},
+    workers={"web": {"count": 1, "image": "debian-13-x64", "labels": {"tier": "web"}}},
     firewall={"ssh_from": [config.require("sshFrom")], "publish": ["80/tcp"]},
 )
 
@@ -34,6 +34,7 @@ pulumi.export("sshHostKey", swarm.ssh_host_key)
 pulumi.export("dockerHost", swarm.docker_host)
 pulumi.export("tag", swarm.tag)
 pulumi.export("firewallId", swarm.firewall_id)
+pulumi.export("openPorts", swarm.open_ports)
 pulumi.export("vpcId", swarm.vpc_id)
 pulumi.export("vpcRange", swarm.vpc_range)
 pulumi.export("sshProxy", swarm.ssh_proxy)

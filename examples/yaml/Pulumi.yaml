@@ -15,9 +15,11 @@ resources:
       region: ${region}
       managers:
         count: 1
+        image: debian-13-x64
       workers:
         web:
           count: 1
+          image: debian-13-x64
           labels:
             tier: web
       firewall:
@@ -47,6 +49,7 @@ outputs:
   dockerHost: ${swarm.dockerHost}
   tag: ${swarm.tag}
   firewallId: ${swarm.firewallId}
+  openPorts: ${swarm.openPorts}
   vpcId: ${swarm.vpcId}
   vpcRange: ${swarm.vpcRange}
   sshProxy: ${swarm.sshProxy}

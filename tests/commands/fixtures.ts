@@ -82,6 +82,7 @@ export const HOST: HostView = {
   disk: { total: 100e9, free: 60e9 },
   volumesDisk: { total: 100e9, free: 60e9 },
   mounts: [],
+  tasks: [],
   memory: { total: 4e9, free: 3e9 },
   lacking: "",
   certificate: { from: new Date("2026-05-01T00:00:00Z"), to: new Date("2026-07-30T00:00:00Z") },

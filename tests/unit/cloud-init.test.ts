@@ -179,3 +179,11 @@ test("an engine without iptables gets a warning, not a fault: before Docker 28 a
   ]);
   expect((await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: true } } })).warnings).toEqual([]);
 });
+
+test.each([
+  ["29.1.5", 1],
+  ["29.2.0", 0],
+])("Docker %s gets %i warnings of the routing mesh", async (dockerVersion, count) => {
+  const { warnings } = await makeCluster({ ...ONE_NODE, dockerVersion });
+  expect(warnings.filter(one => one.includes("cuts open connections"))).toHaveLength(count);
+});

@@ -9,6 +9,7 @@ export const OUTPUTS: readonly string[] = [
   "firewallId",
   "managerToken",
   "managers",
+  "openPorts",
   "sshHostKey",
   "sshPort",
   "sshPrivateKey",

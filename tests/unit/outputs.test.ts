@@ -64,6 +64,7 @@ describe("stack outputs", () => {
       dockerHost: "ssh://root@198.51.100.1",
       tag: "swarm-tag",
       firewallId: "swarm-id",
+      openPorts: { toAll: [], toSome: [] },
       stateFormat: 4,
       vpcId: "the-default",
       vpcRange: "10.114.0.0/20",

@@ -77,3 +77,14 @@ test("`access` is derived from the few outputs that an earlier template has", as
   expect(await valueOf(access)).toEqual({ ...cluster, user: "ops", port: 2222, hostKey: "HOST" });
   expect(await isSecret(access)).toBe(true);
 });
+
+test("a stack warns of published ports that its cluster's firewall opens to nobody", async () => {
+  const inbound = [{ ports: "9000-9001", addresses: ["198.51.100.0/24"] }];
+  const firewall = { ...CLUSTER.firewall, publish: ["80"], inbound };
+  const ports = ["80:1", "9001:2", "80:3/udp", "81:4", "5"];
+  const { warnings } = await preview(() => ({
+    cluster: new SwarmCluster("demo", { ...CLUSTER, firewall }).access,
+    compose: JSON.stringify({ services: { web: { image: "web", ports } } }),
+  }));
+  expect(warnings).toEqual([expect.stringContaining("services.web publishes 80/udp, 81/tcp, which the")]);
+});

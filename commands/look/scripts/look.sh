@@ -20,15 +20,34 @@ block_volumes() {
   done
 }
 
+# Prints for each task's container the ID of its service, and its sockets that listen: 0A is that state of TCP, 07 that of UDP.
+listeners() {
+  local service pid kind
+  timeout 25 docker ps --quiet --filter label=com.docker.swarm.task.id |
+    xargs -r timeout 25 docker inspect --format '{{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}}' |
+    while read -r service pid; do
+      [ -e "/proc/$pid/net/tcp" ] || continue
+      printf %s "$service"
+      for kind in tcp:0A udp:07; do
+        cat "/proc/$pid/net/${kind%:*}"{,6} | awk -v kind="${kind%:*}" -v state="${kind#*:}" '$4 "" == state { printf " %s:%s", kind, $2 }'
+      done
+      printf ';'
+    done
+}
+
 tell_host() {
-  local root
+  local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
   root=${root:-/var/lib/docker}
-  # In KiB.
-  tell disk "$(df --output=size,avail "$root" | tail -n 1)"
+  # containerd's image store, the default from Docker 29 on, does not follow `data-root`.
+  images=$root
+  [[ $1 != *io.containerd.snapshotter* ]] || images=${CONTAINERD_ROOT:-/var/lib/containerd}
+  # In KiB. Of two file systems, the fuller one counts.
+  tell disk "$(df --output=size,avail,pcent "$root" "$images" 2>/dev/null | sed 1d | sort -n -k 3 | tail -n 1)"
   tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
   tell mounts "$(block_volumes | tr '\n' ';')"
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
+  tell tasks "$([ -z "$1" ] || listeners 2>/dev/null)"
   tell lacking "$(what_is_lacking)"
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
