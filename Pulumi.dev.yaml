@@ -6,10 +6,12 @@ config:
   digitalocean-swarm:managers:
     count: 3
     size: s-1vcpu-2gb
+    image: debian-13-x64
   digitalocean-swarm:workers:
     worker:
       count: 2
       size: s-1vcpu-2gb
+      image: debian-13-x64
   digitalocean-swarm:firewall:
     publish:
       - 80/tcp

@@ -5,8 +5,8 @@ const config = new pulumi.Config();
 
 const cluster = new SwarmCluster("swarm", {
   region: config.get("region") ?? "fra1",
-  managers: { count: 3, size: "s-1vcpu-2gb" },
-  workers: { worker: { count: 2, size: "s-1vcpu-2gb" } },
+  managers: { count: 3, size: "s-1vcpu-2gb", image: "debian-13-x64" },
+  workers: { worker: { count: 2, size: "s-1vcpu-2gb", image: "debian-13-x64" } },
   firewall: {
     sshFrom: [config.require("sshFrom")],
     publish: ["80/tcp", "443/tcp"],

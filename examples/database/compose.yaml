@@ -9,6 +9,8 @@ services:
     networks: [database]
     # PostgreSQL closes its files before the node goes.
     stop_grace_period: 1m
+    # Clients connect to the task itself. Through a virtual address, their idle connections would be cut after 15 minutes.
+    deploy: { endpoint_mode: dnsrr }
 
 volumes:
   rows:

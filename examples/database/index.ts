@@ -5,11 +5,16 @@ const config = new pulumi.Config();
 
 const cluster = new SwarmCluster("swarm", {
   region: config.get("region") ?? "fra1",
-  managers: { count: 1 },
+  managers: { count: 1, image: "debian-13-x64" },
   workers: {
     // With `docker`, the node keeps Docker's volumes on its block volume, and new volumes go to this node.
     // Another revision replaces the node. Its new droplet gets the volume, with the data on it.
-    db: { count: 1, volumes: { data: { size: 10, docker: true } }, revision: config.get("revision") },
+    db: {
+      count: 1,
+      image: "debian-13-x64",
+      volumes: { data: { size: 10, docker: true } },
+      revision: config.get("revision"),
+    },
   },
   firewall: { sshFrom: [config.require("sshFrom")] },
 });

@@ -6,7 +6,7 @@ services:
     # httpd does not end on SIGTERM.
     stop_signal: SIGKILL
     configs: [{ source: page, target: /www/index.html }]
-    ports: [{ target: 80, published: 80, mode: host }]
+    ports: ["80:80"]
     deploy: { mode: global }
 
 configs:

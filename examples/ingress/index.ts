@@ -47,7 +47,7 @@ for (const name of names)
 
 const cluster = new SwarmCluster("swarm", {
   region,
-  managers: { count: 3 },
+  managers: { count: 3, image: "debian-13-x64" },
   workers: {},
   tags: [tag.name],
   firewall: {

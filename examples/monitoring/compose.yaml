@@ -12,7 +12,7 @@ services:
       - { source: prometheus, target: /etc/prometheus/prometheus.yaml }
       - { source: dashboard, target: /etc/prometheus/consoles/swarm.html }
     ports:
-      # For the node itself alone: the firewall lets nobody in.
+      # For a tunnel by SSH, on the node itself: the firewall lets nobody in.
       - { target: 9090, published: 9090, mode: host }
     volumes:
       - { type: bind, source: /var/run/docker.sock, target: /var/run/docker.sock, read_only: true }

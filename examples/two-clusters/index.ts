@@ -9,8 +9,8 @@ const clusters = regions.map(
   region =>
     new SwarmCluster(region, {
       region,
-      managers: { count: 1 },
-      workers: { web: { count: 1 } },
+      managers: { count: 1, image: "debian-13-x64" },
+      workers: { web: { count: 1, image: "debian-13-x64" } },
       firewall: { sshFrom: [config.require("sshFrom")], publish: ["80/tcp"] },
     }),
 );

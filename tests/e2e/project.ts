@@ -6,6 +6,7 @@ import * as path from "node:path";
 import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
 import execa from "execa";
 
+import { forThisKernel } from "../../lab/engine/mesh";
 import { consoleBlock } from "./readme";
 import type { World } from "./world";
 
@@ -29,7 +30,7 @@ export class UserProject {
     act: (project: UserProject) => Promise<void>,
   ): Promise<void> {
     await UserProject.within(world, name, act, async ({ dir, pulumi }) => {
-      await cp(path.join(ROOT, "examples"), path.dirname(dir), { recursive: true, filter: isOurs });
+      await copyExamples(path.dirname(dir));
       await pulumi("package", "add", ROOT);
     });
   }
@@ -75,7 +76,7 @@ export class UserProject {
   ): Promise<void> {
     const make = async ({ dir }: UserProject) => {
       // All examples are copied, because one may use the files of another.
-      await cp(path.join(ROOT, "examples"), path.dirname(dir), { recursive: true, filter: isOurs });
+      await copyExamples(path.dirname(dir));
       for (const file of ["package.json", "tsconfig.json"])
         await cp(path.join(ROOT, file), path.join(dir, "..", file));
       for (const folder of ["node_modules", "components", "commands"])
@@ -217,6 +218,15 @@ export class UserProject {
       // A dead agent's socket would be an error, and none is needed.
       SSH_AUTH_SOCK: "",
     };
+  }
+}
+
+/** Copies the examples, with ports that answer on this kernel. */
+async function copyExamples(to: string): Promise<void> {
+  await cp(path.join(ROOT, "examples"), to, { recursive: true, filter: isOurs });
+  for (const folder of ["hello", "app/stack"]) {
+    const file = path.join(to, folder, "compose.yaml");
+    await writeFile(file, await forThisKernel(await readFile(file, "utf8")));
   }
 }
 

@@ -4,6 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { hasMesh } from "../../lab/engine/mesh";
 import { fencesOf } from "../../tools/markdown";
 import { Terminal } from "./terminal";
 import type { World } from "./world";
@@ -56,7 +57,12 @@ export class Reader {
       this.world.report(`\n${page}:${line}\n`);
       prepare?.(text);
       // In a clone the commands are run this way, as docs/commands.md says.
-      const commands = text.replaceAll("npx digitalocean-swarm", "npm run --silent swarm --");
+      let commands = text.replaceAll("npx digitalocean-swarm", "npm run --silent swarm --");
+      if (!(await hasMesh()))
+        commands = commands.replace(
+          "--replicas 2 --publish 80:80",
+          "--mode global --publish mode=host,published=80,target=80",
+        );
       try {
         await this.terminal.paste(
           commands,

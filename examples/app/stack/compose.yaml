@@ -8,16 +8,12 @@ services:
     secrets: [{ source: passwords, target: httpd.conf }]
     # An update goes on to the next task when this one answers, not when its process is there.
     healthcheck: { test: [CMD, wget, -q, -O, /dev/null, "http://localhost/"], interval: 2s, timeout: 10s }
-    ports:
-      # On the node itself: a published port of every node needs the routing mesh.
-      - { target: 80, published: 80, mode: host }
+    ports: ["80:80"]
     deploy:
       replicas: 2
-      placement:
-        max_replicas_per_node: 1
       # One task after the other. One that fails within 10 s brings all of them back to where they were. Without a delay, Swarm
       # may change the next one before it sees that.
-      update_config: { order: stop-first, delay: 5s, monitor: 10s, failure_action: rollback }
+      update_config: { delay: 5s, monitor: 10s, failure_action: rollback }
 
 configs:
   page: { file: index.html }

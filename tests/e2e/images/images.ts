@@ -108,7 +108,7 @@ async function load(world: World, hostname: string, archive: string): Promise<vo
   const args = ["--host", `unix://${socket}`, "exec", "--interactive", container];
   await execa("docker", [...args, "docker", "load", "--quiet"], {
     input: createReadStream(archive),
-    timeout: 120_000,
+    timeout: BUILD_MS,
   });
 }
 

@@ -28,6 +28,7 @@ import { LAST_STATE } from "./last-state";
 import { LEDGERS } from "./ledgers";
 import { LOAD_BALANCERS } from "./load-balancers";
 import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
+import { MESH } from "./mesh";
 import { NEW_DROPLETS } from "./new-droplets";
 import { NODE_VOLUMES } from "./node-volumes";
 import { POOLS } from "./pools";
@@ -69,6 +70,7 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
 export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
   ...inParts(LEDGERS, 1),
+  MESH,
   CHANGES,
   WORSE_OFF,
   FAULTS,

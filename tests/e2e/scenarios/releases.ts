@@ -3,43 +3,14 @@ import * as assert from "node:assert/strict";
 import { AppStack, newPassword, scenariosOfApps, sleeper } from "../app-stack";
 import { containerOf, containersOf, inContainer } from "../data";
 import { awaiting, provide } from "../images/images";
-import { POSTGRES } from "../ledger";
 import { say } from "../make-world";
 import { onRegistry, privateRegistry } from "../registry";
 import { lastOfItsCluster, type Scenario } from "../scenario";
+import { GET, shop } from "../shop";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const withApp = scenariosOfApps("release", { managers: managers(1), workers: workers(1) });
-const GET = `python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:8000').read().decode())"`;
-
-/** Returns the compose file of the application in tests/e2e/images/shop. */
-function shop(VERSION: string, SCHEMA: number, broken = ""): object {
-  const part = (name: string, environment: object) => ({
-    image: "shop:1",
-    command: name,
-    environment: { SCHEMA, ...environment, ...(broken === name ? { BROKEN: 1 } : {}) },
-    secrets: ["password"],
-  });
-  return {
-    services: {
-      postgres: {
-        ...POSTGRES,
-        healthcheck: { test: "pg_isready --host 127.0.0.1", interval: "2s", retries: 60 },
-        deploy: { endpoint_mode: "dnsrr" },
-      },
-      migrate: { ...part("migrate", {}), depends_on: { postgres: { condition: "service_healthy" } } },
-      web: {
-        ...part("web", { VERSION }),
-        ports: ["80:8000"],
-        healthcheck: { test: GET, interval: "2s", retries: 60 },
-        depends_on: { migrate: { condition: "service_completed_successfully" } },
-      },
-    },
-    volumes: { rows: null },
-    secrets: { password: { environment: "PASSWORD" } },
-  };
-}
 
 /** Returns a service that adds a line to a file of its node, and then runs `rest`. */
 const noting = (line: string, rest: string, more: object = {}) =>

@@ -1,0 +1,279 @@
+/** Scenarios in which requests pass the routing mesh and virtual addresses. They share one small cluster. */
+import * as assert from "node:assert/strict";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import { parse } from "yaml";
+
+import { hasMesh } from "../../../lab/engine/mesh";
+import { fencesOf } from "../../../tools/markdown";
+import { ask } from "../account-api";
+import { AppStack, newPassword } from "../app-stack";
+import { command, containersOf, inContainer } from "../data";
+import { provide, provideBusybox } from "../images/images";
+import { say } from "../make-world";
+import { lastOfItsCluster, type Scenario, Skipped } from "../scenario";
+import { tryFromHere } from "../security/tcp";
+import { shop } from "../shop";
+import { failingDuring, pageAt } from "../traffic";
+import { stacks, WITH_STACKS } from "../with-stacks";
+import type { World } from "../world";
+import { managers, workers } from "./configs";
+
+/** The limit for each wait, in seconds. The kernel with IPVS may be that of an emulated machine. */
+const SLOW = 600;
+const IMAGE = "lab/workload:1";
+const textOf = (file: string) => readFileSync(path.join(__dirname, "../../..", file), "utf8");
+
+/** Returns a web server that ends as soon as it is told to. Its page has its version and its container's name. */
+const server = (port: number, replicas: number, version = 1) => ({
+  image: IMAGE,
+  init: true,
+  command: ["sh", "-c", `cd /www; echo ${version} $$(hostname) >index.html; seq 200000 >big; exec httpd -f`],
+  ports: [`${port}:80`],
+  healthcheck: { test: "wget -q -O /dev/null http://127.0.0.1/", interval: "5s" },
+  deploy: { replicas },
+});
+const WEB = { web: server(8080, 2) };
+
+/** Returns the configuration of the cluster, with the stack `site`. */
+const withSite = (services: object, more: object = {}, inbound: object[] = []) => ({
+  managers: managers(1),
+  workers: workers(2),
+  firewall: { sshFrom: ["198.18.0.0/15"], publish: ["80", "8080", "8082-8085", "5000/udp"], inbound },
+  timeouts: { drain: SLOW },
+  ...stacks({ site: { compose: { services } } }),
+  ...more,
+});
+
+/** Returns the URL of a port on each node. */
+const onEachNode = (world: World, port: number, title = "") =>
+  Object.fromEntries(
+    world.nodes.map(node => [`${title}${node.name}`, `http://${node.publicAddress}:${port}/`]),
+  );
+
+function mesh(name: string, run: Scenario["run"]): Scenario {
+  return {
+    name: `mesh: ${name}`,
+    async run(world) {
+      if (!(await hasMesh()))
+        throw new Skipped("this machine's kernel has no IPVS, which the routing mesh needs");
+      await world.use(WITH_STACKS);
+      await run(world);
+    },
+  };
+}
+
+export const MESH: readonly Scenario[] = [
+  mesh("a published port answers on every node, unless the firewall closes it; the guard holds", answers),
+  mesh("a deployment loses no request, with one replica and with two", deployments),
+  mesh("`status` names the cause of a silent site", silentSites),
+  mesh("port 22 and the swarm's ports are refused before anything is lost", reservedPorts),
+  mesh("an application reaches PostgreSQL by its virtual address, and UDP is answered", application),
+  lastOfItsCluster(mesh("behind a load balancer no request fails while nodes change", changes)),
+];
+
+async function answers(world: World): Promise<void> {
+  await world.destroy();
+  const { log } = await world.up(
+    withSite(
+      {},
+      stacks({
+        site: { compose: { services: { ...WEB, closed: server(9090, 1) } } },
+        hello: { compose: parse(textOf("examples/hello/compose.yaml")) as object, variables: { IMAGE } },
+      }),
+    ),
+  );
+  assert.match(log, /services.closed publishes 9090\/tcp, which the cluster's firewall keeps closed/);
+  assert.doesNotMatch(log, /services.web publishes/);
+  const big = Array.from({ length: 200_000 }, (_, i) => `${i + 1}\n`).join("");
+  const tasks = await containersOf(world, "site_web");
+  assert.ok(world.nodes.some(node => tasks.every(({ hostname }) => hostname !== node.hostname)));
+  for (const address of [...world.nodes.map(node => node.publicAddress), world.output("controlEndpoint")]) {
+    assert.equal(await pageAt(`http://${address}/`), "Hello from your swarm");
+    const pages = new Set<string>();
+    for (let i = 0; i < 4; i++) pages.add(await pageAt(`http://${address}:8080/`));
+    assert.deepEqual([...pages].sort(), tasks.map(({ id }) => `1 ${id}\n`).sort());
+    assert.ok((await pageAt(`http://${address}:8080/big`)) === big, `${address} has changed a large answer`);
+    assert.deepEqual(await tryFromHere([{ address, port: 9090 }]), ["dropped"]);
+  }
+  assert.match(await world.onControl("curl -fsS http://127.0.0.1:9090/"), /^1 /);
+
+  const [virtual = ""] = (
+    await world.onControl(
+      "docker service inspect --format '{{(index .Endpoint.VirtualIPs 1).Addr}}' site_web",
+    )
+  ).split("/");
+  for (const name of ["web", virtual])
+    assert.equal(
+      await inContainer(world, "site_closed", `wget -q -O - http://${name}/big | wc -l`),
+      "200000",
+    );
+
+  const { privateAddress } = world.node("manager-0");
+  const doors = [`${privateAddress} 2377`, `${privateAddress} 7946`, "169.254.169.254 80"];
+  const tries = doors.map(door => `nc -w 10 ${door} </dev/null 2>&1 | grep -c 'timed out'`);
+  assert.equal(await inContainer(world, "site_closed", tries.join("; ")), "1\n1\n1");
+}
+
+async function deployments(world: World): Promise<void> {
+  const version = (n: number) => withSite({ web: server(8080, 2, n), single: server(8082, 1, n) });
+  await world.up(version(1));
+  const urls = { ...onEachNode(world, 8082, "one replica, "), ...onEachNode(world, 8080, "two replicas, ") };
+  assert.deepEqual(await failingDuring(world, "a deployment", urls, () => world.up(version(2))), []);
+  for (const url of Object.values(urls)) assert.match(await pageAt(url), /^2 /);
+}
+
+async function silentSites(world: World): Promise<void> {
+  const onWorker = { placement: { constraints: ["node.role == worker"] } };
+  await world.up(
+    withSite({
+      ...WEB,
+      closed: server(9090, 1),
+      stopped: server(8082, 0),
+      hosted: { ...server(0, 1), ports: [{ published: 8083, target: 80, mode: "host" }], deploy: onWorker },
+      deaf: { ...server(0, 1), ports: ["8084:8000"] },
+      local: { image: IMAGE, init: true, command: "httpd -f -p 127.0.0.1:80", ports: ["8085:80"] },
+    }),
+  );
+  const said = await command(world, "status", 1);
+  say(said.slice(said.indexOf("PORT ")).replaceAll(/^/gm, "     "));
+  assert.match(said, /8080\/tcp +site_web +all nodes/);
+  assert.match(said, /9090\/tcp of site_closed is closed in the firewall/);
+  assert.match(said, /8082\/tcp of site_stopped leads nowhere, as the service has no task/);
+  assert.match(said, /8083\/tcp of site_hosted has `mode: host`, so it answers only on worker-\d/);
+  assert.match(said, /8084\/tcp of site_deaf .* nothing listens.\s+The container listens on 80: .*"8084:80"/);
+  assert.match(said, /8085\/tcp of site_local .* listens only on localhost/);
+  assert.equal(said.match(/the port /g)?.length, 5);
+}
+
+async function reservedPorts(world: World): Promise<void> {
+  await world.up(withSite(WEB));
+  const git = { ...server(0, 1), ports: ["22:22", "2377:1", "7946:2", "7946:2/udp", "4789:3/udp"] };
+  const log = await world.upFails(withSite({ ...WEB, git }));
+  for (const port of ["22/tcp", "2377/tcp", "7946/tcp", "7946/udp", "4789/udp"])
+    assert.ok(log.includes(`the nodes need ${port} for`), port);
+  assert.equal(await world.onControl("docker service ls --format '{{.Name}}'"), "site_web");
+  for (const url of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(url), /^1 /);
+}
+
+const ECHO = `import socket
+s = socket.socket(type=socket.SOCK_DGRAM)
+s.bind(("", 5000))
+while True:
+    s.sendto(*s.recvfrom(2000))`;
+
+async function application(world: World): Promise<void> {
+  await provide(world, "postgres", "17");
+  await provide(world, "shop", "1");
+  if (!world.askedFor) await world.up(withSite(WEB));
+  for (const node of world.nodes)
+    await world.eventually(2 * SLOW, `${node.name} to have the images`, async () =>
+      assert.equal((await world.inside(node, "docker image inspect postgres:17 shop:1")).code, 0),
+    );
+  const app = new AppStack(world);
+  app.password = newPassword();
+  const file = (version: number) => {
+    const { services, ...others } = shop(String(version), version);
+    const slowly = (name: string, more: object = {}) => {
+      const { healthcheck } = services[name] as { healthcheck: object };
+      return { ...services[name], healthcheck: { ...healthcheck, interval: "10s" }, ...more };
+    };
+    const ports = ["5000:5000/udp", "5001:5000/udp"];
+    const echo = { image: "shop:1", init: true, entrypoint: ["python3", "-c", ECHO], ports };
+    return {
+      ...others,
+      services: { ...services, postgres: slowly("postgres", { deploy: {} }), web: slowly("web"), echo },
+    };
+  };
+  assert.match(
+    (await app.up(file(1))).log,
+    /services.echo publishes 5001\/udp, which the cluster's firewall/,
+  );
+  const urls = onEachNode(world, 80);
+  assert.deepEqual(await failingDuring(world, "a release with a migration", urls, () => app.up(file(2))), []);
+  for (const url of Object.values(urls)) assert.equal(await pageAt(url), "2 ('Swarm', 5)");
+  for (const { publicAddress } of world.nodes) {
+    assert.equal(await echoOf(publicAddress, 5000), "hello");
+    await assert.rejects(echoOf(publicAddress, 5001), /abort/);
+  }
+  await app.destroy();
+  for (const node of world.nodes) await world.inside(node, "docker volume prune --all --force");
+}
+
+async function echoOf(address: string, port: number): Promise<string> {
+  const socket = createSocket("udp4");
+  try {
+    socket.send("hello", port, address);
+    return String((await once(socket, "message", { signal: AbortSignal.timeout(10_000) }))[0]);
+  } finally {
+    socket.close();
+  }
+}
+
+async function changes(world: World): Promise<void> {
+  provideBusybox(world);
+  if (!world.askedFor) await world.up(withSite(WEB));
+  const manual = fencesOf(textOf("docs/networking.md")).find(({ text }) => text.includes("in-service"));
+  const { services } = parse(manual?.text ?? "") as { services: object };
+  const { id, address } = await balancer(world);
+  const config = (more: object) =>
+    withSite({ ...WEB, ...services }, more, [{ ports: "8081", loadBalancers: [id] }]);
+  await world.up(config({}));
+  const url = `http://${await address()}/`;
+  await world.eventually(SLOW, "the load balancer to answer", async () => void (await pageAt(url)));
+
+  const change = async (title: string, more: object, mayFail: readonly string[]) => {
+    const urls = { "the load balancer": url, ...onEachNode(world, 8080) };
+    const failing = await failingDuring(world, title, urls, () => world.up(config(more)));
+    // A new node serves as soon as `up` has ended.
+    for (const one of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(one), /^1 /);
+    return failing.filter(name => !mayFail.includes(name)).map(name => `${title}: ${name}`);
+  };
+  const daemon = { raw: { "max-concurrent-downloads": 2 } };
+  const replaced = { nodes: { 0: { revision: "r2" } } };
+  const failing = [
+    ...(await change("a new node", { workers: workers(3) }, [])),
+    ...(await change("a replacement of worker-0", { workers: workers(3, replaced) }, ["worker-0"])),
+    ...(await change("a scale-in of worker-2", { workers: workers(2, replaced) }, ["worker-2"])),
+    ...(await change("a rolling update", { workers: workers(2, replaced), daemon }, [
+      "manager-0",
+      "worker-0-r2",
+      "worker-1",
+    ])),
+  ];
+  await ask(world, "DELETE", `load_balancers/${id}`);
+  assert.deepEqual(failing, []);
+}
+
+/** Makes the load balancer that docs/networking.md describes. */
+async function balancer(world: World): Promise<{ id: string; address: () => Promise<string> }> {
+  interface Answer {
+    readonly load_balancer: { readonly id: string; readonly ip: string; readonly status: string };
+  }
+  const { load_balancer: made } = await ask<Answer>(world, "POST", "load_balancers", {
+    name: "mesh",
+    region: "fra1",
+    tag: world.output("tag"),
+    forwarding_rules: [
+      { entry_protocol: "http", entry_port: 80, target_protocol: "http", target_port: 8080 },
+    ],
+    health_check: {
+      protocol: "tcp",
+      port: 8081,
+      check_interval_seconds: 5,
+      healthy_threshold: 2,
+      unhealthy_threshold: 3,
+    },
+  });
+  const now = async () => (await ask<Answer>(world, "GET", `load_balancers/${made.id}`)).load_balancer;
+  const address = async () => {
+    await world.eventually(SLOW, "the load balancer to be active", async () =>
+      assert.equal((await now()).status, "active"),
+    );
+    return (await now()).ip;
+  };
+  return { id: made.id, address };
+}
