@@ -6,7 +6,8 @@ import type { BehaviourSettings } from "./api/behaviour";
 import type { FaultSpec } from "./api/faults";
 import { dataExists, removeData, stopDaemon } from "./engine/daemon";
 import { type Engine, ensureEngine, findEngine } from "./engine/engine";
-import { INOTIFY, raise, restoreKernel } from "./engine/kernel";
+import { INHERITANCE, INOTIFY, raise, restoreKernel } from "./engine/kernel";
+import { hasMesh } from "./engine/mesh";
 import { endLoopsBelow } from "./engine/loop";
 import { removeObjects } from "./engine/objects";
 import { LAB_LABEL, labDirectory } from "./engine/paths";
@@ -204,6 +205,7 @@ export async function labUp(choices: LabChoices, report: Report): Promise<Lab> {
   const settings = await ensureSettings(choices);
   const engine = await ensureEngine(report);
   await raise(INOTIFY, report);
+  if (await hasMesh()) await raise(INHERITANCE, report);
   if (!(await answers(settings))) {
     report(`starting the lab "${settings.name}"`);
     await startServer(settings, report);

@@ -32,6 +32,16 @@ export const INOTIFY: KernelSetting = {
 };
 
 /**
+ * Makes a new network namespace take its settings from the one that it is made in. By default it takes those of this machine. But
+ * Docker relies on the namespace of its routing mesh to inherit IP forwarding from the droplet.
+ */
+export const INHERITANCE: KernelSetting = {
+  name: "net.core.devconf_inherit_init_net",
+  least: 3,
+  why: "the routing mesh of a droplet would pass no answer on",
+};
+
+/**
  * Raises a setting that is too low, and saves its former value.
  * @param root - The directory of the kernel's settings.
  * @throws If this user may not change it. The error says what to do.
@@ -58,7 +68,7 @@ export async function raise(setting: KernelSetting, report: Report, root = "/pro
 
 /** Restores the settings that {@link raise} changed, unless somebody else has changed them since. */
 export async function restoreKernel(report: Report, root = "/proc/sys"): Promise<void> {
-  for (const { name, least } of [FORWARDING, INOTIFY]) {
+  for (const { name, least } of [FORWARDING, INOTIFY, INHERITANCE]) {
     if (!(await readdir(marks()).catch((): string[] => [])).includes(name)) continue;
     const before = (await readFile(path.join(marks(), name), "utf8")).trim();
     if (Number(await readFile(fileOf(root, name), "utf8")) === least) {
