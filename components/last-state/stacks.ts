@@ -22,6 +22,8 @@ export interface StackHistory {
   readonly attempt: number;
   /** The triggers of the last deployment that succeeded. */
   readonly deployedFor?: readonly string[];
+  /** The keys of the volumes that it has made of folders. */
+  readonly folders: readonly string[];
 }
 
 const namesInProgram = ofThisRun(() => new Set<string>());
@@ -45,11 +47,14 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   const [copiedFor = "#0"] =
     state.byName<CommandOutputs>("CopyToRemote").get(`${stem}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${stem}-stack-deploy`)?.triggers;
+  // The triggers are those of stack/deploy.ts.
+  const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   return {
     isKnown: state.refusal === undefined,
     isNew: !last.some(one => one.name === name),
     removed: last.filter(one => !present.has(one.name)),
     attempt: Number(copiedFor.split("#")[1]) + (deployedFor?.includes(copiedFor) ? 0 : 1),
     deployedFor,
+    folders: Object.keys(settings?.versions?.folders ?? {}),
   };
 }

@@ -2,9 +2,10 @@
 
 compose: the file for `docker stack deploy`, with `pre_start`. contents: its configs and secrets, in base64.
 release: for some services depends_on, once (it gets no second try) and always_pull. hidden: values that no
-message may show, but for those in plain. owner: the URN of the SwarmStack. seconds: its timeoutSeconds. The
-other values are its arguments of the same names. On the command line, the stack's name is followed by those
-of the stacks that this `pulumi up` removes."""
+message may show, but for those in plain. filled: the volumes that stand for folders with files.
+owner: the URN of the SwarmStack. seconds: its timeoutSeconds. The other values are its arguments of the same
+names. On the command line, the stack's name is followed by those of the stacks that this `pulumi up` removes.
+"""
 
 import json
 import os
@@ -31,7 +32,7 @@ from stack.images import pin_images
 from stack.networks import Networks
 from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, SERVICES_LABEL, STACK_LABEL, STEP_LABEL, VERSION_LABEL
 from stack.objects import Stack, label, ports_of
-from stack.renames import renamed_stacks, renamed_volumes
+from stack.renames import filled_folders, renamed_stacks, renamed_volumes
 
 
 def main(
@@ -48,8 +49,9 @@ def main(
     seconds: int,
     release: Optional[Json] = None,
     plain: Sequence[str] = (),
+    filled: Sequence[Json] = (),
 ) -> None:
-    secret = [one for one in hidden if one not in plain] + [login["password"] for login in registries]
+    secret = list(set(hidden) - set(plain)) + [login["password"] for login in registries]
     stack = Stack(name, secret, contents["secrets"])
     if not look_at_engine().get("Swarm", {}).get("ControlAvailable"):
         fail(
@@ -68,7 +70,7 @@ def main(
     is_redeployed = any(label(service, REDEPLOY_LABEL) != redeploy for service in own)
     looked_up = {key for key in services if is_redeployed or release.get(key, {}).get("always_pull")}
     found = pin_images(stack, compose, running, registries, looked_up)
-    homes, before = check_and_place(stack, compose, turn, prune, seconds, found)
+    homes, before = check_and_place(stack, compose, turn, prune, seconds, found, filled)
 
     def before_each_look(changing: set[str]) -> None:
         turn.give_way(before)
@@ -105,7 +107,7 @@ def main(
 
 
 def check_and_place(
-    stack: Stack, compose: Json, turn: Turn, prune: bool, seconds: int, found: list[str]
+    stack: Stack, compose: Json, turn: Turn, prune: bool, seconds: int, found: list[str], filled: Sequence[Json]
 ) -> tuple[Homes, dict[str, Json]]:
     """Fails if anything is in the way, beside what was found. Otherwise it pins the services to their data.
     Returns their homes, and the services as a rollback would restore them."""
@@ -125,6 +127,7 @@ def check_and_place(
             *refused_changes(stack, compose, survey.services, survey.nodes, prune),
             *Networks(stack, compose, before).obstacles(),
             *homes.obstacles,
+            *filled_folders(homes, filled),
             *renamed_volumes(homes, replaced),
             *renamed_stacks(homes, stack.name, compose, [] if running else sys.argv[2:]),
         ],

@@ -10,7 +10,7 @@ import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
 import type { Compose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
-import type { Plan } from "./plan";
+import { importOf, type Plan } from "./plan";
 
 /** Returns a short text that changes with a value, and tells nothing about it to those who lack the key for SSH. */
 type VersionOf = (value: unknown) => string;
@@ -37,8 +37,13 @@ export function deploy(
     hidden: real.hidden,
     registries,
   };
-  // These two only say how a change is made. Another `depends_on` alone deploys nothing, and neither does an upgrade.
-  const stdin = pulumi.jsonStringify({ ...asked, release: real.release, plain: real.plain });
+  const filled = real.folders.apply(folders =>
+    Object.entries(folders)
+      .filter(([, { hasFiles }]) => hasFiles)
+      .map(([key, { at, path, place }]) => ({ key, at, path, command: importOf(name, key, place) })),
+  );
+  // These only say how a change is made. Another `depends_on` alone deploys nothing, and neither do files in a volume's folder.
+  const stdin = pulumi.jsonStringify({ ...asked, release: real.release, plain: real.plain, filled });
   // `access` depends on the pools. In the triggers it would deploy the stack again with each change of a pool.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
@@ -90,13 +95,19 @@ function placeOf({ stem, name, cluster }: StackContext): string {
   return `${name === stem ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
 }
 
-/** Returns a version for each config and secret, and for each service that has a secret value. */
+/** Returns a version for each config, secret and folder, and for each service that has a secret value. */
 function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): object {
   const services = Object.entries(real.file.services).filter(
     ([name, service]) => !isDeepStrictEqual(service, shown.file.services[name]),
   );
+  const folders = Object.entries(real.folders).map(([key, { path }]) => [key, path] as const);
   return mapValues<Record<string, unknown>, object>(
-    { ...real.contents, services: Object.fromEntries(services) },
+    // The next run reads there which folders are volumes already.
+    {
+      ...real.contents,
+      services: Object.fromEntries(services),
+      ...(folders.length > 0 && { folders: Object.fromEntries(folders) }),
+    },
     part => mapValues(part, versionOf),
   );
 }

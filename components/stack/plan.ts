@@ -3,6 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
 import { withoutState } from "../last-state/read";
+import type { StackHistory } from "../last-state/stacks";
+import { quote } from "../swarm/commands/script";
 import type { SwarmStackArgs } from "./args";
 import { type Compose, readCompose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
@@ -32,21 +34,23 @@ export function planOf(
     secret: secretNames(args.variables),
   });
   const both = sources.apply(async ({ secret, ...asked }) => {
-    const real = readCompose(asked);
+    const secrets = secret.flatMap(key => asked.variables[key] ?? []);
+    const real = readCompose({ ...asked, secrets });
     raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {})]);
-    if (!(await history).isKnown && Object.keys(real.file.volumes).length > 0)
+    const last = await history;
+    if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw withoutState(
         `whether the stack ${name} is another one under a new name, and would start on empty volumes`,
       );
     const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
-    const shown = readCompose({ ...asked, variables, hides: true });
+    const shown = readCompose({ ...asked, variables, secrets, hides: true });
+    tell(real, name, last, parent);
     // With `POSTGRES_USER=postgres`, messages are still to name the image `postgres`.
-    const names = Object.entries(shown.file.services).map(
-      ([key, { image }]) => `${name}_${key} ${String(image)}`,
-    );
-    const secrets = secret.flatMap(key => asked.variables[key] ?? []);
+    const names = Object.entries(shown.file.services)
+      .map(([key, { image }]) => `${name}_${key} ${String(image)}`)
+      .join("\n");
     const plain = real.plain.filter(value => !secrets.includes(value));
-    const hidden = [...real.hidden, ...secrets].filter(value => !names.some(one => one.includes(value)));
+    const hidden = [...real.hidden, ...secrets].filter(value => !names.includes(value));
     return { real: { ...real, hidden, plain }, shown };
   });
   pulumi.all([both.shown, openPorts]).apply(([compose, open]) => {
@@ -61,6 +65,24 @@ export function planOf(
       });
   return { real: pulumi.secret(real), shown: both.shown };
 }
+
+/** Says what has become of local paths and of other keys. Only the swarm knows whether it has a folder's volume already. */
+function tell({ notes, folders }: Compose, stack: string, last: StackHistory, parent: pulumi.Resource): void {
+  for (const note of notes) void pulumi.log.info(note, parent);
+  for (const [key, { at, path, place, hasFiles }] of Object.entries(folders)) {
+    const line = `${at}: ${path} is the volume ${stack}_${key}`;
+    if (!hasFiles || last.folders.includes(key)) void pulumi.log.info(line, parent);
+    else
+      void pulumi.log.warn(
+        `${line}, which does not get the files that are here. So \`pulumi up\` refuses it unless the swarm has that volume. Add \`:ro\` to send the files, or import them: ${importOf(stack, key, place)}`,
+        parent,
+      );
+  }
+}
+
+/** Returns the command that makes a volume of a folder. */
+export const importOf = (stack: string, key: string, folder: string): string =>
+  `tar -C ${quote(folder)} --numeric-owner -c . | digitalocean-swarm volumes import ${stack}_${key}`;
 
 /** Returns the names of the secret variables. Of variables that come as one Output, all are secret or none. */
 function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi.Output<string[]> {

@@ -11,6 +11,7 @@ import { RunFailed } from "../drivers";
 import { measureMove } from "./application/move";
 import { measureRelease } from "./application/release";
 import { withSite } from "./application/site";
+import { measureCompose } from "./compose";
 import { measureReadiness } from "./readiness/measure";
 import { measureStock } from "./stock/measure";
 import { measureWhole } from "./whole/measure";
@@ -31,6 +32,7 @@ const QUESTIONS = {
   whole: () => measureWhole(chosen({ 5: 3, 50: 1 }), SCRATCH, say),
   release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
+  compose: () => measureCompose(SCRATCH),
 };
 const NAMES = Object.keys(QUESTIONS) as (keyof typeof QUESTIONS)[];
 
@@ -43,7 +45,7 @@ async function machine(): Promise<string> {
 program
   .name("bench")
   .description(
-    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nmove: a volume from one node to another",
+    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nmove: a volume from one node to another\ncompose: reading large compose files",
   )
   .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
   .option("--nodes <count>", "only clusters of this size", Number)

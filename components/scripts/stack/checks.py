@@ -9,9 +9,11 @@ from shared.swarm import list_nodes
 from stack.objects import OWNER_LABEL, Stack, label
 from stack.ports import reserved_ports
 
+SUBPATH_FROM = 28
+
 
 def obstacles(stack: Stack, compose: Json) -> list[str]:
-    return retry(stack.who, lambda: [*reserved_ports(compose), *unplaced(compose), *missing(compose)])
+    return retry(stack.who, lambda: [*reserved_ports(compose), *unplaced(compose), *missing(compose), *too_new(compose)])
 
 
 def of_others(services: dict[str, Json], owner: str) -> Iterator[str]:
@@ -44,3 +46,17 @@ def missing(compose: Json) -> Iterator[str]:
             name = declared.get("name", key)
             if declared.get("external") and name not in there:
                 yield f"{kind}.{key}: is external, but the swarm has no {name}; create it first"
+
+
+def too_new(compose: Json) -> Iterator[str]:
+    """Before Docker 28, `docker stack deploy` drops a subpath without a word, and mounts the whole volume."""
+    for name, service in compose["services"].items():
+        mounts = service.get("volumes", [])
+        if any(one.get("type") == "image" or one.get("volume", {}).get("subpath") for one in mounts):
+            engines = [node["Description"].get("Engine", {}).get("EngineVersion", "") for node in list_nodes()]
+            old = [one for one in engines if one[:2].isdigit() and int(one[:2]) < SUBPATH_FROM]
+            if old:
+                yield (
+                    f"services.{name}.volumes: a subpath or an image as a mount needs Docker {SUBPATH_FROM}, and"
+                    f" a node has {min(old)}; raise the cluster's dockerVersion"
+                )

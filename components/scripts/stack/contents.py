@@ -25,6 +25,9 @@ def create_versions(stack: Stack, compose: Json, contents: Json) -> None:
             }
             if "template_driver" in declared:
                 spec["Templating"] = {"Name": declared["template_driver"]}
+            if "driver" in declared:
+                del spec["Data"]
+                spec["Driver"] = {"Name": declared["driver"], "Options": declared.get("driver_opts", {})}
             version = hashlib.sha256(json.dumps([salt, spec], sort_keys=True).encode()).hexdigest()
             # A name has at most 64 characters.
             name = f"{declared.get('name', f'{stack.name}_{key}')[:51]}-{version[:12]}"

@@ -1,6 +1,6 @@
-"""Finds renamed volumes and stacks, whose services would start on empty volumes."""
+"""Finds services that would start on empty volumes: those of renamed volumes and stacks, and of folders."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from data.mounts import data_of, is_path, mounted_by
 from shared.engine import Json
@@ -51,3 +51,15 @@ def renamed_stacks(homes: Homes, stack: str, compose: Json, former_stacks: list[
                     f"{service['Spec']['Name']} has {', '.join(shared)} until this stack is deployed. {keep}."
                     f" Otherwise remove {former} in a `pulumi up` of its own"
                 )
+
+
+def filled_folders(homes: Homes, filled: Sequence[Json]) -> Iterator[str]:
+    """filled: the folders of the user's machine that have files. One that is a volume already stays one."""
+    mounted = {name for service in homes.survey.services for name in mounted_by(service["Spec"])}
+    for folder in filled:
+        name = f"{homes.stack}_{folder['key']}"
+        if name not in mounted and not homes.survey.holders(name):
+            yield (
+                f"{folder['at']}: {folder['path']} has files, and its volume {name} would begin empty. If the"
+                f" service only reads them, add `:ro`. Otherwise import them: {folder['command']}"
+            )

@@ -1,15 +1,19 @@
 /** Turns compose files as teams have them into the one file that `docker stack deploy` takes. */
 import type { Fault } from "../../common/faults";
-import { Files } from "./files";
-import { type Release, releaseOf } from "./release";
+import { type Kind, readContents, withName } from "./contents";
+import { Disk } from "./disk";
+import { Faults } from "./faults";
+import { Files, folderOf, overridesBeside } from "./files";
+import { gapsIn } from "./gaps";
+import { TooLarge } from "./limits";
+import { type Folder, LocalMounts } from "./local-mounts";
+import type { Reading } from "./reading";
+import { awaitedIn, type Release, releaseOf } from "./release";
+import { checkService } from "./checks";
 import { translate } from "./service";
-import { type ComposeFile, type Content, FILE } from "./table";
-import { isTree, listOf, mapValues, type Tree, treeOf } from "./tree";
+import { type ComposeFile, FILE } from "./table";
+import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
 import { plainValues, type Variables } from "./variables";
-
-/** The sizes that a swarm refuses, in KiB: https://github.com/moby/swarmkit/tree/v2.0.0/manager/controlapi */
-const TOO_LARGE = { configs: 1000, secrets: 500 };
-type Kind = keyof typeof TOO_LARGE;
 
 /** The sources of a stack. */
 export interface Sources {
@@ -18,6 +22,8 @@ export interface Sources {
   readonly files: readonly string[];
   readonly variables: Variables;
   readonly profiles: readonly string[];
+  /** The values of the secret variables. @default none */
+  readonly secrets?: readonly string[];
   /** Whether the values of `.env` and each `env_file` are hidden. @default false */
   readonly hides?: boolean;
 }
@@ -32,116 +38,118 @@ export interface Compose {
   /** Those of them that messages show all the same, as they are no secrets. */
   readonly plain: string[];
   readonly release: Record<string, Release>;
+  /** The folders that have become volumes, by the keys of those. */
+  readonly folders: Record<string, Folder>;
+  /** What has become of keys that a swarm cannot have as they are, a line each. */
+  readonly notes: string[];
   readonly faults: Fault[];
 }
 
+const NOTHING: Omit<Compose, "faults"> = {
+  file: { services: {}, volumes: {} },
+  contents: { configs: {}, secrets: {} },
+  ...{ hidden: [], plain: [], release: {}, folders: {}, notes: [] },
+};
+
 /** Reads the sources of a stack, and finds all their faults. */
-export function readCompose({
-  name,
-  files: sources,
-  variables: given,
-  profiles,
-  hides = false,
-}: Sources): Compose {
-  const files = new Files(hides);
-  const { tree, variables } = files.load(sources, { COMPOSE_PROJECT_NAME: name, ...given });
-  if (isTree(tree.services)) tree.services = inProfiles(tree.services, profiles, files);
-  const file = FILE(tree, "", files.complain) ?? {};
-  const services = mapValues(file.services ?? {}, (_, service) => {
-    if (!/^[\w-]{1,62}[a-z\d]$/i.test(`${name}_${service}`))
-      files.complain(
-        `services.${service}`,
-        'a swarm takes names of letters, digits, "-" and "_", at most 63 with the stack\'s name; rename it',
-      );
-    return translate(service, file, variables, files);
+export function readCompose(sources: Sources): Compose {
+  const faults = new Faults();
+  try {
+    return { ...read(sources, faults), faults: faults.all };
+  } catch (error) {
+    if (!(error instanceof TooLarge)) throw error;
+    return { ...NOTHING, faults: [{ path: "compose", reason: error.message }] };
+  }
+}
+
+function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
+  const { name: stack, variables, hides = false } = sources;
+  const project = folderOf(sources.files);
+  const disk = new Disk(faults, hides);
+  const files = new Files(project, disk, faults);
+  const given = { COMPOSE_PROJECT_NAME: stack, ...variables };
+  const lookUp = files.variables(name => own(given, name), project);
+  const notes = new Set<string>();
+  const note = (at: string, text: string) => void notes.add(`${at}: ${text}`);
+  const reading: Reading = { stack, project, lookUp, disk, complain: faults.complain, note };
+
+  // `docker compose` reads such a file unasked, and it is mostly meant for a laptop.
+  for (const beside of overridesBeside(sources.files)) note(beside, "is not read, unless you name it in `overrides`");
+
+  const tree = files.load(sources.files, project, lookUp);
+  if (isTree(tree.services))
+    tree.services = faults.services = inProfiles(tree.services, sources.profiles, reading);
+  const file = checked(tree, reading);
+  if (Object.keys(file.services ?? {}).length === 0 && faults.all.length === 0)
+    faults.complain("services", "there is no service to deploy; add one, or name its profile in `profiles`");
+  const contents = {
+    configs: readContents("configs", file, reading),
+    secrets: readContents("secrets", file, reading),
+  };
+  // A short value would be found in any file.
+  const secrets = (sources.secrets ?? []).filter(value => value.length >= 6);
+  const local = new LocalMounts(file, contents, secrets, reading);
+  const awaited = awaitedIn(file);
+  const services = mapValues(file.services ?? {}, (service, name) => {
+    checkService(name, service, file, reading);
+    return translate(name, local.of(name, service), awaited.has(name), reading);
   });
-  if (Object.keys(services).length === 0 && files.faults.length === 0)
-    files.complain("services", "there is no service to deploy; add one, or name its profile in `profiles`");
-  const configs = readContents("configs", file, variables, files);
-  const secrets = readContents("secrets", file, variables, files);
+  const folders = Object.fromEntries(local.folders);
   const forSwarm = {
     services,
     // A bridge ends at its node.
     networks: mapValues(file.networks ?? {}, one =>
       withName(one.driver === "bridge" ? { ...one, driver: "overlay" } : one),
     ),
-    volumes: mapValues(file.volumes ?? {}, withName),
-    configs: configs.declared,
-    secrets: secrets.declared,
+    volumes: { ...mapValues(file.volumes ?? {}, withName), ...mapValues(folders, () => ({})) },
+    configs: contents.configs.declared,
+    secrets: contents.secrets.declared,
   };
-  const faults = files.faults.map(({ file: source, path, reason }) => ({
-    path: [source, path].filter(Boolean).join(": ") || "compose",
-    reason,
-  }));
   return {
     file: forSwarm,
-    contents: { configs: configs.contents, secrets: secrets.contents },
-    hidden: files.values.map(([, value]) => value),
-    plain: plainValues(files.values),
+    contents: { configs: contents.configs.data, secrets: contents.secrets.data },
+    hidden: disk.values.map(([, value]) => value),
+    plain: plainValues(disk.values),
     release: releaseOf(file),
-    // A later fault at the same path mostly follows from the first one.
-    faults: faults.filter(
-      (fault, i) =>
-        faults.findIndex(
-          ({ path, reason }) => path === fault.path && (reason === fault.reason || !isOfItsOwn(fault)),
-        ) === i,
-    ),
+    folders,
+    notes: [...notes],
   };
 }
 
-/** Returns whether a fault is a missing variable or file. One key may have several of these. */
-const isOfItsOwn = ({ reason }: Fault): boolean => /variable|does not exist$/.test(reason);
-
-/** Returns the services that have no profile, or one of these. */
-function inProfiles(services: Tree, profiles: readonly string[], files: Files): Tree {
-  const of = (service: unknown) => listOf(treeOf(service).profiles);
-  const known = Object.values(services).flatMap(of);
+/** Returns the services that have no profile, or one of these. Without any, those of COMPOSE_PROFILES count. */
+function inProfiles(services: Tree, asked: readonly string[], { lookUp, complain }: Reading): Tree {
+  const of = (service: unknown) => listOf(treeOf(service).profiles).map(String);
+  const known = new Set(Object.values(services).flatMap(of));
   // A slip would remove the profile's services.
-  for (const profile of profiles)
-    if (!known.includes(profile)) files.complain("profiles", `no service has the profile "${profile}"`);
+  for (const profile of asked)
+    if (!known.has(profile) && profile !== "*")
+      complain("profiles", `no service has the profile "${profile}"`);
+  const profiles =
+    asked.length > 0 ? asked : (lookUp("COMPOSE_PROFILES") ?? "").split(",").map(one => one.trim());
+  for (const reason of [...profiles, ...known].flatMap(gapsIn)) complain("profiles", reason);
+  const isOn = (profile: string) => profiles.includes(profile) || profiles.includes("*");
   return Object.fromEntries(
-    Object.entries(services).filter(
-      ([, one]) => of(one).length === 0 || profiles.some(profile => of(one).includes(profile)),
-    ),
+    Object.entries(services).filter(([, one]) => of(one).length === 0 || of(one).some(isOn)),
   );
 }
 
-/** Turns the old form `external: { name }` into the one that Docker takes today. */
-function withName(one: Pick<Content, "external">): Tree {
-  return typeof one.external === "object" ? { ...one, ...one.external, external: true } : one;
-}
-
-/** Reads the configs or the secrets that services use. */
-function readContents(
-  kind: Kind,
-  compose: ComposeFile,
-  variables: Variables,
-  files: Files,
-): { declared: Tree; contents: Record<string, string> } {
-  const used = Object.values(compose.services ?? {}).flatMap(service => service[kind] ?? []);
-  const declared: Tree = {};
-  const contents: Record<string, string> = {};
-  for (const [name, { file, content, environment, ...rest }] of Object.entries(compose[kind] ?? {})) {
-    if (!used.some(({ source }) => source === name)) continue;
-    declared[name] = withName(rest);
-    if (rest.external) continue;
-    const at = `${kind}.${name}`;
-    const data = file
-      ? files.read(file, `${at}.file`)
-      : Buffer.from(content ?? variables[environment ?? ""] ?? "");
-    if (data?.length === 0)
-      files.complain(
-        at,
-        environment
-          ? `the variable ${environment} has no value; add it to \`variables\``
-          : "is empty, which a swarm refuses; give it a `file` or an `environment` that is not",
-      );
-    if (data && data.length >= TOO_LARGE[kind] * 1024)
-      files.complain(
-        at,
-        `is too large: a swarm takes less than ${TOO_LARGE[kind]} KiB; put it into the image`,
-      );
-    contents[name] = data?.toString("base64") ?? "";
+/** Checks the shape of the merged files. A network, volume, config or secret that no deployed service uses has no faults. */
+function checked(tree: Tree, { complain }: Reading): ComposeFile {
+  const { services = {} } = FILE({ services: tree.services }, "", complain) ?? {};
+  const used = new Set(["networks.default"]);
+  for (const service of Object.values(services)) {
+    for (const name of Object.keys(service.networks ?? {})) used.add(`networks.${name}`);
+    for (const kind of ["volumes", "configs", "secrets"] as const)
+      for (const { source } of service[kind] ?? []) used.add(`${kind}.${source}`);
   }
-  return { declared, contents };
+  const others = mapValues({ ...tree, services: null } as Tree, (objects, kind) => {
+    if (!isTree(objects) || !["networks", "volumes", "configs", "secrets"].includes(kind)) return objects;
+    const isKept = ([name, one]: [string, unknown]) => {
+      let isSound = true;
+      FILE({ [kind]: { [name]: one } }, "", () => (isSound = false));
+      return used.has(`${kind}.${name}`) || isSound;
+    };
+    return Object.fromEntries(Object.entries(objects).filter(isKept));
+  });
+  return { ...FILE(others, "", complain), services };
 }

@@ -1,205 +1,195 @@
-/** Loads compose files into one tree: variables, `include`, `extends` and overrides. All its single values are text. */
-import { existsSync, readFileSync } from "node:fs";
+/** Loads compose files into one tree: `.env`, `include`, `extends` and overrides. */
+import { statSync } from "node:fs";
 import * as path from "node:path";
 
-import { isNode, isPair, parseDocument, visit } from "yaml";
-
-import type { Fault } from "../../common/faults";
-import { inLongForms } from "./long-forms";
-import { merge, without } from "./merge";
-import { below, type Complain, isTree, listOf, mapValues, type Tree, treeOf } from "./tree";
-import { HIDDEN, interpolate, parseEnvFile, type Variables } from "./variables";
+import { type Disk, type EnvFile, type Report, within } from "./disk";
+import type { Faults } from "./faults";
+import { type Layer, layerOf } from "./layer";
+import { MOST_DEPTH, TooLarge } from "./limits";
+import { merge, mergeService, without } from "./merge";
+import { either, keys, list, text } from "./shapes";
+import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
+import type { LookUp } from "./variables";
+import { parseYaml } from "./yaml";
 
 /** The folder that a file's paths begin in, its variables, and the files that include it. */
 interface Scope {
   readonly folder: string;
-  readonly variables: Variables;
+  readonly lookUp: LookUp;
   readonly chain: readonly string[];
+  /** The files that its services extend from, each read once. */
+  readonly bases: Map<string, Extending>;
 }
 
-/** A file by itself. */
-interface Parsed {
-  readonly name: string;
-  readonly tree: Tree;
-  /** The paths that have `!reset` or `!override`. */
-  readonly resets: readonly string[][];
+/** Services that may extend others. */
+interface Extending extends Layer {
+  readonly folder: string;
+  /** Those that are merged over their bases by now. One that is just being merged is `undefined`. */
+  readonly done: Map<string, unknown>;
 }
+
+const paths = either(text, list(text));
+const INCLUDE = either(text, keys({ path: paths, env_file: paths, project_directory: text }));
+const EXTENDS = either(text, keys({ file: text, service: text }));
+/** The longest row of services that extend each other. */
+const MOST_BASES = 1000;
 
 const isText = (source: string): boolean => /\n|^\{/.test(source);
 
-/** Reads the files of one stack, and collects their faults. */
+/** Returns the folder that the paths of a stack begin in. */
+export const folderOf = ([first = ""]: readonly string[]): string =>
+  isText(first) ? "." : path.dirname(first);
+
+/** Returns the `compose.override.yaml` beside the first file, if there is one and the stack has no overrides. */
+export function overridesBeside([first = "", ...others]: readonly string[]): string[] {
+  const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(isText(first) ? "" : first) ?? [];
+  return stem && others.length === 0 ? ["yaml", "yml"].map(end => `${stem}.override.${end}`).filter(isFile) : [];
+}
+
+/** Reads the files of one stack. */
 export class Files {
-  /** The faults, each with its file. */
-  public readonly faults: (Fault & { readonly file: string })[] = [];
-  /** The names and values in `.env` and each `env_file`. They count as secret, as people keep passwords there. */
-  public readonly values: [name: string, value: string][] = [];
-  /** The last file that has set each path. */
-  private readonly origins = new Map<string, string>();
+  /** @param project - The folder of the first file. */
+  public constructor(
+    private readonly project: string,
+    private readonly disk: Disk,
+    private readonly faults: Faults,
+  ) {}
 
-  /** @param hides - Whether the values of `.env` and each `env_file` are read as `HIDDEN`. */
-  public constructor(private readonly hides: boolean) {}
-
-  /** Reports a fault in the file that its path comes from. */
-  public readonly complain: Complain = (at, reason) => {
-    let known = at;
-    while (known !== "" && !this.origins.has(known)) known = known.replace(/[.[]?[^.[]*$/, "");
-    this.faults.push({ file: this.origins.get(known) ?? "", path: at, reason });
-  };
+  /** Returns variables with those of env files below them; by default with those of the folder's `.env`. */
+  public variables(given: LookUp, folder: string, files?: readonly EnvFile[]): LookUp {
+    const dotEnv = path.join(folder, ".env");
+    const usual = isFile(dotEnv) ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
+    const values = this.disk.envFiles(files ?? usual, given);
+    return name => given(name) ?? values.get(name);
+  }
 
   /**
    * Loads files, each over those before it.
-   * @returns The merged tree, and the variables with those of the `.env` beside the first file.
+   * @param above - The files that include them, and the key that does.
    */
   public load(
     sources: readonly string[],
-    given: Variables,
-    chain: readonly string[] = [],
-  ): { tree: Tree; variables: Variables } {
-    const [first = ""] = sources;
-    const folder = isText(first) ? "." : path.dirname(first);
-    const dotEnv = path.join(folder, ".env");
-    const variables = { ...(existsSync(dotEnv) ? this.envFile(dotEnv, given, "") : {}), ...given };
-    const scope = { folder, variables, chain: [...chain, ...sources.map(source => path.resolve(source))] };
-    let tree: Tree = {};
-    for (const source of sources) {
-      const file = this.parse(source, scope, chain.length > 0 ? "include" : "");
-      const { include, ...own } = file.tree;
-      if (isTree(own.services))
-        own.services = mapValues(own.services, (_, name) => this.extended(file, name, scope, []));
-      const included = listOf(include).map(entry => this.included(entry, scope));
-      tree = [...included, own].reduce(merge, file.resets.reduce(without, tree));
-    }
-    return { tree, variables };
-  }
-
-  /** Returns the values of a `.env` or an `env_file`. */
-  public envFile(file: string, variables: Variables, at: string): Variables {
-    const values = parseEnvFile(this.text(file, at), variables, reason =>
-      this.complain(at, `${file}: ${reason}`),
-    );
-    for (const entry of Object.entries(values)) this.values.push(entry);
-    return this.hides ? mapValues(values, () => HIDDEN) : values;
-  }
-
-  /** Returns the content of a file that the key `at` names; `undefined` if it cannot be read, which is a fault. */
-  public read(file: string, at: string): Buffer | undefined {
-    try {
-      return readFileSync(file);
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      this.complain(
-        at,
-        `${path.resolve(file)} ${code === "ENOENT" ? "does not exist" : `cannot be read as a file (${code})`}`,
+    folder: string,
+    lookUp: LookUp,
+    above = { chain: [] as readonly string[], report: this.reportAt("", "") },
+  ): Tree {
+    const chain = [...above.chain, ...sources.map(source => path.resolve(source))];
+    const scope = { folder, lookUp, chain, bases: new Map<string, Extending>() };
+    let all: Tree = {};
+    for (const layer of sources.flatMap(source =>
+      this.layers(source, scope, above.report),
+    )) {
+      const { include, ...written } = layer.tree;
+      // The file itself wins over what it includes, and so does an earlier include over a later one.
+      const included = listOf(include).map((entry, i) =>
+        this.included(entry, `include[${i}]`, layer.file, scope),
       );
-      return undefined;
+      const tree = merge(treeOf(without(mergeAll(included.reverse()), layer.resets)), written);
+      const extending = { ...layer, tree, folder, done: new Map<string, unknown>() };
+      if (isTree(tree.services))
+        tree.services = mapValues(tree.services, (_, name) => this.extended(extending, name, scope, 0));
+      this.faults.layers.push(layer);
+      all = merge(treeOf(without(all, layer.resets)), tree);
     }
+    return all;
   }
 
-  /** Returns the text of a file, also of one that Windows has saved. */
-  private text(file: string, at: string): string {
-    const bytes = this.read(file, at);
-    return new TextDecoder(bytes?.[0] === 0xff ? "utf-16le" : "utf-8").decode(bytes).replaceAll("\r\n", "\n");
+  private reportAt(file: string, at: string): Report {
+    return reason => this.faults.add(file, at, reason);
   }
 
-  private parse(source: string, { folder, variables }: Scope, at: string): Parsed {
-    const name = isText(source) ? "compose" : source;
-    const { tree: written, resets } = parseYaml(
-      isText(source) ? source : this.text(source, at),
-      (line, reason) => this.faults.push({ file: name, path: line, reason }),
+  private layers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
+    const { faults, disk, project } = this;
+    const file = isText(source) ? "compose" : source;
+    const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
+      faults.add(file, line, reason),
     );
-    const fill = (value: unknown, here: string): unknown => {
-      // An extension counts only in the places that refer to it.
-      if (here.startsWith("x-")) return null;
-      if (here !== "") this.origins.set(here, name);
-      if (Array.isArray(value)) return value.map((item, i) => fill(item, `${here}[${i}]`));
-      if (isTree(value)) return mapValues(value, (item, key) => fill(item, below(here, key)));
-      return typeof value === "string"
-        ? interpolate(value, variables, reason => this.complain(here, reason))
-        : value;
-    };
-    const tree = treeOf(fill(written, ""));
-    if (isTree(tree.services))
-      tree.services = mapValues(tree.services, one => (isTree(one) ? inLongForms(one) : one));
-    anchorPaths(tree, folder);
-    return { name, tree, resets };
+    if (documents.length > MOST_DEPTH) throw new TooLarge(`${file} has more than ${MOST_DEPTH} documents`);
+    if (documents.some(one => one !== null && !isTree(one)))
+      faults.add(file, "", "is no compose file: its top level takes keys, such as `services`");
+    const setting = { file, folder, project, lookUp, faults, budget: disk.budget };
+    return documents.filter(isTree).map(document => layerOf(document, setting));
   }
 
-  private included(entry: unknown, { folder, variables, chain }: Scope): Tree {
-    const { path: files, ...others } = isTree(entry) ? entry : { path: entry };
-    for (const key of Object.keys(others))
-      this.complain(`include.${key}`, "is not read; the included file's own folder and `.env` count");
-    const sources = listOf(files).map(file => within(folder, String(file)));
-    if (!sources.some(source => chain.includes(path.resolve(source))))
-      return this.load(sources, variables, chain).tree;
-    this.complain("include", "leads back to this file");
-    return {};
+  private included(entry: unknown, at: string, file: string, { folder, lookUp, chain }: Scope): Tree {
+    const report = this.reportAt(file, at);
+    const refuse = (reason: string): Tree => (report(reason), {});
+    const read = INCLUDE(entry, at, (here, reason) => this.faults.add(file, here, reason));
+    const {
+      path: named = [],
+      env_file,
+      project_directory,
+    } = typeof read === "string" ? { path: read } : { ...read };
+    if ([named].flat().some(one => /^(\w+:\/\/|git@)/.test(one)))
+      return refuse("names a file that is not on this machine; fetch it, and name its path");
+    const sources = [named].flat().map(one => within(folder, one));
+    if (sources.length === 0) return read === undefined ? {} : refuse("takes a `path`");
+    if (sources.some(source => chain.includes(path.resolve(source))))
+      return refuse("leads back to this file");
+    if (chain.length > MOST_DEPTH) return refuse(`is inside more than ${MOST_DEPTH} other files`);
+    const home = project_directory ? within(folder, project_directory) : folderOf(sources);
+    const envFiles = env_file?.length
+      ? [env_file].flat().map(one => ({ path: within(folder, one), report }))
+      : undefined;
+    const variables = this.variables(lookUp, home, envFiles);
+    const tree = this.load(sources, home, variables, { chain, report });
+    // Its variables count for its configs and secrets, too.
+    for (const one of [tree.configs, tree.secrets]
+      .flatMap(all => Object.values(treeOf(all)))
+      .filter(isTree)) {
+      const content = typeof one.environment === "string" && variables(one.environment);
+      if (content) Object.assign(one, { content, environment: null });
+    }
+    return tree;
   }
 
   /** Returns a service, merged over the one that it extends. */
-  private extended(file: Parsed, name: string, scope: Scope, seen: readonly string[]): unknown {
-    const service = treeOf(file.tree.services)[name];
+  private extended(among: Extending, name: string, scope: Scope, depth: number): unknown {
+    const service = own(treeOf(among.tree.services), name);
     if (!isTree(service) || !service.extends) return service;
-    const { extends: named, ...own } = service;
-    const { file: elsewhere, service: baseName } = isTree(named)
-      ? named
-      : { file: undefined, service: named };
-    const [at, self] = [`services.${name}.extends`, `${path.resolve(file.name)} ${name}`];
-    const source = typeof elsewhere === "string" ? within(scope.folder, elsewhere) : undefined;
-    const baseScope = source ? { ...scope, folder: path.dirname(source) } : scope;
-    const baseFile = source ? this.parse(source, baseScope, at) : file;
-    const base = seen.includes(self)
-      ? undefined
-      : this.extended(baseFile, String(baseName), baseScope, [...seen, self]);
-    if (!isTree(base)) this.complain(at, "names a service that does not exist, or that extends this one");
-    for (const key of Object.keys({ ...treeOf(base), ...own }))
-      this.origins.set(`services.${name}.${key}`, key in own ? file.name : baseFile.name);
-    const resets = file.resets
-      .filter(([top, of]) => top === "services" && of === name)
-      .map(keys => keys.slice(2));
-    return merge(resets.reduce(without, treeOf(base)), own);
+    if (among.done.has(name)) return among.done.get(name);
+    if (depth > MOST_BASES) throw new TooLarge(`more than ${MOST_BASES} services extend each other in a row`);
+    among.done.set(name, undefined);
+    const { extends: written, ...rest } = service;
+    const at = `services.${name}.extends`;
+    const read = EXTENDS(written, at, (here, reason) => this.faults.add(among.file, here, reason));
+    const { file, service: baseName = "" } = typeof read === "string" ? { service: read } : { ...read };
+    const others = file ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at)) : among;
+    const base = this.extended(others, baseName, scope, depth + 1);
+    if (!isTree(base))
+      this.faults.add(among.file, at, "names a service that does not exist, or that extends this one");
+    this.faults.layers.push({ file: others.file, tree: { services: { [name]: base } } });
+    const resets = among.resets.get("services");
+    const kept = without(this.disk.budget.count(base), resets === true ? undefined : resets?.get(name));
+    const merged = mergeService(kept, rest);
+    among.done.set(name, merged);
+    return merged;
+  }
+
+  private bases(file: string, scope: Scope, report: Report): Extending {
+    const known = scope.bases.get(file);
+    if (known) return known;
+    const folder = path.dirname(file);
+    const layers = this.layers(file, { ...scope, folder }, report);
+    const tree = layers.reduce((all, one) => merge(treeOf(without(all, one.resets)), one.tree), {});
+    const read = { file, folder, tree, resets: layers.at(-1)?.resets ?? new Map(), done: new Map() };
+    scope.bases.set(file, read);
+    return read;
   }
 }
 
-/** Parses YAML. Numbers stay text, so that `1.10` and `0440` keep their meaning. */
-function parseYaml(text: string, complain: Complain): Omit<Parsed, "name"> {
-  const document = parseDocument(text, {
-    schema: "failsafe",
-    customTags: ["null"],
-    merge: true,
-    prettyErrors: false,
-  });
-  for (const { pos, message } of document.errors)
-    complain(`line ${text.slice(0, pos[0]).split("\n").length}`, `is not valid YAML: ${message}`);
-  const resets: string[][] = [];
-  visit(document, {
-    Pair(_, pair, parents) {
-      const tag = isNode(pair.value) ? pair.value.tag : undefined;
-      if (tag === "!reset" || tag === "!override")
-        resets.push([...parents, pair].filter(isPair).map(({ key }) => String(key)));
-      return tag === "!reset" ? visit.REMOVE : undefined;
-    },
-  });
+/** Merges trees, each over those before it. By halves, a key is copied only a few times, however many trees there are. */
+function mergeAll(trees: readonly Tree[]): Tree {
+  const half = trees.length >> 1;
+  return half === 0 ? (trees[0] ?? {}) : merge(mergeAll(trees.slice(0, half)), mergeAll(trees.slice(half)));
+}
+
+/** `.env` is also a usual name for a folder of Python's. */
+function isFile(file: string): boolean {
   try {
-    return {
-      tree: document.errors.length > 0 ? {} : treeOf(document.toJS({ maxAliasCount: 10_000 })),
-      resets,
-    };
+    return !statSync(file).isDirectory();
   } catch (error) {
-    complain("", `is not valid YAML: ${(error as Error).message}`);
-    return { tree: {}, resets };
+    // Reading it then says what is wrong.
+    return (error as NodeJS.ErrnoException).code === "EACCES";
   }
-}
-
-const within = (folder: string, file: string): string =>
-  path.isAbsolute(file) ? file : path.join(folder, file);
-
-/** Lets the paths that a file names begin in its folder. */
-function anchorPaths({ services, configs, secrets }: Tree, folder: string): void {
-  const entries = (part: unknown) => Object.values(treeOf(part)).map(treeOf);
-  for (const one of [configs, secrets].flatMap(entries))
-    if (typeof one.file === "string") one.file = within(folder, one.file);
-  for (const one of entries(services).flatMap(({ env_file, label_file }) =>
-    [env_file, label_file].flatMap(listOf).map(treeOf),
-  ))
-    if (typeof one.path === "string") one.path = within(folder, one.path);
 }

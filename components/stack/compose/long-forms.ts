@@ -1,10 +1,6 @@
 /** Writes the keys of a service that have several forms in their long one, so that files can be merged. */
-import { isTree, listOf, mapValues, type Tree } from "./tree";
-
-/** Returns a service in long forms. A value that cannot be read stays as it is, for the check of its shape. */
-export function inLongForms(service: Tree): Tree {
-  return mapValues(service, (value, key) => (value === null ? value : (FORMS[key]?.(value) ?? value)));
-}
+import { gap, hasGap, UNREADABLE } from "./gaps";
+import { isTree, listOf, mapValues, own, type Tree } from "./tree";
 
 /** Turns a list of `KEY=value` into keys with values. A key without a value gets `null`. */
 export function pairs(value: unknown): unknown {
@@ -17,65 +13,105 @@ export function pairs(value: unknown): unknown {
   );
 }
 
-const each =
-  (long: (short: string) => unknown) =>
-  (value: unknown): unknown[] =>
-    listOf(value).flatMap(item => (typeof item === "string" ? long(item) : item));
+/** Returns a service or a top-level object in long forms. A value that cannot be read stays, for the check of its shape. */
+export function inLongForms(service: Tree): Tree {
+  return mapValues(service, (value, key) => (value === null ? value : (own(FORMS, key)?.(value) ?? value)));
+}
 
 const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
   environment: pairs,
   labels: pairs,
   sysctls: pairs,
   networks: pairs,
-  depends_on: pairs,
+  depends_on: value =>
+    Array.isArray(value) && isTree(pairs(value))
+      ? mapValues(pairs(value) as Tree, () => ({ condition: "service_started", required: "true" }))
+      : value,
   deploy: value => (isTree(value) ? inLongForms(value) : value),
-  dns: listOf,
+  dns: value => listOf(value).filter(one => one !== ""),
   dns_search: listOf,
   tmpfs: listOf,
   extra_hosts: value =>
     isTree(value)
-      ? Object.entries(value).flatMap(([host, ips]) => listOf(ips).map(ip => `${host}:${String(ip)}`))
-      : each(line => line.replace("=", ":"))(value),
-  env_file: each(path => ({ path })),
-  label_file: each(path => ({ path })),
-  configs: each(source => ({ source })),
-  secrets: each(source => ({ source })),
-  ports: each(ports),
-  volumes: each(mount),
+      ? Object.entries(value).flatMap(([host, ips]) =>
+          listOf(ips).flatMap(ip => hosts(`${host}=${String(ip)}`)),
+        )
+      : listOf(value).flatMap(line => (typeof line === "string" ? hosts(line) : line)),
 };
 
+/** Reads `HOST=ADDRESS[,ADDRESS]`, also with a colon for the "=". */
+function hosts(line: string): string[] {
+  const cut = line.indexOf(line.includes("=") ? "=" : ":");
+  if (cut < 1) return [hasGap(line) ? line : gap("takes a host with its address, such as `db=10.0.0.1`")];
+  const addresses = line.slice(cut + 1).split(",");
+  return addresses.map(address => `${line.slice(0, cut)}:${address.replace(/^\[(.+)\]$/, "$1")}`);
+}
+
+/** For the lists of a service whose items have a short form, what one item stands for. */
+export const ITEMS: Readonly<Record<string, (short: string) => Tree[]>> = {
+  env_file: path => [{ path }],
+  label_file: path => [{ path }],
+  configs: source => [{ source }],
+  secrets: source => [{ source }],
+  ports,
+  volumes: mount,
+};
+
+const unreadable = (short: string, reason: string): Tree[] => [
+  { [UNREADABLE]: hasGap(short) ? short : gap(reason) },
+];
+
 /** Reads `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`. Ranges of the same length become single ports. */
-function ports(short: string): unknown {
-  const [, host_ip, outer, inner, protocol = "tcp"] =
-    /^(?:(?:(.+):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/.exec(short) ?? [];
-  if (!inner) return short;
+function ports(short: string): Tree[] {
+  const parts = short.split(":");
+  const [inner = "", protocol = "tcp", ...more] = (parts.pop() ?? "").split("/");
+  const outer = parts.pop();
+  const host_ip = parts.join(":").replace(/^\[(.*)\]$/, "$1") || undefined;
   const [targets, published] = [range(inner), outer ? range(outer) : undefined];
-  if (targets.length === 0 || (published && published.length !== targets.length)) return short;
+  if (targets.length === 0 || more.length > 0 || (published && published.length !== targets.length))
+    return unreadable(
+      short,
+      "takes ports such as `8080:80` or `53:53/udp`; two ranges must have the same length",
+    );
   return targets.map((target, i) => ({
     host_ip,
     published: published?.[i],
     target,
-    protocol: protocol.toLowerCase(),
+    protocol: protocol.toLowerCase() || "tcp",
   }));
 }
 
 function range(text: string): string[] {
   const [first = 0, last = first] = text.split("-").map(Number);
-  return Array.from({ length: last > 65_535 ? 0 : last - first + 1 }, (_, i) => String(first + i));
+  const length = /^\d+(-\d+)?$/.test(text) && last <= 65_535 ? last - first + 1 : 0;
+  return Array.from({ length }, (_, i) => String(first + i));
 }
 
 /** Reads `[SOURCE:]TARGET[:OPTIONS]`. Options for SELinux and Docker Desktop mean nothing to a swarm. */
-function mount(short: string): Tree {
-  const [source = "", target, flags = ""] = short.split(":");
-  if (target === undefined) return { type: "volume", target: source };
+function mount(short: string): Tree[] {
+  const parts = short.split(":");
+  const [source = "", target, flags = ""] = parts;
+  if (/^[a-z]:\\|^\\\\/i.test(short))
+    return unreadable(
+      short,
+      "is a path of Windows, which nodes do not have; write it from the compose file's folder, as in `./data`",
+    );
+  if (parts.includes("") || parts.length > 3)
+    return unreadable(short, "takes SOURCE:TARGET or SOURCE:TARGET:OPTIONS, and none of them may be empty");
+  if (target === undefined) return [{ type: "volume", target: source }];
   const options = flags.split(",");
-  const propagation = options.find(option => /^r?(shared|slave|private)$/.test(option));
-  return {
-    type: /^[./~]/.test(source) ? "bind" : "volume",
-    source,
-    target,
-    ...(options.includes("ro") ? { read_only: "true" } : {}),
-    ...(options.includes("nocopy") ? { volume: { nocopy: "true" } } : {}),
-    ...(propagation ? { bind: { propagation } } : {}),
-  };
+  const isPath = /^[./~]/.test(source);
+  const propagation = options.findLast(option => /^r?(shared|slave|private)$/.test(option));
+  return [
+    hasGap(flags)
+      ? { [UNREADABLE]: flags }
+      : {
+          type: isPath ? "bind" : "volume",
+          source,
+          target,
+          ...(options.findLast(option => /^r[ow]$/.test(option)) === "ro" ? { read_only: "true" } : {}),
+          ...(options.includes("nocopy") && !isPath ? { volume: { nocopy: "true" } } : {}),
+          ...(propagation && isPath ? { bind: { propagation } } : {}),
+        },
+  ];
 }

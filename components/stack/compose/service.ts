@@ -1,29 +1,27 @@
 /** Translates a service of `docker compose` into one of a swarm. */
 import { existsSync } from "node:fs";
 
-import type { Files } from "./files";
-import { merge } from "./merge";
-import { isAwaited } from "./release";
+import { gapsIn } from "./gaps";
+import { mergeService } from "./merge";
+import { publishedPorts } from "./ports";
+import type { Reading } from "./reading";
 import { bytes } from "./shapes";
-import type { ComposeFile, Service } from "./table";
-import { type Complain, mapValues, type Tree } from "./tree";
-import type { Variables } from "./variables";
+import type { Service } from "./table";
+import { type Complain, mapValues, own, type Tree } from "./tree";
+import type { LookUp, Variables } from "./variables";
 
 /** The names that nodes have for the architectures of `platform`. */
 const ARCHITECTURES: Variables = { amd64: "x86_64", x86_64: "x86_64", arm64: "aarch64" };
 
-/** Returns a service with only the keys that a swarm has. */
-export function translate(name: string, file: ComposeFile, variables: Variables, files: Files): Tree {
+/** Returns a service with only the keys that a swarm has. @param isAwaited - Whether another service waits for its end. */
+export function translate(name: string, service: Service, isAwaited: boolean, reading: Reading): Tree {
   const at = `services.${name}`;
-  const complain: Complain = (key, reason) => files.complain(`${at}.${key}`, reason);
-  const service = file.services?.[name] ?? {};
+  const complain: Complain = (key, reason) => reading.complain(`${at}.${key}`, reason);
   const {
     container_name,
     cpus,
-    depends_on,
     env_file,
     label_file,
-    links,
     mem_limit,
     mem_reservation,
     pids_limit,
@@ -36,36 +34,39 @@ export function translate(name: string, file: ComposeFile, variables: Variables,
     environment = {},
     ...kept
   } = service;
-  delete kept.pull_policy;
-  checkNames(kept, file, complain);
-  for (const [other, { required = true }] of Object.entries({ ...depends_on }))
-    if (required && !file.services?.[other])
-      complain(`depends_on.${other}`, "names no service that is deployed");
-  pre_start.forEach(({ command, image }, i) => {
-    if (!command && !image) complain(`pre_start[${i}]`, "has nothing to run; give it a `command`");
-  });
-  if (links?.some(link => new Set(link.split(":")).size > 1))
-    complain("links", "a swarm has no links; put the other name into `aliases` of that service's network");
+  for (const key of ["pull_policy", "depends_on", "links", "oom_score_adj"] as const)
+    Reflect.deleteProperty(kept, key);
+  if (service.oom_score_adj)
+    reading.note(`${at}.oom_score_adj`, "is left out, as `docker stack deploy` does not pass it on");
+  if (kept.ports) kept.ports = publishedPorts(name, kept.ports, reading);
+  // A swarm takes an empty list for none, and runs the image's entrypoint.
+  if (kept.entrypoint?.length === 0) kept.entrypoint = [""];
+  if (kept.healthcheck?.disable) kept.healthcheck = { disable: true };
+  for (const mount of kept.volumes ?? []) delete mount.bind?.create_host_path;
 
-  const valuesOf = (key: string, entries: Service["env_file"] = []): Tree =>
-    entries
-      .filter(({ path = "", required = true }) => required || existsSync(path))
-      .reduce<Variables>(
-        (all, { path = "" }) => ({
-          ...all,
-          ...files.envFile(path, { ...all, ...variables }, `${at}.${key}`),
-        }),
-        {},
-      );
   const withValues = (written: typeof environment = {}) =>
-    mapValues(written, (value, key) => value ?? variables[key]);
+    mapValues(written, (value, key) => value ?? reading.lookUp(key));
+  const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
+    const files = entries.flatMap(({ path, required = true, format }) =>
+      path !== undefined && (required || existsSync(path)) ? { path, format, report: (reason: string) => complain(key, reason) } : [],
+    );
+    return Object.fromEntries(reading.disk.envFiles(files, lookUp));
+  };
+  const withoutGaps = (key: string, values: Tree): Tree => {
+    for (const [variable, value] of Object.entries(values))
+      for (const reason of gapsIn(String(value))) complain(`${key}.${variable}`, reason);
+    return values;
+  };
   const translated = {
-    environment: {
-      ...valuesOf("env_file", env_file),
+    environment: withoutGaps("environment", {
+      ...valuesOf("env_file", env_file, key => reading.lookUp(key) ?? own(environment, key) ?? undefined),
       ...withValues(environment),
-    },
-    pre_start: pre_start.map(step => ({ ...step, environment: withValues(step.environment) })),
-    labels: valuesOf("label_file", label_file),
+    }),
+    pre_start: pre_start.map(step => ({
+      ...step,
+      environment: withoutGaps("pre_start", withValues(step.environment)),
+    })),
+    labels: withoutGaps("labels", valuesOf("label_file", label_file, reading.lookUp)),
     networks:
       container_name && container_name !== name
         ? mapValues(kept.networks ?? { default: {} }, () => ({ aliases: [container_name] }))
@@ -79,33 +80,11 @@ export function translate(name: string, file: ComposeFile, variables: Variables,
         limits: { cpus, memory: mem_limit, pids: pids_limit },
         reservations: { memory: mem_reservation },
       },
-      restart_policy: restartPolicy(restart ?? (isAwaited(name, file) ? "on-failure" : undefined)),
+      restart_policy: restartPolicy(restart ?? (isAwaited ? "on-failure" : undefined)),
       placement: { constraints: platform ? constraintsFor(platform, complain) : [] },
     },
   };
-  return merge(withoutEmpty(translated), kept);
-}
-
-/** Reports what a service names and the swarm will not have. */
-function checkNames(service: Service, file: ComposeFile, complain: Complain): void {
-  if (!service.image)
-    complain("image", "is missing, and a swarm builds nothing; push the image to a registry, and name it");
-  const need = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
-    if (!file[kind]?.[name])
-      complain(at, `is not among the \`${kind}\` at the top level of the file; add it there`);
-  };
-  for (const name of Object.keys(service.networks ?? {}))
-    if (name !== "default") need("networks", name, `networks.${name}`);
-  for (const kind of ["configs", "secrets"] as const)
-    service[kind]?.forEach(({ source = "" }, i) => need(kind, source, `${kind}[${i}]`));
-  service.volumes?.forEach(({ type, source }, i) => {
-    if (type === "volume" && source) need("volumes", source, `volumes[${i}]`);
-    if (type === "bind" && !source?.startsWith("/"))
-      complain(
-        `volumes[${i}]`,
-        "is a path of this machine, which nodes do not have; send a file by `configs`, and keep data in a volume",
-      );
-  });
+  return mergeService(withoutEmpty(translated), kept) as Tree;
 }
 
 function restartPolicy(restart?: string): Tree {
@@ -126,7 +105,7 @@ function tmpfsMount(short: string, complain: Complain): Tree {
 
 function constraintsFor(platform: string, complain: Complain): string[] {
   const [system, architecture] = platform.split("/");
-  const known = architecture && ARCHITECTURES[architecture];
+  const known = architecture && own(ARCHITECTURES, architecture);
   if (system !== "linux" || (architecture && !known))
     complain("platform", "nodes run linux/amd64 or linux/arm64; use an image for those");
   return known ? [`node.platform.arch == ${known}`] : [];

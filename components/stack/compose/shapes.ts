@@ -1,6 +1,7 @@
 /** The kinds of value that the keys of a compose file take. */
 import { isNearly } from "../../common/slips";
-import { below, type Complain, isTree, mapValues, treeOf } from "./tree";
+import { gapsIn, hasGap, UNREADABLE } from "./gaps";
+import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
 
 /** Checks a value, and returns it with the type that `docker stack deploy` wants; `undefined` leaves it out. */
 export type Shape<T> = (value: unknown, at: string, complain: Complain) => T | undefined;
@@ -11,7 +12,7 @@ export type Shaped<S> = S extends Shape<infer T> ? T : never;
 export const refused =
   (reason: string, ...harmless: readonly unknown[]): Shape<never> =>
   (value, at, complain) => {
-    if (!harmless.includes(value)) complain(at, reason);
+    if (!harmless.includes(typeof value === "string" ? value.toLowerCase() : value)) complain(at, reason);
     return undefined;
   };
 /** The shape of a key that means nothing to a swarm. */
@@ -19,37 +20,59 @@ export const dropped: Shape<never> = () => undefined;
 
 const single =
   <T>(pattern: RegExp, what: string, read: (text: string) => T): Shape<T> =>
-  (value, at, complain) =>
-    typeof value === "string" && pattern.test(value)
-      ? read(value)
-      : refused(`takes ${what}`)(value, at, complain);
+  (value, at, complain) => {
+    if (typeof value === "string" && !hasGap(value) && pattern.test(value)) return read(value);
+    const gaps = typeof value === "string" ? gapsIn(value) : [];
+    for (const reason of gaps.length > 0 ? gaps : [`takes ${what}`]) complain(at, reason);
+    return undefined;
+  };
 
 export const text = single(/^/, "a single value", String);
-export const integer = single(/^-?\d+$/, "a whole number", Number);
-export const fraction = single(/^\d*\.?\d+$/, "a number", Number);
-export const cpus = single(/^\d*\.?\d+$/, "a number of processors, such as `0.5`", String);
-export const truth = single(/^(true|yes|on|false|no|off)$/i, "`true` or `false`", said =>
+/** Compose takes a leading 0 for an octal number or not, by its quotes. Up to 7 both are the same. */
+const WHOLE = String.raw`(0+[0-7]?|[1-9][\d_]{0,18}|0x[\da-fA-F]{1,12}|0o[0-7]{1,16})$`;
+const whole = (said: string): number => Number(said.replaceAll("_", ""));
+const DECIMAL = String.raw`(\d{1,18}(\.\d{0,18})?|\.\d{1,18})`;
+export const integer = single(
+  new RegExp(`^(-\\d{1,18}$|${WHOLE})`),
+  "a whole number without a leading 0",
+  whole,
+);
+export const count = single(new RegExp(`^${WHOLE}`), "a whole number from 0 on, without a leading 0", whole);
+export const port = single(
+  /^(|\d{1,4}|[0-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])$/,
+  "one port up to 65535; a swarm does not choose one from a range",
+  Number,
+);
+export const fraction = single(new RegExp(`^${DECIMAL}$`), "a number", Number);
+export const cpus = single(new RegExp(`^${DECIMAL}$`), "a number of processors, such as `0.5`", String);
+export const truth = single(/^(true|yes|y|on|false|no|n|off)$/i, "`true` or `false`", said =>
   /^(t|y|on)/i.test(said),
 );
+/** The ways to write `false`. */
+export const NO = ["false", "no", "n", "off"];
 export const duration = single(
-  /^(0|(\d*\.?\d+([nuµm]?s|m|h))+)$/,
+  new RegExp(`^(0|(${DECIMAL}([nuµm]?s|m|h)){1,9})$`),
   "a time with its unit, such as `1m30s`",
   String,
 );
-export const size = single(/^\d*\.?\d+ ?([kmgt]i?)?b?$/i, "a size, such as `512m`", String);
+export const size = single(
+  new RegExp(`^${DECIMAL} ?([kmgt](i?b)?|b)?$`, "i"),
+  "a size, such as `512m`",
+  String,
+);
 export const restart = single(
   /^(no|false|always|unless-stopped|on-failure(:\d+)?)$/,
   "`no`, `always`, `unless-stopped` or `on-failure`",
   String,
 );
-export const fileMode = single(/^(0o?[0-7]+|\d+)$/, "a mode, such as `0440`", said =>
-  Number(said.replace(/^0(?=\d)/, "0o")),
+export const fileMode = single(/^(0o?)?[0-7]{1,4}$/, "a mode, such as `0440`", said =>
+  parseInt(said.replace("o", ""), 8),
 );
 export const oneOf = (...words: readonly string[]): Shape<string> =>
   single(
-    new RegExp(`^(${words.join("|")})$`),
+    new RegExp(`^(${words.join("|")})$`, "i"),
     `one of ${words.map(word => `\`${word}\``).join(", ")}`,
-    String,
+    said => said.toLowerCase(),
   );
 
 /** The shape of a size that Docker wants in bytes. */
@@ -65,6 +88,13 @@ export const list =
     Array.isArray(value)
       ? value.map((item, i) => each(item, `${at}[${i}]`, complain)).filter(item => item !== undefined)
       : refused("takes a list")(value, at, complain);
+
+/** Returns the shape of a list whose items may have had a short form. Each keeps its number, for later faults. */
+export const items = <T extends object>(each: Shape<T>): Shape<Partial<T>[]> =>
+  list((item, at, complain) => {
+    const unreadable = own(treeOf(item), UNREADABLE);
+    return (unreadable ? void text(unreadable, at, complain) : each(item, at, complain)) ?? {};
+  });
 
 /** Returns the shape of a key that takes a single value, or several. */
 export const either =
@@ -83,7 +113,11 @@ export const named =
       refused(`takes ${what}`)(value, at, complain);
       return;
     }
-    const read = mapValues(treeOf(value), (one, name) => each(one, below(at, name), complain, name));
+    const read = mapValues(treeOf(value), (one, name) => {
+      const reasons = name === "" || name === "__proto__" ? [`cannot have the key "${name}"`] : gapsIn(name);
+      for (const reason of reasons) complain(at, reason);
+      return reasons.length > 0 ? undefined : each(one, below(at, name), complain, name);
+    });
     return Object.fromEntries(Object.entries(read).filter(([, one]) => one !== undefined)) as Record<
       string,
       T
@@ -97,11 +131,11 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
 ): Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }> {
   return named((value, at, complain, key) => {
     if (value === null || value === undefined || key.startsWith("x-")) return undefined;
+    const shape = own(table, key);
+    if (shape) return shape(value, at, complain);
     const meant = Object.keys(table).find(known => isNearly(key, known));
-    const unknown = refused(
-      `is not a key that a swarm knows; ${meant ? `did you mean ${meant}?` : "remove it"}`,
-    );
-    return (table[key] ?? unknown)(value, at, complain);
+    complain(at, `is not a key that a swarm knows; ${meant ? `did you mean ${meant}?` : "remove it"}`);
+    return undefined;
   }, what) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;
 }
 

@@ -1,11 +1,13 @@
 /**
- * Says what becomes of each key of the Compose Specification, as docs/services.md does. A swarm gets only what
+ * Says what becomes of each key of the Compose Specification, as docs/compose.md does. A swarm gets only what
  * https://github.com/docker/cli/blob/v28.5.2/cli/compose/convert/service.go passes on.
  */
+import { command } from "./command";
 import { pairs } from "./long-forms";
 import {
   all,
   bytes,
+  count,
   cpus,
   dropped,
   duration,
@@ -13,10 +15,13 @@ import {
   fileMode,
   fraction,
   integer,
+  items,
   keys,
   list,
   named,
+  NO,
   oneOf,
+  port,
   refused,
   restart,
   type Shape,
@@ -27,7 +32,6 @@ import {
 } from "./shapes";
 
 const texts = list(text);
-const command = either(text, texts);
 const values: Shape<Record<string, string>> = (value, at, complain) =>
   named((one, here) => text(one ?? "", here, complain))(pairs(value), at, complain);
 const noDevices = refused("a swarm passes no devices to its tasks; run this container outside the swarm");
@@ -36,7 +40,7 @@ const noFixedAddress = refused(
 );
 
 const update = keys({
-  parallelism: integer,
+  parallelism: count,
   ...all(duration, "delay", "monitor"),
   failure_action: oneOf("continue", "pause", "rollback"),
   max_failure_ratio: fraction,
@@ -45,7 +49,7 @@ const update = keys({
 const deploy = keys({
   mode: oneOf("replicated", "global", "replicated-job", "global-job"),
   endpoint_mode: oneOf("vip", "dnsrr"),
-  replicas: integer,
+  replicas: count,
   labels: values,
   ...all(update, "update_config", "rollback_config"),
   resources: keys({
@@ -59,51 +63,46 @@ const deploy = keys({
   }),
   restart_policy: keys({
     condition: oneOf("none", "on-failure", "any"),
-    max_attempts: integer,
+    max_attempts: count,
     ...all(duration, "delay", "window"),
   }),
   placement: keys({
     constraints: texts,
     preferences: list(keys({ spread: text })),
-    max_replicas_per_node: integer,
+    max_replicas_per_node: count,
   }),
 });
-const port = keys(
-  {
-    ...all(integer, "target", "published"),
-    protocol: oneOf("tcp", "udp", "sctp"),
-    mode: oneOf("ingress", "host"),
-    host_ip: refused(
-      "a swarm publishes a port on all addresses; remove the address, and let the firewall say who reaches the port",
-      "0.0.0.0",
-    ),
-    ...all(dropped, "name", "app_protocol"),
-  },
-  "ports such as `8080:80` or `53:53/udp`; two ranges must have the same length",
-);
+const published = keys({
+  ...all(port, "target", "published"),
+  protocol: oneOf("tcp", "udp", "sctp"),
+  mode: oneOf("ingress", "host"),
+  host_ip: text,
+  ...all(dropped, "name", "app_protocol"),
+});
+const notPassedOn = refused("`docker stack deploy` does not pass it on to tasks; remove it");
 const mount = keys({
-  type: oneOf("volume", "bind", "tmpfs"),
+  type: oneOf("volume", "bind", "tmpfs", "image"),
   ...all(text, "source", "target"),
   read_only: truth,
   consistency: dropped,
-  bind: keys({
-    propagation: text,
-    selinux: dropped,
-    create_host_path: refused("a swarm creates no folders on nodes; use a volume, or `cloudInit`", "false"),
+  bind: keys({ propagation: text, selinux: dropped, create_host_path: truth, recursive: notPassedOn }),
+  volume: keys({ nocopy: truth, subpath: text, labels: notPassedOn }),
+  tmpfs: keys({
+    size: bytes,
+    mode: refused("`docker stack deploy` does not pass it on to tasks; remove it", "01777", "0o1777", "1023"),
   }),
-  volume: keys({ nocopy: truth }),
-  tmpfs: keys({ size: bytes }),
+  image: keys({ subpath: text }),
 });
 
 const environment = named((value, at, complain) => (value === null ? null : text(value, at, complain)));
-const privileged = refused("a swarm runs no privileged tasks; name what is needed in `cap_add`", "false");
+const privileged = refused("a swarm runs no privileged tasks; name what is needed in `cap_add`", ...NO);
 /** A step of `pre_start`. */
 const step = keys({
   ...all(text, "image", "user", "working_dir"),
   command,
   environment: (value, at, complain) => environment(pairs(value), at, complain),
   privileged,
-  per_replica: refused("a step runs once for its service; remove it", "false"),
+  per_replica: refused("a step runs once for its service; remove it", ...NO),
 });
 
 /** Keys of a service that a swarm has as they are. */
@@ -114,16 +113,16 @@ const KEPT = {
   ...all(command, "command", "entrypoint"),
   ...all(values, "labels", "sysctls"),
   ...all(
-    list(keys({ ...all(text, "source", "target", "uid", "gid"), mode: fileMode })),
+    items(keys({ ...all(text, "source", "target", "uid", "gid"), mode: fileMode })),
     "configs",
     "secrets",
   ),
   environment,
   deploy,
   healthcheck: keys({
-    test: command,
+    test: either(text, texts),
     disable: truth,
-    retries: integer,
+    retries: count,
     ...all(duration, "interval", "timeout", "start_period", "start_interval"),
   }),
   logging: keys({ driver: text, options: values }),
@@ -131,22 +130,24 @@ const KEPT = {
     keys({
       aliases: texts,
       driver_opts: values,
-      ...all(noFixedAddress, "ipv4_address", "ipv6_address", "mac_address"),
+      ...all(noFixedAddress, "ipv4_address", "ipv6_address", "mac_address", "link_local_ips"),
+      ...all(notPassedOn, "interface_name", "gw_priority"),
+      priority: dropped,
     }),
   ),
-  oom_score_adj: integer,
-  ports: list(port),
+  ports: items(published),
   stop_grace_period: duration,
   ulimits: named(either(integer, keys(all(integer, "soft", "hard")))),
-  volumes: list(mount),
+  volumes: items(mount),
 };
 /** Keys that a swarm has in another form: service.ts translates them. */
 const TRANSLATED = {
   ...all(text, "container_name", "platform", "pull_policy"),
   ...all(size, "mem_limit", "mem_reservation"),
-  ...all(integer, "pids_limit", "scale"),
+  ...all(integer, "pids_limit", "oom_score_adj"),
+  scale: count,
   ...all(texts, "links", "tmpfs"),
-  ...all(list(keys({ path: text, required: truth })), "env_file", "label_file"),
+  ...all(items(keys({ path: text, required: truth, format: oneOf("raw") })), "env_file", "label_file"),
   cpus,
   depends_on: named(
     keys({
@@ -173,6 +174,9 @@ const DROPPED = all(
 const REFUSED = {
   network_mode: refused(
     "tasks have no network mode; publish ports with `mode: host`, or join the external network `host`",
+    "bridge",
+    "default",
+    "",
   ),
   privileged,
   runtime: refused(
@@ -181,7 +185,7 @@ const REFUSED = {
   ),
   volumes_from: refused("tasks may run on different nodes; name the volume in each service"),
   external_links: refused("a swarm has no links; join the other service's network, as an external one"),
-  use_api_socket: refused("a swarm does not pass its socket on; mount /var/run/docker.sock"),
+  use_api_socket: refused("a swarm does not pass its socket on; mount /var/run/docker.sock", ...NO),
   mac_address: noFixedAddress,
   ...all(noDevices, "devices", "device_cgroup_rules", "gpus"),
   ...all(
@@ -209,14 +213,7 @@ const REFUSED = {
     "oom_kill_disable",
     "storage_opt",
   ),
-  ...all(
-    refused("`docker stack deploy` does not pass it on to tasks; remove it"),
-    "annotations",
-    "dns_opt",
-    "domainname",
-    "group_add",
-    "security_opt",
-  ),
+  ...all(notPassedOn, "annotations", "dns_opt", "domainname", "group_add", "security_opt"),
   ...all(refused("a swarm runs no hooks; put the command into the entrypoint"), "post_start", "pre_stop"),
   ...all(refused("it needs Docker Desktop or Windows; remove it"), "credential_spec", "models", "provider"),
 };
@@ -225,7 +222,11 @@ export const SERVICE_KEYS = { ...KEPT, ...TRANSLATED, ...DROPPED, ...REFUSED };
 
 const OBJECT = { name: text, labels: values, external: either(truth, keys({ name: text })) };
 const DRIVER = { driver: text, driver_opts: values };
-const content = keys({ ...OBJECT, ...all(text, "file", "content", "environment", "template_driver") });
+const content = keys({
+  ...OBJECT,
+  ...DRIVER,
+  ...all(text, "file", "content", "environment", "template_driver"),
+});
 const service = keys(SERVICE_KEYS);
 
 /** The shape of a whole file. */
@@ -242,7 +243,7 @@ export const FILE = keys({
         config: list(keys({ subnet: text, ...all(noFixedAddress, "gateway", "ip_range", "aux_addresses") })),
       }),
       enable_ipv4: refused("a stack's networks always have IPv4; remove it", "true"),
-      enable_ipv6: refused("a stack's networks have no IPv6; remove it", "false"),
+      enable_ipv6: refused("a stack's networks have no IPv6; remove it", ...NO),
     }),
   ),
   volumes: named(keys({ ...OBJECT, ...DRIVER })),
@@ -251,5 +252,3 @@ export const FILE = keys({
 
 export type ComposeFile = Shaped<typeof FILE>;
 export type Service = Shaped<typeof service>;
-/** A config or a secret. */
-export type Content = Shaped<typeof content>;

@@ -16,6 +16,11 @@ export const listOf = (value: unknown): unknown[] => [value ?? []].flat();
 
 export const below = (at: string, key: string): string => (at === "" ? key : `${at}.${key}`);
 
+/** Returns the value of a key that a user has chosen. Every object seems to have some keys, such as `valueOf`. */
+export function own<T>(tree: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
+  return tree && Object.hasOwn(tree, key) ? tree[key] : undefined;
+}
+
 export function mapValues<From, To>(
   tree: Readonly<Record<string, From>>,
   change: (value: From, key: string) => To,

@@ -1,81 +1,72 @@
 /** Variables in compose files: https://github.com/compose-spec/compose-spec/blob/main/12-interpolation.md */
+import { gap } from "./gaps";
+import { MIB, MOST_DEPTH, MOST_VALUE_BYTES } from "./limits";
 
 export type Variables = Readonly<Record<string, string>>;
+/** Returns the value of a variable, if it has one. */
+export type LookUp = (name: string) => string | undefined;
 
 /** The text that a preview has in place of a secret value. */
 export const HIDDEN = "[secret]";
 
-/** Returns a text with the values of its variables. A variable that has neither a value nor a default is a fault. */
-export function interpolate(text: string, variables: Variables, report: (reason: string) => void): string {
-  let done = "";
-  let rest = text;
-  for (let found; (found = /\$(\$|\{|[a-z_]\w*)/i.exec(rest));) {
-    const [, word = ""] = found;
-    const start = found.index + 1;
-    const end = word === "{" ? afterBraces(rest, start) : start + word.length;
-    const expression = word === "{" ? rest.slice(start, end) : `{${word}}`;
-    done += rest.slice(0, found.index) + (word === "$" ? word : valueOf(expression, variables, report));
-    rest = rest.slice(end);
+/**
+ * Returns a text with the values of its variables, and a gap for each one that has neither a value nor a default.
+ *
+ * @param reason - Takes the place of the gaps' own reasons, which name the variables.
+ */
+export function interpolate(text: string, lookUp: LookUp, reason?: string, depth = 0): string {
+  const lacking = (why: string) => gap(reason ?? why);
+  if (depth > MOST_DEPTH) return lacking(`has more than ${MOST_DEPTH} variables inside each other`);
+  const start = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
+  let [done, from] = ["", 0];
+  for (let found; (found = start.exec(text)); start.lastIndex = from) {
+    const [all, plain, name = plain, colon, sign] = found;
+    const end = sign ? closingBrace(text, start.lastIndex) : start.lastIndex - 1;
+    if (end < 0 || all === "${")
+      return lacking('has a "${" that begins no variable; write "$$" for a dollar sign');
+    done += text.slice(from, found.index);
+    from = end + 1;
+    const other = sign ? text.slice(start.lastIndex, end) : "";
+    const set = name === undefined ? "$" : lookUp(name);
+    const value = colon && set === "" ? undefined : set;
+    if (sign === "+") done += value === undefined ? "" : interpolate(other, lookUp, reason, depth + 1);
+    else if (sign === "-") done += value ?? interpolate(other, lookUp, reason, depth + 1);
+    else done += value ?? lacking(unset(String(name), sign && other));
+    if (done.length > MOST_VALUE_BYTES)
+      return gap(`is longer than ${MOST_VALUE_BYTES / MIB} MiB with its variables`);
   }
-  return done + rest;
+  return done + text.slice(from);
 }
 
-function afterBraces(text: string, start: number): number {
-  for (let i = start, depth = 0; i < text.length; i++) {
-    if (text[i] === "{") depth++;
-    if (text[i] === "}" && --depth === 0) return i + 1;
-  }
-  return text.length;
+/** @param demand - The message of `${NAME:?message}`. */
+function unset(name: string, demand?: string): string {
+  const lacks = `the variable ${name} has no value${demand ? ` (${demand.slice(0, 200)})` : ""}; add it to \`variables\``;
+  return demand === undefined
+    ? `${lacks}, or write \${${name}:-} if it may be empty, or "$$" for a dollar sign`
+    : lacks;
 }
 
-function valueOf(expression: string, variables: Variables, report: (reason: string) => void): string {
-  const [, name, colon, sign, other = ""] = /^\{([a-z_]\w*)(?:(:?)([-+?])(.*))?\}$/is.exec(expression) ?? [];
-  if (name === undefined) {
-    report('has a "${" that begins no variable; write "$$" for a dollar sign');
-    return "";
+/** Finds the end of a default as Compose does: the brace that matches, or else the last one of the line. Returns -1 without one. */
+function closingBrace(text: string, start: number): number {
+  let last = -1;
+  for (let i = start, depth = 1; i < text.length && (last < 0 || text[i] !== "\n"); i++) {
+    if (text[i] === "}") {
+      last = i;
+      if (--depth === 0) break;
+    } else if (text[i] === "{") {
+      depth++;
+      // Compose does not count the sign after an opening brace.
+      if (text[++i] === "}") last = i;
+    }
   }
-  const value = colon && variables[name] === "" ? undefined : variables[name];
-  if (sign === "+") return value === undefined ? "" : interpolate(other, variables, report);
-  if (sign === "-") return value ?? interpolate(other, variables, report);
-  if (value === undefined)
-    report(
-      `the variable ${name} has no value${other && ` (${other})`}; add it to \`variables\`, or write "$$" for a dollar sign`,
-    );
-  return value ?? "";
-}
-
-const LINE =
-  /^[ \t]*(?:export +)?([\w.-]+)[ \t]*(?:[=:][ \t]*(?:"((?:\\[^]|[^"\\])*)"|'((?:\\'|[^'])*)'|(.*))|$)/gm;
-const ESCAPES: Variables = { n: "\n", r: "\r", t: "\t", $: "$$", '"': '"', "\\": "\\" };
-
-/** Reads a `.env` or an `env_file`. Its values may use variables, and the lines above them. */
-export function parseEnvFile(
-  text: string,
-  variables: Variables,
-  report: (reason: string) => void,
-): Variables {
-  const values: Record<string, string> = {};
-  for (const [, name = "", double, single, bare] of text.matchAll(LINE)) {
-    const written =
-      double?.replaceAll(/\\(.)/g, (all, sign: string) => ESCAPES[sign] ?? all) ??
-      bare?.replace(/\s#.*/, "").trim();
-    // The variable's name may be the end of a password.
-    const lacks = () =>
-      report(`the value of ${name} has a "$" that begins no known variable; put it in single quotes`);
-    const value =
-      written === undefined
-        ? (single?.replaceAll("\\'", "'") ?? variables[name])
-        : interpolate(written, { ...values, ...variables }, lacks);
-    if (value !== undefined) values[name] = value;
-  }
-  return values;
+  return last;
 }
 
 const SECRET_NAME =
   /pass|pwd|pw$|secret|token|key|credential|auth|private|salt|pepper|seed|pin$|code$|licen[cs]e/i;
 /** A word, a port, a host's name, a version or a path. */
 const PLAIN_VALUE =
-  /^([a-z]{1,15}([_-][a-z]{1,15})*|\d{1,5}|[a-z\d-]{1,15}(\.[a-z\d-]{1,15})+|(\/[a-z.-]{1,15})+\/?)$/i;
+  /^([a-z]{1,15}([_-][a-z]{1,15})*|\d{1,5}|[a-z\d-]{1,15}(\.[a-z\d-]{1,15})+|\.?(\/[a-z.-]{1,15})+\/?)$/i;
 
 /** Returns the values of env files that are no secrets, by both their names and their looks. Hiding them would garble errors. */
 export function plainValues(entries: readonly (readonly [string, string])[]): string[] {
@@ -83,5 +74,5 @@ export function plainValues(entries: readonly (readonly [string, string])[]): st
   const isMixed = (value: string) => /[a-z].*[A-Z]/.test(value);
   return entries
     .map(([, value]) => value)
-    .filter(value => !secret.has(value) && PLAIN_VALUE.test(value) && !isMixed(value));
+    .filter(value => !secret.has(value) && value.length < 256 && PLAIN_VALUE.test(value) && !isMixed(value));
 }

@@ -27,6 +27,7 @@ import { KILLS } from "./kills";
 import { LAST_STATE } from "./last-state";
 import { LEDGERS } from "./ledgers";
 import { LOAD_BALANCERS } from "./load-balancers";
+import { LOCAL_PATHS } from "./local-paths";
 import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
 import { MESH } from "./mesh";
 import { NEW_DROPLETS } from "./new-droplets";
@@ -78,6 +79,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   RELEASES,
   RELEASE_FAILURES,
   STACK_CHANGES,
+  LOCAL_PATHS,
   ...inParts(UPGRADE, 3),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),

@@ -1,30 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import * as path from "node:path";
-
 import { parse } from "yaml";
 
-import { readCompose, type Sources } from "../../components/stack/compose/compose";
 import { SERVICE_KEYS } from "../../components/stack/compose/table";
 import { pageAt } from "../docs/pages";
-
-/** Writes files into a folder, and reads those whose names begin with "compose" as a stack. */
-function read(files: Record<string, string | Buffer>, more: Partial<Sources> = {}) {
-  const dir = mkdtempSync(path.join(tmpdir(), "compose-"));
-  mkdirSync(path.join(dir, "sub"));
-  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(dir, name), text);
-  const sources = Object.keys(files).filter(name => name.startsWith("compose"));
-  const { faults, ...rest } = readCompose({
-    name: "shop",
-    files: sources.map(name => path.join(dir, name)),
-    variables: { A: "a", EMPTY: "" },
-    profiles: [],
-    ...more,
-  });
-  rmSync(dir, { recursive: true });
-  return { ...rest, faults: faults.map(one => `${one.path}: ${one.reason}`.replaceAll(`${dir}/`, "")) };
-}
-const web = (keys: string) => `services: { web: { image: i, ${keys} } }\n`;
+import { read, web } from "./folder";
 
 test.each([
   ["restart: unless-stopped", "deploy: {restart_policy: {condition: any}}"],
@@ -42,6 +20,16 @@ test.each([
   ["extra_hosts: [a=10.0.0.1]", "extra_hosts: ['a:10.0.0.1']"],
   ["environment: {V: 1.10, T: true, A: , B: }", "environment: {V: '1.10', T: 'true', A: a}"],
   ["build: ., expose: [80], privileged: false, x-mine: 1, depends_on: {no: {required: false}}", ""],
+  ["command: a 'b c'", "command: a 'b c'"],
+  ["command: 'serve --pass #abc --yes'", "command: [serve, --pass, '#abc', --yes]"],
+  ["entrypoint: [], command: [a]", "entrypoint: [''], command: [a]"],
+  ["ports: [1-2, 2], cap_add: [A, A]", "ports: [{target: 1, protocol: tcp}, {target: 2, protocol: tcp}], cap_add: [A]"],
+  ["ports: ['${BIND:-}:80:80', '[::]:80:80']", "ports: [{published: 80, target: 80, protocol: tcp}]"],
+  ["extra_hosts: ['db=10.0.0.1,[::1]']", "extra_hosts: ['db:10.0.0.1', 'db:::1']"],
+  ["privileged: False, ulimits: {nofile: 65_536}", "ulimits: {nofile: 65536}"],
+  ["ports: [{target: 80, protocol: TCP}]", "ports: [{target: 80, protocol: tcp}]"],
+  ["oom_score_adj: -500, network_mode: bridge, build: $UNSET", ""],
+  ["healthcheck: {disable: true, test: a}", "healthcheck: {disable: true}"],
   ["user: '$A ${A}b $$A ${B:-${A}} ${EMPTY:-d}${EMPTY-e} ${A:+f}${B+g} 5$'", "user: a ab $A a d f 5$"],
 ])("a swarm gets `%s` as `%s`", (given, wanted) => {
   const { file, faults } = read({ "compose.yaml": web(given) });
@@ -51,9 +39,28 @@ test.each([
 
 test.each([
   ["enviroment: {}", "enviroment: is not a key that a swarm knows; did you mean environment?"],
-  ["ports: ['127.0.0.1:5432:5432']", "ports[0].host_ip: a swarm publishes a port on all addresses"],
+  ["ports: [1-9, '10.0.0.1:10000-10100:10000-10100/udp']", "ports[1]: has an address"],
+  ["ports: ['80:1', '80:2']", "ports[1]: publishes a port that leads to another target"],
+  ["ports: [{published: 70000, target: 1}]", "ports[0].published: takes one port up to 65535"],
+  ["valueOf: x", "valueOf: is not a key that a swarm knows"],
+  ["networks: [constructor]", "networks.constructor: is not among the `networks`"],
+  ["user: $toString", "user: the variable toString has no value; add it to `variables`, or write ${toString:-}"],
+  ["volumes: ['${EMPTY}:/data']", "volumes[0]: takes SOURCE:TARGET"],
+  ["volumes: ['${UNSET}:/data']", "volumes[0].source: the variable UNSET has no value"],
+  ["volumes: ['/a:/b:$UNSET']", "volumes[0]: the variable UNSET has no value"],
+  ["volumes: ['C:\\data:/data']", "volumes[0]: is a path of Windows"],
+  ["volumes: ['/a:b']", "volumes[0]: needs a `type`, and a target"],
+  ["environment: ['$UNSET=1']", "environment: the variable UNSET has no value"],
+  ["mem_limit: 1Gi", "mem_limit: takes a size"],
+  ["scale: 010", "scale: takes a whole number from 0 on, without a leading 0"],
+  ["ulimits: {nofile: {soft: 1}}", "ulimits.nofile: takes one number, or both"],
+  ["healthcheck: {test: [curl]}", "healthcheck.test: a list begins with CMD"],
+  ["deploy: {mode: global, replicas: 1}", "deploy.replicas: a global service"],
+  ["command: a && b", "command: has one of the signs"],
+  [`command: "a 'b"`, "command: has a quote that is not closed"],
+  ["entrypoint: []", "entrypoint: is empty"],
+  ['user: "a\\0"', "user: has a NUL character"],
   ["ports: ['1-3:80']", "ports[0]: takes ports such as"],
-  ["volumes: ['./src:/app']", "volumes[0]: is a path of this machine"],
   ["volumes: ['data:/data']", "volumes[0]: is not among the `volumes`"],
   ["networks: [back]", "networks.back: is not among the `networks`"],
   ["secrets: [key]", "secrets[0]: is not among the `secrets`"],
@@ -77,13 +84,13 @@ test("all faults come at once, each with the file that has it", () => {
     "bad.yaml": "services:\n\tweb: hunter2",
   });
   expect(faults.map(fault => fault.split(": ", 2).join(" "))).toEqual([
-    "compose.prod.yaml services.web.user",
-    "compose.prod.yaml services.web.user",
     "bad.yaml line 2",
-    "compose.prod.yaml include",
+    "compose.prod.yaml include[1]",
     "compose.yaml services.web.pid",
-    "compose.prod.yaml services.web.image",
+    "compose.prod.yaml services.web.user",
+    "compose.prod.yaml services.web.user",
     "compose.yaml configs.a.file",
+    "compose.prod.yaml services.web.image",
   ]);
   expect(faults.join()).not.toContain("hunter2");
 });
@@ -138,8 +145,8 @@ test.each(["utf8", "utf16le"] as const)(
   },
 );
 
-test("docs/services.md says what becomes of each key of a service", () => {
-  const page = pageAt("docs/services.md");
+test("docs/compose.md says what becomes of each key of a service", () => {
+  const page = pageAt("docs/compose.md");
   expect(Object.keys(SERVICE_KEYS).filter(key => !page.includes(`\`${key}\``))).toEqual([]);
 });
 

@@ -1,0 +1,110 @@
+/** Reads a `.env` or an `env_file` as Compose does: https://github.com/compose-spec/compose-go/blob/v2.15.0/dotenv/parser.go */
+import { interpolate, type LookUp } from "./variables";
+
+/** A line of an env file. Without a value it passes the variable of its name on. */
+export interface Setting {
+  readonly name: string;
+  readonly value?: string;
+  /** Whether a "$" in the value is only text. */
+  readonly isLiteral?: boolean;
+}
+
+/** Reports why a line cannot be read. */
+type Report = (line: number, reason: string) => void;
+
+const NOTHING = /\s+|#[^\n]*/y;
+const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/uy;
+/** What may follow a closing quote: the line's end, a comment, or another setting. */
+const AFTER_QUOTE = /[^\S\n]*(?:\n|#|$)|[ \t]+[\w.-]+=/y;
+const ESCAPES: Readonly<Record<string, string>> = {
+  ...{ a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" },
+  ...{ $: "$$", '"': '"', "\\": "\\" },
+};
+
+/** Returns the settings of an env file. It reports the first line that cannot be read, and returns none then. */
+export function parseEnvFile(text: string, report: Report): Setting[] {
+  const settings: Setting[] = [];
+  let at = 0;
+  const take = (pattern: RegExp) => {
+    pattern.lastIndex = at;
+    return pattern.exec(text);
+  };
+  const fail = (reason: string): never[] => {
+    report(text.slice(0, at).split("\n").length, reason);
+    return [];
+  };
+  while (at < text.length) {
+    const [taken, name, sign] = take(NOTHING) ?? take(NAME) ?? [];
+    if (taken === undefined) return fail("is not NAME=value; put a value of several lines in quotes");
+    at += taken.length;
+    if (name === undefined) continue;
+    const quote = text[at];
+    if (!sign) settings.push({ name });
+    else if (quote === '"' || quote === "'") {
+      const [start, end] = [at, closingQuote(text, at)];
+      at = end + 1;
+      if (end < 0 || !take(AFTER_QUOTE)) {
+        at = start;
+        return fail(
+          `has a quote that is not closed, or text after it; write \\${quote} for such a quote inside a value`,
+        );
+      }
+      settings.push({ name, value: unescaped(text.slice(start + 1, end), quote), isLiteral: quote === "'" });
+    } else {
+      const [line = ""] = take(/[^\n]*/y) ?? [];
+      at += line.length;
+      settings.push({ name, value: line.split(" #", 1).join().trimEnd() });
+    }
+  }
+  return settings;
+}
+
+function closingQuote(text: string, start: number): number {
+  for (let i = start + 1; i < text.length; i += text[i] === "\\" ? 2 : 1)
+    if (text[i] === text[start]) return i;
+  return -1;
+}
+
+function unescaped(text: string, quote: string): string {
+  const inner = text.replaceAll(/\\[^]/g, pair => (pair[1] === quote ? quote : pair));
+  if (quote === "'") return inner;
+  return inner.replaceAll(/\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g, (all, octal?: string, sign?: string) => {
+    if (octal === undefined) return ESCAPES[sign ?? ""] ?? all;
+    return /^[0-3][0-7]{2}$/.test(octal) ? String.fromCharCode(parseInt(octal, 8)) : `\\${octal}`;
+  });
+}
+
+/** Returns the settings of a file with `format: raw`, in which neither quotes nor "$" mean anything. */
+export function parseRawFile(text: string, report: Report): Setting[] {
+  return text.split("\n").flatMap((line, i) => {
+    if (/^\s*(#|$)/.test(line)) return [];
+    const [, name, value] = /^\s*([^\s=]+)(?:=([^]*))?$/.exec(line) ?? [];
+    if (name === undefined) report(i + 1, "is not NAME=value");
+    return name === undefined ? [] : { name, value, isLiteral: true };
+  });
+}
+
+/**
+ * Yields the names and values of settings. A value may use the lines above it.
+ *
+ * @param lookUp - The variables that win over those lines.
+ * @param earlier - The values of the files before this one.
+ */
+export function* valuesOf(
+  settings: readonly Setting[],
+  file: string,
+  lookUp: LookUp,
+  earlier: ReadonlyMap<string, string>,
+): Generator<[name: string, value: string]> {
+  const above = new Map<string, string>();
+  const known: LookUp = name => lookUp(name) ?? above.get(name) ?? earlier.get(name);
+  for (const { name, value: written, isLiteral } of settings) {
+    // The name of an unknown variable may be the end of a password.
+    const reason = `the value of ${name} in ${file} has a "$" that begins no known variable; put it in single quotes, or write \${NAME:-} for a variable that may be empty`;
+    const value =
+      written === undefined ? lookUp(name) : isLiteral ? written : interpolate(written, known, reason);
+    if (value === undefined) continue;
+    above.set(name, value);
+    yield [name, value];
+  }
+}

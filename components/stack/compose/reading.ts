@@ -1,0 +1,16 @@
+import type { Disk } from "./disk";
+import type { Complain } from "./tree";
+import type { LookUp } from "./variables";
+
+/** What the steps share that turn the merged files into a stack. */
+export interface Reading {
+  /** The stack's name in the swarm. */
+  readonly stack: string;
+  /** The folder of the first file. */
+  readonly project: string;
+  readonly lookUp: LookUp;
+  readonly disk: Disk;
+  readonly complain: Complain;
+  /** Says in a preview what has become of a key. */
+  readonly note: (at: string, text: string) => void;
+}

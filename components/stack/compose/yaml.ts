@@ -1,0 +1,52 @@
+/**
+ * Parses the YAML of compose files. js-yaml is as lenient about indentation and comments as Docker's parser, which the package
+ * `yaml` is not.
+ */
+import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from "js-yaml";
+
+import type { Complain } from "./tree";
+
+/** A value with the tag `!override`, or none with the tag `!reset`. Both remove what earlier files have there. */
+export class Replacing {
+  public constructor(public readonly value?: unknown) {}
+}
+
+const KINDS = ["scalar", "sequence", "mapping"] as const;
+const standard = (name: string, pattern: RegExp, construct: (text: string) => unknown) =>
+  new Type(`tag:yaml.org,2002:${name}`, {
+    kind: "scalar",
+    resolve: (text: string | null) => pattern.test(text ?? ""),
+    construct,
+  });
+
+/** Only whole numbers are numbers, so that `1.10` and `0440` keep their meaning. */
+const SCHEMA = FAILSAFE_SCHEMA.extend({
+  implicit: [
+    standard("null", /^(~|null|Null|NULL|)$/, () => null),
+    standard("merge", /^<<$/, String),
+    standard("int", /^[1-9]\d{0,14}$/, Number),
+  ],
+  explicit: [
+    ...["bool", "float"].map(name => standard(name, /./, String)),
+    ...KINDS.map(kind => new Type("!reset", { kind, construct: () => new Replacing() })),
+    ...KINDS.map(
+      kind => new Type("!override", { kind, construct: (value: unknown) => new Replacing(value) }),
+    ),
+  ],
+});
+
+/** Returns the documents of a text; none if it is not valid. */
+export function parseYaml(text: string, complain: Complain): unknown[] {
+  try {
+    const options = { schema: SCHEMA, maxTotalMergeKeys: 500_000 };
+    return loadAll(text, null, options);
+  } catch (error) {
+    if (!(error instanceof YAMLException)) throw error;
+    // The name of an alias or a tag may be a password that lacks its quotes.
+    const reason = /alias|tag/.test(error.reason)
+      ? 'it has an unknown alias or tag; put a value that begins with "*" or "!" in quotes'
+      : error.reason;
+    complain(`line ${error.mark.line + 1}`, `is not valid YAML: ${reason}`);
+    return [];
+  }
+}

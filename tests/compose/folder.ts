@@ -1,0 +1,41 @@
+/** Writes the files of a stack into a folder of their own. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+
+import { readCompose, type Sources } from "../../components/stack/compose/compose";
+
+/** Contents by name. A name that ends in a slash is an empty folder. */
+export type Contents = Readonly<Record<string, string | Buffer>>;
+
+/** Calls `act` with a folder that has these files. */
+export function inFolder<T>(files: Contents, act: (folder: string) => T): T {
+  const folder = mkdtempSync(path.join(tmpdir(), "compose-"));
+  try {
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(path.join(folder, name.replace(/[^/]*$/, "")), { recursive: true });
+      if (!name.endsWith("/")) writeFileSync(path.join(folder, name), content, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
+    }
+    return act(folder);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** Reads the files whose names begin with "compose" as a stack. Each fault is one line. */
+export function read(files: Contents, more: Partial<Sources> = {}) {
+  return inFolder(files, folder => {
+    const sources = Object.keys(files).filter(name => name.startsWith("compose"));
+    const { faults, ...rest } = readCompose({
+      name: "shop",
+      files: sources.map(name => path.join(folder, name)),
+      variables: { A: "a", EMPTY: "" },
+      profiles: [],
+      ...more,
+    });
+    return { ...rest, faults: faults.map(one => `${one.path}: ${one.reason}`.replaceAll(`${folder}/`, "")) };
+  });
+}
+
+/** Returns a file with one service that has these keys. */
+export const web = (keys: string) => `services: { web: { image: i, ${keys} } }\n`;

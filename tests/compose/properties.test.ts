@@ -1,0 +1,58 @@
+import * as path from "node:path";
+
+import fc from "fast-check";
+
+import { COMPOSE, readBoth } from "./beside";
+import { inFolder, read } from "./folder";
+import { STACK, VARIABLES } from "./made-up";
+
+/** `COMPOSE_SEED=7 COMPOSE_RUNS=1000` tries other stacks. */
+const seed = Number(process.env.COMPOSE_SEED ?? 1);
+const numRuns = Number(process.env.COMPOSE_RUNS ?? 60);
+
+/** The refusals of what Compose reads, each with what the files must have for its reason to be true. */
+const TRUE_REASONS: readonly [RegExp, RegExp][] = [
+  [/outside quotes, where Compose cuts/, /&&/],
+  [/or text after it/, /"a"b|"open|'it's/],
+  [/is empty, and a swarm then forgets/, /entrypoint:/],
+];
+
+(COMPOSE ? test : test.skip)("made-up stacks mean what they mean to Docker Compose, or are refused for a true reason", () => {
+  let compared = 0;
+  const property = fc.property(STACK, files =>
+    inFolder(files, folder => {
+      const sources = ["compose.yaml", "override.yaml"].map(name => path.join(folder, name));
+      const { read: ours, ...meanings } = readBoth(sources, VARIABLES);
+      if (!meanings.theirs) return;
+      const text = Object.values(files).join("\n");
+      const isTrue = (reason: string) => TRUE_REASONS.some(([said, cause]) => said.test(reason) && cause.test(text));
+      expect(ours.faults.filter(fault => !/\.(yaml|env): \w/.test(fault.path) || !isTrue(fault.reason))).toEqual([]);
+      if (!meanings.ours) return;
+      expect(meanings.ours).toEqual(meanings.theirs);
+      compared++;
+    }),
+  );
+  fc.assert(property, { seed, numRuns, endOnFailure: true });
+  expect(compared).toBeGreaterThan(numRuns / 4);
+}, 3_600_000);
+
+if (!COMPOSE) process.stderr.write("Docker Compose is not installed, so the reader is not held against it.\n");
+
+test("no input crashes the reader, and each refusal names a file", () => {
+  const SIGNS = [..."{}[]:,&*!#$'\"\\\n\t\0-~<|", "", "valueOf", "__proto__", "*web", "!reset ", "${", "null", "\ud800", "../"];
+  const edit = fc.tuple(fc.nat(), fc.nat(), fc.nat(8), fc.constantFrom(...SIGNS));
+  const property = fc.property(STACK, fc.array(edit, { minLength: 1, maxLength: 3 }), (files, edits) => {
+    const names = Object.keys(files);
+    const edited = { ...files };
+    for (const [which, where, length, sign] of edits) {
+      const name = names[which % 2 === 0 ? 0 : which % names.length] ?? "";
+      const text = edited[name] ?? "";
+      const at = where % text.length;
+      edited[name] = text.slice(0, at) + sign + text.slice(at + length);
+    }
+    const { faults, file } = read(edited, { variables: VARIABLES });
+    expect(faults.filter(fault => !/^[\w./]*\.(yaml|env): /.test(fault))).toEqual([]);
+    if (faults.length === 0) expect(JSON.stringify(file)).not.toContain("\\u0000");
+  });
+  fc.assert(property, { seed, numRuns: 8 * numRuns, endOnFailure: true });
+}, 3_600_000);
