@@ -2,6 +2,7 @@ import "./components/stack-traces";
 
 import { SwarmCluster } from "digitalocean-swarm";
 
+import { applicationsOn } from "./components/applications";
 import { readConfig } from "./components/config";
 import { refuseOtherName } from "./components/guards/fixed-settings";
 import { refuseNewerState, STATE_FORMAT } from "./components/guards/state-format";
@@ -10,7 +11,8 @@ import { outputsOf } from "./components/outputs";
 export = async () => {
   // A newer version may have keys that this one does not know.
   await refuseNewerState();
-  const { name, args } = readConfig();
-  await refuseOtherName(name);
-  return { ...outputsOf(new SwarmCluster(name, args)), stateFormat: STATE_FORMAT };
+  const config = readConfig();
+  await refuseOtherName(config.name);
+  const cluster = new SwarmCluster(config.name, config.args);
+  return { ...outputsOf(cluster), ...applicationsOn(cluster, config), stateFormat: STATE_FORMAT };
 };

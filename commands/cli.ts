@@ -30,6 +30,7 @@ import { accountOf } from "./status/account";
 import { askPorts } from "./status/ports";
 import { reportOn, textOf } from "./status/report";
 import { takeBack } from "./take-back";
+import { addTaskCommands } from "./tasks";
 import { mermaid } from "./topology/mermaid";
 import { topologyOf } from "./topology/model";
 import { svg } from "./topology/svg";
@@ -119,6 +120,8 @@ program
     const host = name === undefined ? CONTROL : nodeOf(cluster, name).name;
     process.exitCode = await Ssh.within(cluster, ssh => ssh.shell(host, command));
   });
+
+addTaskCommands(program, wholeCluster);
 
 program
   .command("context")

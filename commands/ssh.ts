@@ -76,6 +76,11 @@ export class Ssh {
     return runHere("ssh", ["-F", this.config, host, ...command]);
   }
 
+  /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
+  public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
+    return runHere("ssh", [hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+  }
+
   /** Returns the arguments of `ssh` for a program. */
   private asRoot(host: string, words: readonly string[]): string[] {
     const sudo = this.user === "root" ? [] : ["sudo", "-n"];

@@ -2,6 +2,8 @@
 export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
 export { type Fault, InvalidArgsError, UserError } from "./common/faults";
+export { Dns, type LetsEncryptOptions, type SwarmIngressArgs } from "./ingress/args";
+export { SwarmIngress } from "./ingress/swarm-ingress";
 export { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
 export type { OpenPortsOutput } from "./network/ports";
 export {
@@ -17,7 +19,7 @@ export {
 export type { Role, NodeSpec } from "./nodes/node";
 export { outputsOf } from "./outputs";
 export type { AccessOutput, BastionOutput } from "./ssh/access";
-export type { BastionAccess, ClusterAccess, RegistryLogin, SwarmStackArgs } from "./stack/args";
+export type { BastionAccess, BuildOptions, ClusterAccess, RegistryLogin, SwarmStackArgs } from "./stack/args";
 export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";

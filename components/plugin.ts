@@ -9,5 +9,6 @@ import { serveAsPlugin } from "./common/run";
 
 serveAsPlugin();
 
+export { SwarmIngress } from "./ingress/swarm-ingress";
 export { SwarmStack } from "./stack/swarm-stack";
 export { SwarmCluster } from "./swarm-cluster";

@@ -208,13 +208,6 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
     });
     this.openPorts = openPorts(settings.network.firewall);
-    noteCluster(this.access, this.sshHostKey, {
-      resource: this,
-      privateKey: ssh.privateKey,
-      ports: swarmSettings.ports,
-      openPorts: this.openPorts,
-      generation: swarmSettings.generation,
-    });
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;
@@ -222,6 +215,19 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const vpc = network.vpc ?? vpcOf(managers.vpcId, found);
     this.vpcId = vpc.id;
     this.vpcRange = vpc.range;
+    noteCluster(this.access, this.sshHostKey, {
+      resource: this,
+      privateKey: ssh.privateKey,
+      ports: swarmSettings.ports,
+      openPorts: this.openPorts,
+      site: {
+        ...{ region, tag: this.tag, vpcId: this.vpcId, vpcRange: this.vpcRange },
+        controlAddress: swarm.context.controlAddress,
+        firstManager: firstManager.name,
+        availabilities: managers.nodes.map(({ availability }) => availability),
+      },
+      generation: swarmSettings.generation,
+    });
     this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
 }

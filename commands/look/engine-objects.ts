@@ -78,5 +78,10 @@ export interface EngineTask {
   readonly Slot?: number;
   /** ISO time. */
   readonly CreatedAt: string;
-  readonly Status: { readonly State: string; readonly Err?: string; readonly Message?: string };
+  readonly Status: {
+    readonly State: string;
+    readonly Err?: string;
+    readonly Message?: string;
+    readonly ContainerStatus?: { readonly ContainerID?: string };
+  };
 }

@@ -3,6 +3,7 @@ import { connect } from "node:net";
 
 import { accessTo } from "../../components/network/ports";
 import type { NodeOutput } from "../../components/nodes/node";
+import { INGRESS_LABEL } from "../../components/network/ingress";
 import { cutsConnections } from "../../components/network/mesh";
 import type { Cluster } from "../cluster";
 import type { EngineService } from "../look/engine-objects";
@@ -85,7 +86,9 @@ function publishedIn({ services, tasks, nodes: seen }: SwarmView, cluster: Clust
     tasks.some(
       one => one.ServiceID === service.ID && one.NodeID === nodeId && one.Status.State === "running",
     );
+  // Only the load balancer reaches the port of its proxy.
   return services
+    .filter(({ Spec }) => Spec.Labels?.[INGRESS_LABEL] !== "loadBalancer")
     .flatMap(service =>
       (service.Endpoint?.Ports ?? []).slice(0, MOST_PORTS).map(port => ({
         service,
@@ -113,7 +116,10 @@ function causesOf(
   const note = (mayBeMeant: boolean, what: string, todo: string) =>
     causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant });
 
-  const access = cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
+  // The ingress has a firewall of its own.
+  const access = service.Spec.Labels?.[INGRESS_LABEL]
+    ? "all"
+    : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
   const open = `For everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``;
   if (!answersOn?.length && access === "nobody") note(true, "is closed in the firewall", open);
   if (answersOn?.length === 0 && access === "some")

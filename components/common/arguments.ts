@@ -157,14 +157,14 @@ class Reading {
     );
   }
 
-  private text(given: unknown, { form }: Argument, path: string): string {
+  private text(given: unknown, { form, isExact }: Argument, path: string): string {
     // YAML may have rounded a large number, and turned 1.10 into 1.1.
     if (typeof given === "number" && !Number.isSafeInteger(given))
       this.fault(path, `is ${given}, which may not be what was written: put it in quotes`);
     else if (typeof given === "object") this.fault(path, "has several values; it takes text");
     const written = String(given);
     // Keys and scripts have several lines, and need the line break at the end.
-    const tidy = written.includes("\n") ? written : written.trim().replace(MIDNIGHT, "$1");
+    const tidy = written.includes("\n") || isExact ? written : written.trim().replace(MIDNIGHT, "$1");
     return form ? form(tidy) : tidy;
   }
 

@@ -11,6 +11,8 @@ export interface Argument {
   readonly keys?: Table;
   /** Turns text that people write in several ways into the form that the program uses. */
   readonly form?: (text: string) => string;
+  /** For `text`: whether spaces at its ends count, as in a password. */
+  readonly isExact?: boolean;
   /** Whether it may be an Output. If not, it decides which resources exist, and must be a plain value. */
   readonly isLate: boolean;
   /** Advice for the error if it is missing. `undefined` if it may be left out. */

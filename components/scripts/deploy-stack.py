@@ -33,6 +33,7 @@ from stack.networks import Networks
 from stack.objects import OWNER_LABEL, REDEPLOY_LABEL, SERVICES_LABEL, STACK_LABEL, STEP_LABEL, VERSION_LABEL
 from stack.objects import Stack, label, ports_of
 from stack.renames import filled_folders, renamed_stacks, renamed_volumes
+from stack.routes import ROUTES_LABEL, Routes
 
 
 def main(
@@ -70,6 +71,8 @@ def main(
     is_redeployed = any(label(service, REDEPLOY_LABEL) != redeploy for service in own)
     looked_up = {key for key in services if is_redeployed or release.get(key, {}).get("always_pull")}
     found = pin_images(stack, compose, running, registries, looked_up)
+    routes = Routes(stack, compose)
+    found += routes.obstacles()
     homes, before = check_and_place(stack, compose, turn, prune, seconds, found, filled)
 
     def before_each_look(changing: set[str]) -> None:
@@ -83,7 +86,7 @@ def main(
         order = complete(stack, compose, release, running, is_redeployed)
         stages = Stages(stack, compose, order, turn.unproven, seconds)
         kept = {} if prune else {key: one["Spec"] for key, one in running.items()}
-        failures = stages.run(registries, kept, before_each_look)
+        failures = stages.run(registries, kept, before_each_look) or routes.failures()
     except EngineError as error:
         failures = [str(error)]
     if failures:
@@ -103,6 +106,7 @@ def main(
     clean_up(stack, compose, sorted(leaving), seconds)
     for one in stages.bystanders() if stages else []:
         stack.say(f"warning: {one} is unchanged, and fails as it did before: see 'docker service ps {one}'")
+    routes.await_certificates()
     print(json.dumps(describe(stack)))
 
 
@@ -206,6 +210,7 @@ def describe(stack: Stack) -> list[Json]:
             "image": stack.hide(service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]),
             "replicas": running.count(service["ID"]),
             "ports": ports_of(service),
+            "urls": [f"https://{host}" for host in label(service, ROUTES_LABEL).split()],
         }
         for name, service in sorted(stack.services().items())
     ]

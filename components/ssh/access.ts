@@ -33,6 +33,19 @@ export interface BastionOutput {
   readonly hostKey?: string;
 }
 
+/** What an ingress needs to know of its cluster. */
+export interface ClusterSite {
+  readonly region: pulumi.Input<string>;
+  readonly tag: pulumi.Input<string>;
+  readonly vpcId: pulumi.Input<string>;
+  readonly vpcRange: pulumi.Input<string>;
+  readonly controlAddress: pulumi.Input<string>;
+  /** The name of the node that the control address leads to. */
+  readonly firstManager: string;
+  /** Those of the managers. */
+  readonly availabilities: readonly pulumi.Input<string>[];
+}
+
 /** A cluster of this program. */
 export interface OwnCluster {
   readonly resource: pulumi.Resource;
@@ -40,6 +53,7 @@ export interface OwnCluster {
   readonly privateKey: pulumi.Output<string>;
   readonly ports: SwarmPorts;
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
+  readonly site: ClusterSite;
   /** `swarm.generation`. Another one may have no services, or those of a backup. */
   readonly generation: number;
 }
@@ -54,6 +68,12 @@ export const openPortsElsewhere = new WeakMap<object, pulumi.Output<OpenPortsOut
 export function noteCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
   const all = clusters().set(access, cluster);
   hostKey.apply(key => void all.set(key, cluster));
+}
+
+/** Notes that a login stands for another one. */
+export function leadsToSameCluster(access: object, original: object): void {
+  const cluster = clusters().get(original);
+  if (cluster) clusters().set(access, cluster);
 }
 
 /**

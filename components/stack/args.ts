@@ -39,9 +39,13 @@ export interface SwarmStackArgs {
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Logins of private registries. @default the logins that the user has on the manager */
   readonly registries?: pulumi.Input<pulumi.Input<RegistryLogin>[]>;
+  /** The text of a Docker `config.json` with further logins, as `ContainerRegistryDockerCredentials` gives it. Secret. @default none */
+  readonly dockerConfig?: pulumi.Input<string>;
+  /** Builds the images of services that have a `build`, on this machine. @default none: `build` is left out */
+  readonly build?: BuildOptions;
   /**
    * Change this word to look up all tags again, such as `latest`. Services restart if their image has changed. It
-   * also undoes changes that were made by hand. @default none
+   * also builds images anew, and undoes changes that were made by hand. @default none
    */
   readonly redeploy?: pulumi.Input<string>;
   /** Whether services that have left the file are removed, once all others are healthy. @default true */
@@ -60,6 +64,15 @@ export interface SwarmStackArgs {
    * out of the program. @default none
    */
   readonly formerCommand?: string;
+}
+
+/** Where the images of a stack go. */
+export interface BuildOptions {
+  /**
+   * A repository outside the swarm, such as `registry.digitalocean.com/team/shop`. Each image is pushed there with the `docker login` of
+   * this machine, under a hash of its content. The nodes pull it with `registries` or `dockerConfig`.
+   */
+  readonly repository: pulumi.Input<string>;
 }
 
 /** Address and login of a manager. It needs Python 3.9 or newer, and a user who may run `docker`. */
@@ -125,8 +138,15 @@ export const STACK = {
   compose: needed(text, "name the compose file"),
   ...all(list(text), "overrides", "profiles"),
   variables: names(anything),
-  registries: list({ ...keys(LOGIN), isLate: true }),
-  redeploy: text,
+  registries: list({
+    ...keys(LOGIN),
+    isLate: true,
+    hint: "it takes a server, a username and a password; a `config.json` belongs into `dockerConfig`",
+  }),
+  build: keys({
+    repository: needed(text, "name one such as `ghcr.io/team/shop`"),
+  } satisfies Keys<BuildOptions>),
+  ...all(text, "redeploy", "dockerConfig"),
   ...all(now(truth), "prune", "rollback", "removeVolumes"),
   timeoutSeconds: now(number),
   ...all(now(text), "name", "formerCommand"),

@@ -11,6 +11,8 @@ const SSH_SECONDS = 60;
 
 /** The values that the resources of a stack share. */
 export interface StackContext {
+  /** How errors name the `SwarmStack`. */
+  readonly subject: string;
   /** The name of the `SwarmStack`, with which those of its resources begin. */
   readonly stem: string;
   /** The stack's name in the swarm. */

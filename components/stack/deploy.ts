@@ -10,6 +10,7 @@ import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
 import type { Compose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
+import { loginsIn } from "./logins";
 import { importOf, type Plan } from "./plan";
 
 /** Returns a short text that changes with a value, and tells nothing about it to those who lack the key for SSH. */
@@ -27,7 +28,13 @@ export function deploy(
   removal: pulumi.Resource,
 ): remote.Command {
   const { stem, name, args, parent, connection, seconds } = context;
-  const { registries = [], redeploy = "", prune = true, rollback = true } = args;
+  const { redeploy = "", prune = true, rollback = true } = args;
+  const registries = pulumi
+    .output({ named: args.registries ?? [], config: args.dockerConfig })
+    .apply(({ named, config }) => [
+      ...named,
+      ...(config === undefined ? [] : loginsIn(config, context.subject)),
+    ]);
   const settings = { redeploy, prune, rollback, seconds };
   const asked = {
     ...settings,

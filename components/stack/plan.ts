@@ -6,6 +6,7 @@ import { withoutState } from "../last-state/read";
 import type { StackHistory } from "../last-state/stacks";
 import { quote } from "../swarm/commands/script";
 import type { SwarmStackArgs } from "./args";
+import { provideImages } from "./build/images";
 import { type Compose, readCompose } from "./compose/compose";
 import { mapValues } from "./compose/tree";
 import { HIDDEN } from "./compose/variables";
@@ -21,10 +22,7 @@ export interface Plan {
 }
 
 /** Returns the plan. Its Outputs fail with an InvalidArgsError that lists every fault of the files. */
-export function planOf(
-  subject: string,
-  { name, args, cluster, history, openPorts, parent }: StackContext,
-): Plan {
+export function planOf({ subject, name, args, cluster, history, openPorts, parent }: StackContext): Plan {
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
@@ -32,8 +30,11 @@ export function planOf(
     // JavaScript and YAML may pass numbers.
     variables: pulumi.unsecret(pulumi.output(args.variables ?? {})).apply(all => mapValues(all, String)),
     secret: secretNames(args.variables),
+    repository: args.build?.repository,
+    redeploy: args.build ? (args.redeploy ?? "") : "",
   });
-  const both = sources.apply(async ({ secret, ...asked }) => {
+  const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
+    const asked = { ...given, builds: repository !== undefined };
     const secrets = secret.flatMap(key => asked.variables[key] ?? []);
     const real = readCompose({ ...asked, secrets });
     raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {})]);
@@ -45,6 +46,17 @@ export function planOf(
     const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const shown = readCompose({ ...asked, variables, secrets, hides: true });
     tell(real, name, last, parent);
+    if (repository !== undefined) {
+      const deployed = JSON.stringify(last.deployedFor ?? []);
+      await provideImages(real, shown, {
+        subject,
+        repository,
+        redeploy,
+        secrets: [...secrets, ...real.passwords],
+        deployed,
+        parent,
+      });
+    }
     // With `POSTGRES_USER=postgres`, messages are still to name the image `postgres`.
     const names = Object.entries(shown.file.services)
       .map(([key, { image }]) => `${name}_${key} ${String(image)}`)

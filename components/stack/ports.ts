@@ -1,5 +1,6 @@
 /** Holds the ports that a stack publishes against its cluster. */
 import type { Fault } from "../common/faults";
+import { INGRESS_LABEL } from "../network/ingress";
 import {
   accessTo,
   DOCKER_API_PORT,
@@ -8,7 +9,7 @@ import {
   type SwarmPorts,
 } from "../network/ports";
 import type { Compose } from "./compose/compose";
-import type { Tree } from "./compose/tree";
+import { type Tree, treeOf } from "./compose/tree";
 
 /** A port of a service. Without `published` the swarm chooses one. */
 interface Port {
@@ -27,7 +28,8 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
         ({ published, protocol = "tcp" }) => published && accessTo(published, protocol, open) === "nobody",
       )
       .map(({ published, protocol = "tcp" }) => `${published}/${protocol}`);
-    if (closed.length === 0) return [];
+    // The ingress has a firewall of its own.
+    if (closed.length === 0 || INGRESS_LABEL in treeOf(treeOf(service.deploy).labels)) return [];
     const named = closed.length > 5 ? `${closed[0]} and ${closed.length - 1} more` : closed.join(", ");
     return `services.${name} publishes ${named}, which the cluster's firewall keeps closed. Open a port in \`firewall.publish\` or \`firewall.inbound\`. Other services need no \`ports\` to reach this one`;
   });

@@ -22,6 +22,8 @@ export interface ServiceOutput {
   readonly replicas: number;
   /** Its published ports: `80/tcp`. */
   readonly ports: string[];
+  /** The URLs of its `x-ports`. */
+  readonly urls: string[];
 }
 
 /**
@@ -52,6 +54,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     warnOfUnknownKeys(ignored, this);
 
     const common: StackContext = {
+      subject: reader.subject,
       stem: name,
       name: inSwarm,
       history: historyOf(name, inSwarm),
@@ -71,9 +74,16 @@ export class SwarmStack extends pulumi.ComponentResource {
         cluster,
         openPorts: cluster?.openPorts ?? openPortsElsewhere.get(args.cluster),
       };
-      return answerOf(deploy(context, planOf(reader.subject, context), removal(context)), "list of services");
+      return answerOf(deploy(context, planOf(context), removal(context)), "list of services");
     });
-    this.services = pulumi.unsecret(answer).apply(text => JSON.parse(text) as ServiceOutput[]);
+    this.services = pulumi.unsecret(answer).apply(text =>
+      // The state of an earlier version has no URLs.
+      (JSON.parse(text) as Omit<ServiceOutput, "urls">[]).map(service => ({ urls: [], ...service })),
+    );
+    this.services.apply(services => {
+      for (const { name: service, urls } of services)
+        for (const url of urls) void pulumi.log.info(`${service} serves ${url}`, this);
+    });
     this.registerOutputs({ services: this.services });
   }
 }

@@ -2,7 +2,7 @@
 import "../broken-pipe";
 
 import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import Table from "cli-table3";
@@ -10,6 +10,7 @@ import { Command } from "commander";
 
 import { chooseDriver, type Driver, labConfig, RunFailed, type UpResult } from "../drivers";
 import { messageOf } from "../engine/errors";
+import { forThisKernel } from "../engine/mesh";
 import { type Lab, labDown, labUp } from "../lab";
 import { ssh } from "../ssh";
 import { startProgress } from "./progress";
@@ -17,6 +18,7 @@ import { findPulumiCli } from "./pulumi-cli";
 
 const LAB = "demo";
 const STATE = path.resolve(__dirname, "../..", ".demo");
+const HELLO = path.resolve(__dirname, "../../examples/hello/compose.yaml");
 
 interface OutputNode {
   readonly name: string;
@@ -61,10 +63,16 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
     const kind = wanted ?? kindOfState();
     const missing =
       kind === "rehearsal" ? undefined : await findPulumiCli({ say: text => progress.step(text) });
-    const driver = await chooseDriver(STATE, "lab", kind, path.join(__dirname, "program.ts"));
+    const driver = await chooseDriver(STATE, "lab", kind);
     const why = missing === undefined ? "" : ` (no Pulumi CLI on PATH, and none was fetched: ${missing})`;
     progress.step(driver.kind === "cli" ? "pulumi up" : `rehearsal${why}`);
-    const result = await driver.up(await labConfig(lab.endpoint), {
+    // The lab reaches no registry, and each droplet has this busybox.
+    const hello = {
+      compose: await forThisKernel(await readFile(HELLO, "utf8")),
+      variables: { IMAGE: "lab/workload:1" },
+    };
+    const config = { ...(await labConfig(lab.endpoint)), "digitalocean-swarm:stacks": { hello } };
+    const result = await driver.up(config, {
       onOutput: text => progress.output(text),
     });
     progress.done();

@@ -57,8 +57,8 @@ test.each(COMMANDS)(
       expect(Object.keys(scripts)).toContain(script);
       const file = /\S+\.ts\b/.exec(scripts[script as keyof typeof scripts])?.[0];
       // The words after another `--`, or after `ssh NODE`, are for another program.
-      const own = args.replace(/ -- .*|(?<=^ssh) .*/, "").match(/^\w+|--[a-z][\w-]*/g) ?? [];
-      const files = [file ?? "", ...(script === "swarm" ? ["commands/volumes/commands.ts"] : [])];
+      const own = args.replace(/ -- .*|(?<=^ssh|^exec) .*/, "").match(/^\w+|--[a-z][\w-]*/g) ?? [];
+      const files = [file ?? "", ...(script === "swarm" ? ["commands/volumes/commands.ts", "commands/tasks.ts"] : [])];
       for (const word of own)
         expect(files.map(one => readFileSync(path.join(ROOT, one), "utf8")).join()).toMatch(
           new RegExp(`("|, )${word}[" ]`),

@@ -16,9 +16,12 @@ const LONGEST_MS = 20 * 60_000;
 
 /** A user's own Pulumi project on the lab, in a folder outside the repository. Only with the Pulumi CLI. */
 export class UserProject {
+  /** Further variables for its commands. */
+  public env: Readonly<Record<string, string>> = {};
+
   private constructor(
     private readonly world: World,
-    private readonly dir: string,
+    public readonly dir: string,
     /** Directory of the state. */
     private readonly backend: string = path.dirname(dir),
   ) {}
@@ -217,13 +220,23 @@ export class UserProject {
       npm_config_ignore_scripts: "true",
       // A dead agent's socket would be an error, and none is needed.
       SSH_AUTH_SOCK: "",
+      ...this.env,
     };
   }
 }
 
-/** Copies the examples, with ports that answer on this kernel. */
+/** Copies the examples, with ports that answer on this kernel. Their nodes get the lab's fast image, which is Debian 13, too. */
 async function copyExamples(to: string): Promise<void> {
   await cp(path.join(ROOT, "examples"), to, { recursive: true, filter: isOurs });
+  for (const name of [
+    "ingress/index.ts",
+    "two-clusters/index.ts",
+    "python/__main__.py",
+    "yaml/Pulumi.yaml",
+  ]) {
+    const file = path.join(to, name);
+    await writeFile(file, (await readFile(file, "utf8")).replaceAll("debian-13-x64", "ubuntu-24-04-x64"));
+  }
   for (const folder of ["hello", "app/stack"]) {
     const file = path.join(to, folder, "compose.yaml");
     await writeFile(file, await forThisKernel(await readFile(file, "utf8")));

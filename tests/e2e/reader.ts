@@ -1,4 +1,4 @@
-import { chmod, cp, mkdir, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { appendFile, chmod, cp, mkdir, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
@@ -38,6 +38,11 @@ export class Reader {
     const dir = path.join(world.dir, "reader");
     await rm(dir, { recursive: true, force: true });
     await settle(dir, await ownAddress(world));
+    // The nodes have no engine, and the lab has Docker's repository at another address.
+    await appendFile(
+      path.join(dir, "clone/Pulumi.dev.yaml"),
+      `  digitalocean-swarm:dockerMirror: ${world.lab.dockerMirror}\n`,
+    );
     const reader = new Reader(world, dir);
     try {
       await act(reader);

@@ -1,4 +1,6 @@
 import * as assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import * as path from "node:path";
 
 import type { World } from "./world";
 
@@ -45,4 +47,14 @@ export function ofItsOwnCluster(name: string, run: Scenario["run"]): Scenario {
 /** The error of a scenario that cannot run on this machine. Its message is the reason. */
 export class Skipped extends Error {
   public override readonly name = "Skipped";
+}
+
+/** Returns the paths of programs. @throws Skipped if one of them is not on PATH. */
+export function needs(...programs: readonly string[]): string[] {
+  const folders = (process.env.PATH ?? "").split(path.delimiter);
+  return programs.map(program => {
+    const found = folders.map(folder => path.join(folder, program)).find(file => existsSync(file));
+    if (!found) throw new Skipped(`there is no ${program} on PATH`);
+    return found;
+  });
 }

@@ -1,37 +1,112 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { DROPLET, quiet, startRecording } from "./mocks";
+import { SwarmCluster, SwarmIngress, type SwarmIngressArgs } from "../../components";
+import { zoneOf } from "../../components/ingress/dns";
+import { loginsIn } from "../../components/stack/logins";
+import { FakePrograms } from "../commands/fake-programs";
+import { CLUSTER } from "./cluster";
+import { quiet, type Recording, startRecording, valueOf } from "./mocks";
+import { runProgram } from "./run-program";
+import { faults, GOOD } from "./stack-config";
 
-// Pulumi runs a program in its folder.
-const before = process.cwd();
-beforeAll(() => process.chdir(`${__dirname}/../../examples/ingress`));
-afterAll(() => process.chdir(before));
-
-test("examples/ingress: the load balancer alone reaches the services, and names lead to it", async () => {
+async function withIngress(args: Partial<SwarmIngressArgs>): Promise<Recording> {
   const world = await startRecording();
-  const config = { domain: "example.org", sshFrom: "192.0.2.7/32" };
-  pulumi.runtime.setAllConfig(
-    Object.fromEntries(Object.entries(config).map(([key, value]) => [`digitalocean-swarm:${key}`, value])),
-  );
-  await jest.isolateModulesAsync(async () => {
-    jest.requireActual("../../examples/ingress/index");
-    await quiet();
+  new SwarmIngress("ingress", { cluster: new SwarmCluster("demo", CLUSTER).access, domain: "example.org", ...args });
+  await quiet();
+  return world;
+}
+const ofType = (world: Recording, type: string) => world.resources.filter(one => one.type.endsWith(`:${type}`)).map(({ inputs }) => inputs);
+const stdinOf = (world: Recording, stack: string) => JSON.parse(String(world.get(`${stack}-stack-deploy`).inputs.stdin)) as Record<string, unknown>;
+
+test("the load balancer alone reaches the proxy, and the names lead to it", async () => {
+  const world = await withIngress({ domain: " Apps.Example.org. " });
+  expect(world.get("ingress", "LoadBalancer").inputs).toMatchObject({ dropletTag: "demo-tag", region: "fra1" });
+  expect(world.get("ingress", "Firewall").inputs).toMatchObject({ tags: ["demo-tag"], inboundRules: [{ portRange: "8480", sourceLoadBalancerUids: ["ingress-id"] }] });
+  expect(ofType(world, "Certificate")).toMatchObject([{ domains: ["apps.example.org", "*.apps.example.org"] }]);
+  expect(ofType(world, "DnsRecord")).toMatchObject(["apps", "*.apps"].map(name => ({ name, domain: "example.org", value: "198.51.100.9" })));
+  expect(world.warnings).toEqual([]);
+});
+
+test("with DNS elsewhere it takes an uploaded certificate, and makes no records", async () => {
+  const world = await withIngress({ dns: "elsewhere", certificate: "mine" });
+  expect([...ofType(world, "Certificate"), ...ofType(world, "DnsRecord")]).toEqual([]);
+  expect(JSON.stringify(ofType(world, "LoadBalancer"))).toContain('"certificateName":"mine"');
+});
+
+test("without a load balancer, the proxy is on the first manager, at the control address", async () => {
+  const world = await withIngress({ loadBalancer: false });
+  expect(ofType(world, "LoadBalancer")).toEqual([]);
+  expect(ofType(world, "DnsRecord")).toMatchObject([{ value: "198.51.100.1" }, { value: "198.51.100.1" }]);
+  expect(stdinOf(world, "ingress")).toHaveProperty("compose.services.traefik.deploy.placement.constraints", ["node.labels.digitalocean-swarm.node == manager-0"]);
+});
+
+test.each<[Partial<SwarmIngressArgs>, RegExp]>([
+  [{ domain: "a`b.org" }, /domain: .* is not a name/],
+  [{ domain: "https://example.org" }, /domain: .* is not a name/],
+  [{ records: ["a b"] }, /records\[0\]/],
+  [{ dns: "elsewhere" }, /certificate: is missing/],
+  [{ loadBalancer: false, certificate: "mine" }, /certificate: is for a load balancer/],
+  [{ letsEncrypt: { email: "a@example.org" } }, /letsEncrypt: is for `loadBalancer: false`/],
+])("%j is refused", async (args, error) => {
+  await startRecording();
+  const cluster = { host: "192.0.2.1", privateKey: "KEY" };
+  expect(() => new SwarmIngress("ingress", { cluster, domain: "example.org", ...args })).toThrow(error);
+});
+
+test.each([
+  ["example.com", /is not in DigitalOcean's DNS/],
+  ["www.example.org", /www.example.org has a record already/],
+])("a record for %s is refused", async (domain, error) => {
+  await startRecording();
+  const parent = new pulumi.ComponentResource("test:index:Parent", "parent");
+  await expect(zoneOf({ subject: "", ingress: "ingress", domain, names: [domain], parent })).rejects.toThrow(error);
+});
+
+test("a variable of the configuration is secret unless the stack's file has it in plain text", async () => {
+  const compose = "services:\n  web: { image: i, user: $A, x-ports: [example.org:80] }";
+  const { world, outputs } = await runProgram(false, {
+    "digitalocean-swarm:ingress": JSON.stringify({ domain: "example.org" }),
+    "digitalocean-swarm:stacks": JSON.stringify({ shop: { compose, variables: { A: " hunter2 " } } }),
   });
+  expect(stdinOf(world, "shop")).toHaveProperty("compose.services.web.user", " hunter2 ");
+  expect(JSON.stringify(world.get("shop-stack-deploy").inputs.triggers)).not.toContain("hunter2");
+  expect(outputs.ingressAddress?.value).toBe("198.51.100.9");
+});
 
-  const { inputs: balancer } = world.get("ingress", "LoadBalancer");
-  const droplets = world.resources.filter(({ type }) => type === DROPLET);
-  expect(droplets).toHaveLength(3);
-  for (const { inputs } of droplets) expect(inputs.tags).toContain(balancer.dropletTag);
+test.each([
+  [{ stacks: { shop: { compose: "c", variables: { TAG: 1.1 } } } }, "stacks.shop.variables.TAG"],
+  [{ stacks: { compose: "c" } }, "stacks"],
+  [{ stacks: { shop: { compose: "c", cluster: {} } } }, "stacks.shop.cluster"],
+  [{ ingress: { domian: "a.org" } }, "ingress.domian"],
+  [{ ingress: { domain: "a.org" }, stacks: { ingress: { compose: "c" } } }, "stacks.ingress"],
+])("the configuration %j is refused", async (config, path) => {
+  expect(Object.keys(await faults({ ...GOOD, ...config }))).toEqual([path]);
+});
 
-  const firewall = world.resources.find(({ type }) => type.endsWith(":Firewall"));
-  const rules = firewall?.inputs.inboundRules as Record<string, unknown>[];
-  for (const port of ["80", "443"])
-    expect(rules.filter(({ portRange }) => portRange === port)).toEqual(
-      port === "80" ? [{ protocol: "tcp", portRange: port, sourceLoadBalancerUids: ["ingress-id"] }] : [],
-    );
+test.each(["{hunter2", '{"credsStore":"desktop","auths":{"ghcr.io":{}}}'])("a config.json without a login is refused: %s", text => {
+  expect(() => loginsIn(text, "")).toThrow(/^(?![^]*hunter2)[^]*dockerConfig: has no login/);
+});
 
-  const services = world.get("ingress-stack-deploy");
-  expect(world.get("hello.example.org", "DnsRecord").inputs).toMatchObject({ name: "hello", type: "A" });
-  expect(services.inputs.stdin).toContain("Host(`hello.example.org`)");
-  expect(services.inputs.stdin).not.toContain("${");
+test("examples/shop makes its registry, gives the nodes its login, and has alerts", async () => {
+  const before = process.cwd();
+  const fake = new FakePrograms({ docker: "exit 0" });
+  process.chdir(`${__dirname}/../../examples/shop`);
+  try {
+    const world = await startRecording();
+    const config = { domain: "example.org", sshFrom: "192.0.2.7/32", password: "pw", registry: "team", email: "a@example.org" };
+    pulumi.runtime.setAllConfig(Object.fromEntries(Object.entries(config).map(([key, value]) => [`digitalocean-swarm:${key}`, value])));
+    await jest.isolateModulesAsync(async () => {
+      await valueOf(jest.requireActual<{ services: pulumi.Output<unknown> }>("../../examples/shop/index").services);
+      await quiet();
+    });
+    expect(stdinOf(world, "shop")).toMatchObject({
+      registries: [{ server: "registry.digitalocean.com", username: "t", password: "o:k" }],
+      compose: { services: { web: { image: expect.stringMatching(/^registry.digitalocean.com\/team\/shop:\w{16}$/) as string } } },
+    });
+    expect(ofType(world, "MonitorAlert")).toMatchObject([{ tags: ["swarm-tag"] }, { tags: ["swarm-tag"] }]);
+    expect(ofType(world, "UptimeCheck")).toMatchObject([{ target: "https://shop.example.org" }]);
+  } finally {
+    process.chdir(before);
+    fake.remove();
+  }
 });

@@ -68,6 +68,8 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   }),
   getImage: () => ({ regions: ["fra1", "nyc3"], minDiskSize: 7 }),
   getSshKeys: () => ({ sshKeys: [512190, 12345].map(id => ({ id, fingerprint: "12:34" })) }),
+  getDomains: () => ({ domains: [{ name: "example.org" }, { name: "ample.com" }] }),
+  getRecords: () => ({ records: [{ name: "www", type: "A" }, { name: "@", type: "MX" }] }),
   getAccount: () => ({ status: "active", dropletLimit: 10_000 }),
   readStackResourceOutputs: () => ({ outputs: {} }),
 };
@@ -114,6 +116,14 @@ export function outputs(
       return { ipRange: "10.116.0.0/20", default: false, ...given, ...options.vpc };
     case "digitalocean:index/reservedIp:ReservedIp":
       return { ipAddress: "198.51.100.1" };
+    case "digitalocean:index/loadBalancer:LoadBalancer":
+      return { ip: "198.51.100.9" };
+    case "digitalocean:index/certificate:Certificate":
+      return { name };
+    case "digitalocean:index/containerRegistry:ContainerRegistry":
+      return { endpoint: `registry.digitalocean.com/${String(given.name)}` };
+    case "digitalocean:index/containerRegistryDockerCredentials:ContainerRegistryDockerCredentials":
+      return { dockerCredentials: JSON.stringify({ auths: { "registry.digitalocean.com": { auth: btoa("t:o:k") } } }) };
     case DROPLET: {
       const generation = options.generations?.[name] ?? 0;
       const last = serial(name, generation);

@@ -8,6 +8,7 @@ from shared.progress import retry
 from shared.swarm import list_nodes
 from stack.objects import OWNER_LABEL, Stack, label
 from stack.ports import reserved_ports
+from stack.routes import INGRESS_NETWORK
 
 SUBPATH_FROM = 28
 
@@ -44,7 +45,7 @@ def missing(compose: Json) -> Iterator[str]:
         there = {one.get("Spec", one)["Name"] for one in ask("GET", f"/{kind}") or []}
         for key, declared in compose[kind].items():
             name = declared.get("name", key)
-            if declared.get("external") and name not in there:
+            if declared.get("external") and name not in there and name != INGRESS_NETWORK:
                 yield f"{kind}.{key}: is external, but the swarm has no {name}; create it first"
 
 

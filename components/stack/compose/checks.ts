@@ -6,22 +6,12 @@ import { type Complain, own } from "./tree";
 /** Reports the faults of a service. */
 export function checkService(name: string, service: Service, file: ComposeFile, reading: Reading): void {
   const complain: Complain = (key, reason) => reading.complain(`services.${name}.${key}`, reason);
-  const {
-    image,
-    depends_on = {},
-    pre_start = [],
-    links = [],
-    ulimits = {},
-    healthcheck,
-    deploy = {},
-  } = service;
+  const { depends_on = {}, pre_start = [], links = [], ulimits = {}, healthcheck, deploy = {} } = service;
   if (!/^[\w-]{1,62}[a-z\d]$/i.test(`${reading.stack}_${name}`))
     reading.complain(
       `services.${name}`,
       'a swarm takes names of letters, digits, "-" and "_", at most 63 with the stack\'s name; rename it',
     );
-  if (!image)
-    complain("image", "is missing, and a swarm builds nothing; push the image to a registry, and name it");
   checkNames(service, file, complain);
   checkMounts(service, file, complain);
   for (const [other, { required = true }] of Object.entries(depends_on))

@@ -1,5 +1,6 @@
 /** Turns compose files as teams have them into the one file that `docker stack deploy` takes. */
 import type { Fault } from "../../common/faults";
+import { type Build, buildsOf } from "./builds";
 import { type Kind, readContents, withName } from "./contents";
 import { Disk } from "./disk";
 import { Faults } from "./faults";
@@ -10,10 +11,11 @@ import { type Folder, LocalMounts } from "./local-mounts";
 import type { Reading } from "./reading";
 import { awaitedIn, type Release, releaseOf } from "./release";
 import { checkService } from "./checks";
+import { Routes } from "./routes";
 import { translate } from "./service";
 import { type ComposeFile, FILE } from "./table";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
-import { plainValues, type Variables } from "./variables";
+import { passwordsIn, plainValues, type Variables } from "./variables";
 
 /** The sources of a stack. */
 export interface Sources {
@@ -24,6 +26,8 @@ export interface Sources {
   readonly profiles: readonly string[];
   /** The values of the secret variables. @default none */
   readonly secrets?: readonly string[];
+  /** Whether services may have a `build` in place of an image. @default false */
+  readonly builds?: boolean;
   /** Whether the values of `.env` and each `env_file` are hidden. @default false */
   readonly hides?: boolean;
 }
@@ -37,7 +41,10 @@ export interface Compose {
   readonly hidden: string[];
   /** Those of them that messages show all the same, as they are no secrets. */
   readonly plain: string[];
+  /** Those of them whose names are those of passwords. */
+  readonly passwords: string[];
   readonly release: Record<string, Release>;
+  readonly builds: Record<string, Build>;
   /** The folders that have become volumes, by the keys of those. */
   readonly folders: Record<string, Folder>;
   /** What has become of keys that a swarm cannot have as they are, a line each. */
@@ -48,7 +55,7 @@ export interface Compose {
 const NOTHING: Omit<Compose, "faults"> = {
   file: { services: {}, volumes: {} },
   contents: { configs: {}, secrets: {} },
-  ...{ hidden: [], plain: [], release: {}, folders: {}, notes: [] },
+  ...{ hidden: [], plain: [], passwords: [], release: {}, builds: {}, folders: {}, notes: [] },
 };
 
 /** Reads the sources of a stack, and finds all their faults. */
@@ -74,7 +81,8 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
   const reading: Reading = { stack, project, lookUp, disk, complain: faults.complain, note };
 
   // `docker compose` reads such a file unasked, and it is mostly meant for a laptop.
-  for (const beside of overridesBeside(sources.files)) note(beside, "is not read, unless you name it in `overrides`");
+  for (const beside of overridesBeside(sources.files))
+    note(beside, "is not read, unless you name it in `overrides`");
 
   const tree = files.load(sources.files, project, lookUp);
   if (isTree(tree.services))
@@ -89,18 +97,30 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
   // A short value would be found in any file.
   const secrets = (sources.secrets ?? []).filter(value => value.length >= 6);
   const local = new LocalMounts(file, contents, secrets, reading);
+  const routes = new Routes(reading);
+  const builds = sources.builds ? buildsOf(file, reading) : {};
   const awaited = awaitedIn(file);
   const services = mapValues(file.services ?? {}, (service, name) => {
+    if (!service.image && !own(builds, name))
+      faults.complain(
+        `services.${name}.image`,
+        service.build
+          ? "is missing; give the stack `build.repository`, so that it builds the image"
+          : "is missing; name one, or give the service a `build`",
+      );
     checkService(name, service, file, reading);
-    return translate(name, local.of(name, service), awaited.has(name), reading);
+    return translate(name, routes.of(name, local.of(name, service)), awaited.has(name), reading);
   });
   const folders = Object.fromEntries(local.folders);
   const forSwarm = {
     services,
     // A bridge ends at its node.
-    networks: mapValues(file.networks ?? {}, one =>
-      withName(one.driver === "bridge" ? { ...one, driver: "overlay" } : one),
-    ),
+    networks: {
+      ...mapValues(file.networks ?? {}, one =>
+        withName(one.driver === "bridge" ? { ...one, driver: "overlay" } : one),
+      ),
+      ...routes.networks,
+    },
     volumes: { ...mapValues(file.volumes ?? {}, withName), ...mapValues(folders, () => ({})) },
     configs: contents.configs.declared,
     secrets: contents.secrets.declared,
@@ -110,7 +130,9 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
     contents: { configs: contents.configs.data, secrets: contents.secrets.data },
     hidden: disk.values.map(([, value]) => value),
     plain: plainValues(disk.values),
+    passwords: passwordsIn(disk.values),
     release: releaseOf(file),
+    builds,
     folders,
     notes: [...notes],
   };

@@ -1,6 +1,7 @@
 /** Turns one document of a compose file into what can be merged: variables filled in, long forms, and paths from one folder. */
 import * as path from "node:path";
 
+import { isRemote } from "./builds";
 import { within } from "./disk";
 import type { Faults } from "./faults";
 import { gap, hasGap } from "./gaps";
@@ -101,6 +102,7 @@ function passedOn(service: Tree, { lookUp }: Setting): Tree {
 
 function withLongItems(service: Tree, setting: Setting): Tree {
   return mapValues(service, (value, key) => {
+    if (key === "build" && isTree(value)) return withContext(value, setting.folder);
     const long = own(ITEMS, key);
     if (!long || value === null) return value;
     return listOf(value).flatMap((written, index) => {
@@ -114,6 +116,13 @@ function withLongItems(service: Tree, setting: Setting): Tree {
       return items;
     });
   });
+}
+
+/** Lets the context of a build begin in its file's folder. `x-folder` is for a build that has none in any file. */
+function withContext(build: Tree, folder: string): Tree {
+  const { context } = build;
+  if (typeof context !== "string") return { ...build, "x-folder": folder };
+  return { ...build, context: isRemote(context) ? context : within(folder, context) };
 }
 
 /** Lets the path of an item begin in its file's folder. That of a mount stays relative, to the folder of the first file. */

@@ -29,6 +29,11 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
       : value,
   deploy: value => (isTree(value) ? inLongForms(value) : value),
   dns: value => listOf(value).filter(one => one !== ""),
+  "x-ports": listOf,
+  build: value => {
+    const build = typeof value === "string" ? { context: value } : value;
+    return isTree(build) ? mapValues(build, (one, key) => buildPart(one, key)) : build;
+  },
   dns_search: listOf,
   tmpfs: listOf,
   extra_hosts: value =>
@@ -38,6 +43,13 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
         )
       : listOf(value).flatMap(line => (typeof line === "string" ? hosts(line) : line)),
 };
+
+function buildPart(value: unknown, key: string): unknown {
+  if (key === "args" || key === "labels") return pairs(value);
+  return key === "secrets" && value
+    ? listOf(value).map(one => (typeof one === "string" ? { source: one } : one))
+    : value;
+}
 
 /** Reads `HOST=ADDRESS[,ADDRESS]`, also with a colon for the "=". */
 function hosts(line: string): string[] {

@@ -34,7 +34,7 @@ export function translate(name: string, service: Service, isAwaited: boolean, re
     environment = {},
     ...kept
   } = service;
-  for (const key of ["pull_policy", "depends_on", "links", "oom_score_adj"] as const)
+  for (const key of ["pull_policy", "depends_on", "links", "oom_score_adj", "build"] as const)
     Reflect.deleteProperty(kept, key);
   if (service.oom_score_adj)
     reading.note(`${at}.oom_score_adj`, "is left out, as `docker stack deploy` does not pass it on");
@@ -48,7 +48,9 @@ export function translate(name: string, service: Service, isAwaited: boolean, re
     mapValues(written, (value, key) => value ?? reading.lookUp(key));
   const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
     const files = entries.flatMap(({ path, required = true, format }) =>
-      path !== undefined && (required || existsSync(path)) ? { path, format, report: (reason: string) => complain(key, reason) } : [],
+      path !== undefined && (required || existsSync(path))
+        ? { path, format, report: (reason: string) => complain(key, reason) }
+        : [],
     );
     return Object.fromEntries(reading.disk.envFiles(files, lookUp));
   };

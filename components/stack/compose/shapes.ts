@@ -124,15 +124,16 @@ export const named =
     >;
   };
 
-/** Returns the shape of a value that has these keys. Empty keys and extensions are left out. */
+/** Returns the shape of a value that has these keys. Empty keys and other extensions are left out. */
 export function keys<Table extends Record<string, Shape<unknown>>>(
   table: Table,
   what?: string,
 ): Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }> {
   return named((value, at, complain, key) => {
-    if (value === null || value === undefined || key.startsWith("x-")) return undefined;
+    if (value === null || value === undefined) return undefined;
     const shape = own(table, key);
     if (shape) return shape(value, at, complain);
+    if (key.startsWith("x-")) return undefined;
     const meant = Object.keys(table).find(known => isNearly(key, known));
     complain(at, `is not a key that a swarm knows; ${meant ? `did you mean ${meant}?` : "remove it"}`);
     return undefined;

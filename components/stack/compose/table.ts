@@ -32,7 +32,7 @@ import {
 } from "./shapes";
 
 const texts = list(text);
-const values: Shape<Record<string, string>> = (value, at, complain) =>
+export const values: Shape<Record<string, string>> = (value, at, complain) =>
   named((one, here) => text(one ?? "", here, complain))(pairs(value), at, complain);
 const noDevices = refused("a swarm passes no devices to its tasks; run this container outside the swarm");
 const noFixedAddress = refused(
@@ -94,13 +94,15 @@ const mount = keys({
   image: keys({ subpath: text }),
 });
 
-const environment = named((value, at, complain) => (value === null ? null : text(value, at, complain)));
+/** Variables, of which one without a value is passed on. */
+export const environment: Shape<Record<string, string | null>> = (value, at, complain) =>
+  named((one, here) => (one === null ? null : text(one, here, complain)))(pairs(value), at, complain);
 const privileged = refused("a swarm runs no privileged tasks; name what is needed in `cap_add`", ...NO);
 /** A step of `pre_start`. */
 const step = keys({
   ...all(text, "image", "user", "working_dir"),
   command,
-  environment: (value, at, complain) => environment(pairs(value), at, complain),
+  environment,
   privileged,
   per_replica: refused("a step runs once for its service; remove it", ...NO),
 });
@@ -159,18 +161,12 @@ const TRANSLATED = {
   pre_start: list(step),
   restart,
   shm_size: bytes,
+  "x-ports": list(text),
+  // builds.ts checks it, if the stack builds at all.
+  build: (value: unknown) => value,
 };
 /** Keys that mean nothing to a swarm, or have done their work when the files are merged. */
-const DROPPED = all(
-  dropped,
-  "attach",
-  "build",
-  "develop",
-  "expose",
-  "extends",
-  "profiles",
-  "pull_refresh_after",
-);
+const DROPPED = all(dropped, "attach", "develop", "expose", "extends", "profiles", "pull_refresh_after");
 const REFUSED = {
   network_mode: refused(
     "tasks have no network mode; publish ports with `mode: host`, or join the external network `host`",

@@ -68,9 +68,13 @@ const SECRET_NAME =
 const PLAIN_VALUE =
   /^([a-z]{1,15}([_-][a-z]{1,15})*|\d{1,5}|[a-z\d-]{1,15}(\.[a-z\d-]{1,15})+|\.?(\/[a-z.-]{1,15})+\/?)$/i;
 
+/** Returns the values of env files whose names are those of passwords. */
+export const passwordsIn = (entries: readonly (readonly [string, string])[]): string[] =>
+  entries.filter(([name]) => SECRET_NAME.test(name)).map(([, value]) => value);
+
 /** Returns the values of env files that are no secrets, by both their names and their looks. Hiding them would garble errors. */
 export function plainValues(entries: readonly (readonly [string, string])[]): string[] {
-  const secret = new Set(entries.filter(([name]) => SECRET_NAME.test(name)).map(([, value]) => value));
+  const secret = new Set(passwordsIn(entries));
   const isMixed = (value: string) => /[a-z].*[A-Z]/.test(value);
   return entries
     .map(([, value]) => value)

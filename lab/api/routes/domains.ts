@@ -7,11 +7,12 @@ import { timestamp } from "../actions";
 import type { App, Context } from "../context";
 import type { DomainRecord, NameRecord } from "../domains/record";
 import { existing, unprocessable } from "../errors";
+import { PageQuery, paginate } from "../paging";
 import { assignment } from "../projects";
 import type { Shape } from "../shapes";
 
 const DOMAIN = /^(?=.{4,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z0-9-]*[a-z][a-z0-9-]*$/;
-const NAME = /^(@|[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*)$/i;
+const NAME = /^(@|(\*|[a-z0-9_-]{1,63})(\.[a-z0-9_-]{1,63})*)$/i;
 
 const RecordBody = Type.Object({
   type: Type.Optional(Type.String()),
@@ -20,7 +21,7 @@ const RecordBody = Type.Object({
   ttl: Type.Optional(Type.Integer({ minimum: 30 })),
 });
 
-/** Serves domains (create, get, delete) and their A records (create, get, change, delete). */
+/** Serves domains (create, list, get, delete) and their A records (create, list, get, change, delete). */
 export function domainRoutes(app: App, { store }: Context): void {
   const params = Type.Object({ domain: Type.String() });
   const find = (name: string): DomainRecord => existing(store.domains.get(name.toLowerCase()));
@@ -35,6 +36,10 @@ export function domainRoutes(app: App, { store }: Context): void {
     store.changed();
     return reply.code(201).send({ domain: domainShape(domain) });
   });
+
+  app.get("/v2/domains", { schema: { querystring: PageQuery } }, request =>
+    paginate(request, "domains", store.domains.all(), domainShape),
+  );
 
   app.get("/v2/domains/:domain", { schema: { params } }, request => ({
     domain: domainShape(find(request.params.domain)),
@@ -54,6 +59,10 @@ export function domainRoutes(app: App, { store }: Context): void {
     store.changed();
     return reply.code(201).send({ domain_record: recordShape(record) });
   });
+
+  app.get(records, { schema: { params, querystring: PageQuery } }, request =>
+    paginate(request, "domain_records", find(request.params.domain).records, recordShape),
+  );
 
   const recordParams = Type.Object({ domain: Type.String(), id: Type.Integer() });
   const findRecord = ({ domain, id }: Static<typeof recordParams>): NameRecord =>

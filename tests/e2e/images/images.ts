@@ -27,6 +27,8 @@ interface Recipe {
   readonly programs?: readonly string[];
   /** A folder beside this file, whose files are copied over those of the packages. @default none */
   readonly files?: string;
+  /** Whether it is a whole Debian with apt, for a Dockerfile to build on. @default false */
+  readonly isSystem?: boolean;
   readonly entrypoint: string;
   /** The command of a service that has none of its own. */
   readonly command?: string;
@@ -47,6 +49,9 @@ const IMAGES = {
     packages: ["prometheus-node-exporter"],
     entrypoint: "/usr/bin/prometheus-node-exporter",
   },
+  debian: { packages: [], isSystem: true, entrypoint: "/usr/bin/env" },
+  haproxy: { packages: ["haproxy"], entrypoint: "/usr/sbin/haproxy" },
+  pebble: { packages: ["pebble"], entrypoint: "/usr/bin/pebble" },
   traefik: { packages: ["tzdata"], programs: ["traefik"], entrypoint: "/usr/bin/traefik" },
 } as const satisfies Record<string, Recipe>;
 
@@ -59,15 +64,18 @@ export type ImageName = keyof typeof IMAGES;
 /**
  * Loads an image into each droplet's engine as soon as that runs, until the scenario ends.
  * @param tag - The version that the example asks for.
+ * @param only - The hostnames of the droplets that get it. @default all
  * @throws Skipped if the image cannot be built, because this machine reaches no Debian mirror, say.
  */
-export async function provide(world: World, name: ImageName, tag: string): Promise<void> {
+export async function provide(world: World, name: ImageName, tag: string, only = /^/): Promise<void> {
   const building = builds.get(`${name}:${tag}`) ?? build(world, name, tag);
   builds.set(`${name}:${tag}`, building);
   const archive = await building.catch((error: unknown) => {
     throw new Skipped(`the image ${name} could not be built here: ${String(error)}`);
   });
-  onEachDroplet(world, hostname => load(world, hostname, archive));
+  onEachDroplet(world, async hostname => {
+    if (only.test(hostname)) await load(world, hostname, archive);
+  });
 }
 
 /** Returns a `cloudInit` with which a node joins only when it has these images, however long loading them takes. */
@@ -114,7 +122,7 @@ async function load(world: World, hostname: string, archive: string): Promise<vo
 
 /** Returns the path of an image's archive for `docker load`. It is built once for each recipe. */
 async function build(world: World, name: ImageName, tag: string): Promise<string> {
-  const { packages, programs = [], files, entrypoint, command }: Recipe = IMAGES[name];
+  const { packages, programs = [], files, isSystem, entrypoint, command }: Recipe = IMAGES[name];
   const directory = path.join(enginePaths().directory, "images");
   const archive = path.join(directory, `${path.basename(name)}-${tag}-${await recipeHash(__dirname)}.tar`);
   const there = await access(archive).then(
@@ -137,13 +145,13 @@ async function build(world: World, name: ImageName, tag: string): Promise<string
       command: [
         "mmdebstrap",
         // Nothing in a container needs what the packages' scripts do.
-        "--variant=extract",
+        `--variant=${isSystem ? "apt" : "extract"}`,
         "--format=tar",
         "--mode=root",
         `--include=${["base-files", "coreutils", "dash", ...packages].join(",")}`,
         "--keyring=/usr/share/keyrings/debian-archive-keyring.gpg",
         ...options.map(option => `--aptopt=${option}`),
-        `--extract-hook=${path.join(__dirname, "root.sh")} "$1"`,
+        ...(isSystem ? [] : [`--extract-hook=${path.join(__dirname, "root.sh")} "$1"`]),
         ...programs.map(program => `--extract-hook=cp "$(command -v ${program})" "$1/usr/bin/"`),
         ...(files === undefined
           ? []

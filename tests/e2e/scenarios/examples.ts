@@ -1,12 +1,10 @@
 import * as assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
-import * as https from "node:https";
 import * as path from "node:path";
 
 import { ask } from "../account-api";
 import { startingApp, THIS_CLUSTER, withApp } from "../example-app";
+import { provideProxy, PROXY } from "../https";
 import { awaiting, provide, provideBusybox } from "../images/images";
-import { say } from "../make-world";
 import { BalancedClient, poll } from "../poller";
 import { removeDroplets } from "../prepared-droplet";
 import { UserProject } from "../project";
@@ -22,38 +20,6 @@ const OWN = { "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" };
 
 /** The projects of `examples/`, as their READMEs say. */
 export const EXAMPLES: readonly Scenario[] = [
-  {
-    name: "example: a database goes on with its data on a new node",
-    async run(world) {
-      await world.destroy();
-      const before = await world.lab.leftovers();
-      await provide(world, "postgres", "17");
-      await UserProject.nodejs(world, "database", async project => {
-        await project.addCloudInit(awaiting("postgres:17"));
-        await project.follow("Start it", OWN);
-        const { node: old } = await project.outputs();
-        // Its first start makes the files of the database.
-        await world.eventually(120, "the database to answer", async () =>
-          assert.equal(await query(world, old, "SELECT 1"), "1"),
-        );
-        await query(world, old, "CREATE TABLE books (title text); INSERT INTO books VALUES ('Swarm')");
-
-        assert.doesNotMatch(
-          await project.follow("Replace its node"),
-          /stack-deploy creat/,
-          "it was deployed again",
-        );
-        const { node } = await project.outputs();
-        assert.notEqual(node, old);
-        await world.eventually(120, "the database to answer on the new node", async () =>
-          assert.equal(await query(world, node, "SELECT title FROM books"), "Swarm"),
-        );
-        await project.shell("pulumi up --expect-no-changes");
-        await project.follow("Remove it");
-      });
-      assert.deepEqual(await world.lab.leftovers(), before);
-    },
-  },
   {
     name: "example: one of two clusters goes, and the other one stays as it is",
     async run(world) {
@@ -116,15 +82,15 @@ export const EXAMPLES: readonly Scenario[] = [
     },
   },
   {
-    name: "example: a load balancer leads to services by HTTPS, and no request fails while nodes come and go",
+    name: "example: a load balancer leads to services by HTTPS",
     async run(world) {
       await world.destroy();
       const before = await world.lab.leftovers();
-      await provide(world, "traefik", "v3.6");
+      await provideProxy(world);
       provideBusybox(world);
       await ask(world, "POST", "domains", { name: DOMAIN });
       await UserProject.nodejs(world, "ingress", async project => {
-        await project.addCloudInit(awaiting("traefik:v3.6", "busybox:1.37"));
+        await project.addCloudInit(awaiting(...PROXY, "busybox:1.37"));
         const root = path.join(world.dir, "certificate.pem");
         const said = await project.follow("Start it", {
           ...OWN,
@@ -137,30 +103,6 @@ export const EXAMPLES: readonly Scenario[] = [
         const address = (await project.shell("pulumi stack output address")).trim();
         const plain = `curl -sS -o /dev/null -w '%{redirect_url}' -H 'Host: hello.${DOMAIN}' http://${address}`;
         assert.equal(await project.shell(plain), `https://hello.${DOMAIN}/`);
-
-        const ca = await readFile(root);
-        // Like a browser, the client does not retry a request.
-        const count = { asked: 0, answered: 0 };
-        const requests = poll(200, async () => {
-          count.asked++;
-          await page({ host: address, servername: `hello.${DOMAIN}`, ca });
-          count.answered++;
-        });
-        world.pollers.push(requests);
-        for (const [what, edit] of [
-          ["updated", 's/region,$/region, maintenance: "spring",/'],
-          ["replaced", 's/count: 3/count: 3, revision: "r2"/'],
-          ["added", "s/count: 3/count: 5/"],
-          ["removed", "s/count: 5/count: 3/"],
-        ] as const) {
-          await project.shell(`sed -i '/new SwarmCluster/,$ ${edit}' index.ts && pulumi up`);
-          world.report(`nodes were ${what}`);
-        }
-        const outages = await requests.stop();
-        say(
-          `     through the load balancer ${count.asked - count.answered} of ${count.asked} requests failed`,
-        );
-        assert.deepEqual(outages, []);
         await project.follow("Remove it");
       });
       await ask(world, "DELETE", `domains/${DOMAIN}`);
@@ -199,20 +141,6 @@ async function everyNodeIsShown(world: World): Promise<void> {
   });
 }
 
-/** Asks once for a page by HTTPS. @throws If it does not come within 5 s. */
-function page(of: https.RequestOptions & { readonly servername: string }): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const options = { ...of, headers: { host: of.servername }, agent: false, timeout: 5000 };
-    const request = https.get(options, answer => {
-      answer.resume();
-      if (answer.statusCode === 200) resolve();
-      else reject(new Error(`answered ${answer.statusCode}`));
-    });
-    request.on("timeout", () => request.destroy(new Error("no answer within 5 s")));
-    request.on("error", reject);
-  });
-}
-
 /** Returns a node's page, or an empty string if nothing answers. */
 async function pageOf(address: string): Promise<string> {
   return fetch(`http://${address}/`).then(
@@ -235,13 +163,4 @@ async function dropletsOf(world: World): Promise<Record<string, number[]>> {
   for (const { hostname, id } of await world.lab.droplets())
     (ids[hostname.split("-")[0] ?? ""] ??= []).push(id);
   return ids;
-}
-
-/** Runs a query in the database's container on its node. */
-async function query(world: World, hostname: unknown, sql: string): Promise<string> {
-  const container = "$(docker ps --quiet --filter name=database_postgres)";
-  const command = `docker exec ${container} psql -U postgres -At -v ON_ERROR_STOP=1 -c "${sql}"`;
-  const { code, stdout, stderr } = await world.lab.exec(String(hostname), ["sh", "-c", command]);
-  assert.equal(code, 0, stderr);
-  return stdout.trim();
 }

@@ -14,6 +14,8 @@ import { DOCS } from "./docs";
 import { ENGINES } from "./engines";
 import { EXAMPLES } from "./examples";
 import { FAULTS } from "./faults";
+import { FIRST_HOUR } from "./first-hour";
+import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
 import { GENERATION } from "./generation";
@@ -72,6 +74,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,
+  ...inParts([FIRST_SHOP, ...FIRST_HOUR], 1),
   CHANGES,
   WORSE_OFF,
   FAULTS,

@@ -31,6 +31,11 @@ export const INSTALLED: readonly Scenario[] = [
           `pulumi new ${ROOT}/template --generate-only --yes && npm install ${await find(world)}`,
         );
         await project.shell("sed -i 's/count: ./count: 1/' index.ts");
+        await project.insert(
+          "index.ts",
+          /new SwarmCluster\(.*\{/,
+          ` dockerMirror: "${world.lab.dockerMirror}",`,
+        );
         await project.follow("Create the cluster", { "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" });
         assert.match(
           await project.shell("npx digitalocean-swarm status"),

@@ -1,11 +1,9 @@
 import * as assert from "node:assert/strict";
-import { existsSync } from "node:fs";
-import * as path from "node:path";
 
 import { makeBastion } from "../bastion";
 import { provideBusybox } from "../images/images";
 import { UserProject } from "../project";
-import { type Scenario, Skipped } from "../scenario";
+import { needs, type Scenario } from "../scenario";
 import type { OutputNode, World } from "../world";
 
 /** Scenarios with users' own projects, outside the repository. */
@@ -50,14 +48,6 @@ export const PROJECTS: readonly Scenario[] = [
     },
   },
 ];
-
-/** Skips the scenario if one of these programs is not on PATH. */
-function needs(...programs: readonly string[]): void {
-  const folders = (process.env.PATH ?? "").split(path.delimiter);
-  for (const program of programs)
-    if (!folders.some(folder => existsSync(path.join(folder, program))))
-      throw new Skipped(`there is no ${program} on PATH`);
-}
 
 /** Brings the project's cluster up, finds that a further `up` has nothing to do, and removes it. */
 async function comesAndGoes(world: World, project: UserProject, name: string): Promise<void> {

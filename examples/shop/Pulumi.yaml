@@ -1,5 +1,5 @@
-name: swarm-database
-description: A database on a Docker Swarm, whose data outlives the node that it runs on
+name: swarm-shop
+description: A web application with PostgreSQL on a Docker Swarm, from its source to HTTPS
 main: index.ts
 runtime:
   name: nodejs

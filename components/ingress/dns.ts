@@ -1,0 +1,78 @@
+/** The records of the ingress in DigitalOcean's DNS. */
+import * as digitalocean from "@pulumi/digitalocean";
+import * as pulumi from "@pulumi/pulumi";
+
+import { raise } from "../common/faults";
+import { lastState } from "../last-state/read";
+
+/** Returns the whole name of a record. */
+export const wholeName = (record: string, domain: string): string =>
+  record === "@" ? domain : `${record}.${domain}`;
+
+const inZone = (name: string, zone: string): string =>
+  name === zone ? "@" : name.slice(0, -zone.length - 1);
+const resourceOf = (ingress: string, name: string): string => `${ingress}-${name.replace("*", "all")}`;
+
+/** The records that an ingress wants. */
+export interface Records {
+  readonly subject: string;
+  readonly ingress: string;
+  readonly domain: string;
+  /** Their whole names. */
+  readonly names: readonly string[];
+  readonly parent: pulumi.Resource;
+}
+
+/**
+ * Returns the zone of the account that has the domain.
+ * @throws InvalidArgsError if there is none, or if a name leads elsewhere already: a second record would get half of its requests.
+ */
+export async function zoneOf(records: Records): Promise<string> {
+  const { subject, ingress, domain, names, parent } = records;
+  const state = await lastState();
+  const own = state.byName<{ domain: string }>("DnsRecord");
+  const added = names.filter(name => !own.has(resourceOf(ingress, name)));
+  const known = names.map(name => own.get(resourceOf(ingress, name))?.domain).find(Boolean);
+  const zone = known ?? (await findZone(domain, parent));
+  if (zone === undefined) {
+    const reason = `${domain} is not in DigitalOcean's DNS. Run \`doctl compute domain create ${domain}\`, and enter DigitalOcean's name servers at your registrar; or set \`dns: elsewhere\``;
+    raise(subject, [{ path: "domain", reason }]);
+    return domain;
+  }
+  // Without the state, the ingress's own records look like those of others.
+  if (added.length === 0 || state.refusal !== undefined) return zone;
+  const { records: there } = await digitalocean.getRecords({ domain: zone }, { parent });
+  const taken = added.filter(name =>
+    there.some(one => one.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(one.type)),
+  );
+  const reason = (name: string) =>
+    `${name} has a record already. Delete that one, or leave it alone by naming only the others, as in \`records: [shop]\``;
+  raise(
+    subject,
+    taken.map(name => ({ path: "records", reason: reason(name) })),
+  );
+  return zone;
+}
+
+async function findZone(domain: string, parent: pulumi.Resource): Promise<string | undefined> {
+  const { domains } = await digitalocean.getDomains({}, { parent });
+  const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
+  return zones.sort((one, other) => other.length - one.length)[0];
+}
+
+/** Creates the records. */
+export function makeRecords(
+  { ingress, names, parent }: Records,
+  zone: pulumi.Output<string>,
+  address: pulumi.Output<string>,
+): digitalocean.DnsRecord[] {
+  return names.map(
+    name =>
+      new digitalocean.DnsRecord(
+        resourceOf(ingress, name),
+        // Clients follow another address after 5 minutes.
+        { domain: zone, name: zone.apply(known => inZone(name, known)), type: "A", value: address, ttl: 300 },
+        { parent },
+      ),
+  );
+}

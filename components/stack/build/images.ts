@@ -1,0 +1,124 @@
+/** Gives the services that have a `build` their images: it names them in a preview, and builds those that are missing in an update. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { type Fault, raise } from "../../common/faults";
+import type { Build } from "../compose/builds";
+import type { Compose } from "../compose/compose";
+import type { Tree } from "../compose/tree";
+import { HIDDEN } from "../compose/variables";
+import { buildAndPush, isPushed, whyNoBuildx } from "./buildx";
+import { Hasher } from "./hash";
+
+/** A repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
+const REPOSITORY = /^[a-z\d][a-z\d.-]*(:\d+)?(\/[a-z\d]([\w.-]*[a-z\d])?)+$/;
+
+/** What the builds of a stack need. */
+export interface Building {
+  readonly subject: string;
+  readonly repository: string;
+  readonly redeploy: string;
+  /** Values that must not be in an image. */
+  readonly secrets: readonly string[];
+  /** What the last deployment has shown, as text. Its images are in the registry. */
+  readonly deployed: string;
+  readonly parent: pulumi.Resource;
+}
+
+/**
+ * Writes the images into both readings of a stack. Unless this is a preview, all of them are in the registry afterwards.
+ * @throws InvalidArgsError if one cannot be built or pushed.
+ */
+export async function provideImages(real: Compose, shown: Compose, building: Building): Promise<void> {
+  const { subject, deployed, parent } = building;
+  const images = nameImages(real, shown, building);
+  for (const compose of [real, shown]) setImages(compose, images);
+  const missing = new Map(
+    [...images].filter(([, image]) => !deployed.includes(`"${image}"`)).map(([name, image]) => [image, name]),
+  );
+  if (missing.size === 0) return;
+  const lack = await whyNoBuildx();
+  raise(subject, lack ? [{ path: "build", reason: lack }] : []);
+  if (pulumi.runtime.isDryRun()) {
+    for (const [image, name] of missing)
+      void pulumi.log.info(`services.${name}.build: builds ${image}, unless the registry has it`, parent);
+    return;
+  }
+  const faults = await Promise.all([...missing].map(([image, name]) => provide(image, name, real, building)));
+  raise(subject, faults.flat());
+}
+
+/** Returns the image of each service that is built. */
+function nameImages(
+  real: Compose,
+  shown: Compose,
+  { subject, repository, redeploy, secrets }: Building,
+): Map<string, string> {
+  const faults: Fault[] = [];
+  if (!REPOSITORY.test(repository) || repository !== repository.toLowerCase())
+    faults.push({
+      path: "build.repository",
+      reason: "takes a repository in lower case and without a tag, such as `ghcr.io/team/shop`",
+    });
+  const hasher = new Hasher(redeploy);
+  const images = new Map<string, string>();
+  for (const [name, build] of Object.entries(real.builds)) {
+    const path = `services.${name}.build`;
+    for (const key of ["args", "labels", "dockerfile"] as const)
+      if (JSON.stringify(shown.builds[name]?.[key] ?? HIDDEN).includes(HIDDEN) && hasAny(build[key], secrets))
+        faults.push({
+          path: `${path}.${key}`,
+          reason:
+            "has a secret, which anybody who pulls the image could read in its history; pass it by `build.secrets`. If it is no secret, give it as a plain value of `variables`",
+        });
+    try {
+      images.set(name, `${repository}:${hasher.of(build)}`);
+    } catch (error) {
+      const { code, path: file } = error as NodeJS.ErrnoException;
+      if (!code) throw error;
+      faults.push({
+        path,
+        reason:
+          code === "ENOENT"
+            ? `${file} does not exist`
+            : `${file} cannot be read (${code}); name it in .dockerignore`,
+      });
+    }
+  }
+  raise(subject, faults);
+  return images;
+}
+
+const hasAny = (values: object, secrets: readonly string[]): boolean =>
+  Object.values(values).some(value =>
+    secrets.some(secret => secret !== "" && String(value).includes(secret)),
+  );
+
+/** A service or a step without a `build` may name the `image` that another service builds. */
+function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, string>): void {
+  const built = new Map([...images].map(([name, image]) => [services[name]?.image, image]));
+  built.delete(undefined);
+  for (const [name, service] of Object.entries(services)) {
+    for (const step of (service.pre_start ?? []) as Tree[])
+      if (built.has(step.image)) step.image = built.get(step.image);
+    service.image = images.get(name) ?? built.get(service.image) ?? service.image;
+  }
+}
+
+async function provide(image: string, name: string, real: Compose, building: Building): Promise<Fault[]> {
+  const { redeploy, secrets, parent } = building;
+  const path = `services.${name}.build`;
+  const build = real.builds[name] as Build;
+  if (await isPushed(image)) return [];
+  const values = Object.values(build.secrets).flatMap(one => ("value" in one ? one.value : []));
+  const hide = (text: string) =>
+    [...secrets, ...values]
+      .flatMap(one => one.split("\n"))
+      .filter(one => one.length >= 4)
+      .reduce((all, one) => all.replaceAll(one, HIDDEN), text);
+  const onLine = (line: string) =>
+    void pulumi.log.info(`builds ${name}: ${hide(line)}`, parent, undefined, true);
+  const failure = await buildAndPush(image, build, redeploy !== "", onLine);
+  if (failure) return [{ path, reason: `the stack was not changed, as ${hide(failure)}` }];
+  void pulumi.log.info(`${path}: has built and pushed ${image}`, parent);
+  return [];
+}

@@ -1,0 +1,28 @@
+import type { SwarmView } from "../../commands/look/look";
+import { containerOf, serviceIn } from "../../commands/tasks";
+import { CLUSTER, engineNode, found, service, task } from "./fixtures";
+
+const inStack = (stack: string, name: string) => {
+  const plain = service(`${stack}_${name}`, 1, 1);
+  return { ...plain, Spec: { ...plain.Spec, Labels: { "com.docker.stack.namespace": stack } } };
+};
+const on = (node: string, Slot: number) =>
+  task("shop_web", "running", { Slot, NodeID: `id-of-${node}`, Status: { State: "running", ContainerStatus: { ContainerID: `c${Slot}` } } });
+const { view } = found({
+  nodes: [engineNode("manager-0", { Status: { State: "down" } }), engineNode("web-0"), engineNode("web-1")],
+  services: [inStack("shop", "web"), inStack("blog", "web"), inStack("shop", "db")],
+  tasks: [on("web-0", 3), on("manager-0", 1), on("web-1", 2)],
+}).swarm as { view: SwarmView };
+
+test("a service is found by its short name, unless several stacks have it", () => {
+  expect(serviceIn(view, "db").Spec.Name).toBe("shop_db");
+  expect(() => serviceIn(view, "web")).toThrow("name one of blog_web, shop_web");
+  expect(() => serviceIn(view, "wbe")).toThrow("the swarm has blog_web, shop_db, shop_web");
+});
+
+test("`exec` takes the first replica whose node is up, or that of a certain node", () => {
+  const web = serviceIn(view, "shop_web");
+  expect(containerOf(CLUSTER, view, web)).toEqual({ node: "web-1", id: "c2" });
+  expect(containerOf(CLUSTER, view, web, "web-0")).toEqual({ node: "web-0", id: "c3" });
+  expect(() => containerOf(CLUSTER, view, serviceIn(view, "db"))).toThrow("shop_db runs no task");
+});

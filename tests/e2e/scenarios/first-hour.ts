@@ -1,0 +1,305 @@
+/** Builds, and the ingress without a load balancer. first-shop.ts has the one with it. */
+import * as assert from "node:assert/strict";
+import { cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import * as path from "node:path";
+
+import execa from "execa";
+
+import { readCompose } from "../../../components/stack/compose/compose";
+import { spread } from "../../../lab/bench/table";
+import { ask } from "../account-api";
+import { AppStack, newPassword, sleeper } from "../app-stack";
+import { pageOf, provideProxy, PROXY } from "../https";
+import { awaiting, provide } from "../images/images";
+import { say } from "../make-world";
+import { Outside } from "../outside";
+import { poll } from "../poller";
+import { UserProject } from "../project";
+import { needs, type Scenario } from "../scenario";
+import type { World } from "../world";
+import { managers, workers } from "./configs";
+
+const DOMAIN = "example.org";
+const SHOP = path.resolve(__dirname, "../../../examples/shop");
+
+function firstHour(name: string, run: (world: World, outside: Outside) => Promise<void>): Scenario {
+  return {
+    name: `first hour: ${name}`,
+    account: "new",
+    run: world =>
+      Outside.with(world, async outside => {
+        await run(world, outside);
+        await world.destroy();
+      }),
+  };
+}
+
+export const FIRST_HOUR: readonly Scenario[] = [
+  firstHour("the configuration alone serves the shop by HTTPS, once its record is set elsewhere", configured),
+  firstHour("a build that cannot be made changes nothing, and no secret of one gets out", builds),
+  ...(["yaml", "python"] as const).map(language =>
+    firstHour(
+      `a project in ${language} builds an image, and has its certificate after one up`,
+      (world, outside) => inLanguage(language, world, outside),
+    ),
+  ),
+];
+
+async function configured(world: World, outside: Outside): Promise<void> {
+  await provideProxy(world);
+  await provide(world, "postgres", "17", /swarm/);
+  const folder = path.join(world.dir, "shop");
+  await rm(folder, { recursive: true, force: true });
+  await cp(SHOP, folder, { recursive: true });
+  const compose = path.join(folder, "compose.yaml");
+  const edit = async (file: string, from: string | RegExp, to: string) =>
+    writeFile(path.join(folder, file), (await readFile(path.join(folder, file), "utf8")).replace(from, to));
+  const shop = {
+    compose,
+    variables: { DOMAIN, PASSWORD: newPassword() },
+    build: { repository: outside.repository },
+    dockerConfig: outside.dockerConfig(),
+  };
+  const config = (more: object = {}) => ({
+    managers: managers(1, more),
+    workers: workers(1, { volumes: { data: { size: 1, docker: true } } }),
+    cloudInit: awaiting(...PROXY, "postgres:17") + outside.trust,
+    ingress: { domain: DOMAIN, loadBalancer: false, dns: "elsewhere", letsEncrypt: outside.letsEncrypt },
+    stacks: { shop },
+  });
+  const options = { env: outside.env };
+  assert.match(
+    await world.upFails(config({ availability: "drain" }), options),
+    /set `managers.availability: active`/,
+  );
+  const { log } = await world.up(config(), options);
+  const address = world.output("ingressAddress");
+  assert.ok(log.includes(`shop.${DOMAIN} does not lead here yet. Set its A record to ${address}`), log);
+  assert.deepEqual(world.outputs.urls, [`https://shop.${DOMAIN}`]);
+  const site = { name: `shop.${DOMAIN}`, address, ca: await outside.root() };
+  await assert.rejects(pageOf(site), /certificate/);
+
+  await ask(world, "POST", "domains", { name: DOMAIN });
+  await ask(world, "POST", `domains/${DOMAIN}/records`, { type: "A", name: "*", data: address });
+  await world.eventually(120, "the certificate", async () => void (await pageOf(site)));
+  assert.match(await pageOf(site, { "X-Forwarded-For": "192.0.2.1" }), /You are at 198\.18\.\d+\.1\./);
+  const moved = await fetch(`http://${address}/`, { redirect: "manual" });
+  assert.match(moved.headers.get("location") ?? "", /^https:/);
+  await noSocket(world);
+
+  const other = new AppStack(world);
+  const claim = { services: { web: sleeper({ "x-ports": [`shop.${DOMAIN}:80`] }) } };
+  assert.match(await other.upFails(claim, { name: "other" }), /shop_web has the name shop.example.org/);
+  await other.driver.destroy({ onOutput: world.report });
+  await edit("compose.yaml", ":8000/https", ":8080/https");
+  assert.match(
+    await world.upFails(config(), options),
+    /nothing listens where services.web.x-ports leads[^]*was rolled back/,
+  );
+  await world.eventually(30, "the page", async () => void (await pageOf(site)));
+  await edit("compose.yaml", ":8080/https", ":8000/https");
+
+  await world.up(config({ revision: "r2" }), options);
+  await world.eventually(120, "the page on the new first manager", async () => void (await pageOf(site)));
+  const up = () => timed(() => world.up(config({ revision: "r2" }), options));
+  const change = (version: string) => edit("app/shop.py", /Our [\w ]*books/, `Our ${version} books`);
+  const isServed = async (version: string) =>
+    assert.match(await pageOf(site), new RegExp(`Our ${version} books`));
+  const times: Record<"ours" | "unchanged" | "by hand", number[]> = {
+    ours: [],
+    unchanged: [],
+    "by hand": [],
+  };
+  for (const version of ["red", "green", "blue"]) {
+    await change(version);
+    times.ours.push(await up());
+    await isServed(version);
+    times.unchanged.push(await up());
+    await change(`light ${version}`);
+    times["by hand"].push(await timed(() => byHand(world, outside, folder, version)));
+    await isServed(`light ${version}`);
+  }
+  const figures = Object.entries(times).map(([what, seconds]) => `${what} ${spread(seconds)}`);
+  say(`       seconds from a changed line to the new page: ${figures.join("; ")}`);
+  await ask(world, "DELETE", `domains/${DOMAIN}`);
+}
+
+async function timed(act: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await act();
+  return (performance.now() - start) / 1000;
+}
+
+/** Releases the shop's web service with Docker's own commands. They run no migration, and try no route. */
+async function byHand(world: World, outside: Outside, folder: string, tag: string): Promise<void> {
+  const image = `${outside.repository}:${tag}`;
+  await execa(
+    "docker",
+    ["buildx", "build", "--push", "--provenance=false", "--tag", image, path.join(folder, "app")],
+    { env: outside.env },
+  );
+  const { file } = readCompose({
+    name: "shop",
+    files: [path.join(folder, "compose.yaml")],
+    variables: { DOMAIN, PASSWORD: "-" },
+    profiles: [],
+    builds: true,
+  });
+  const deploy = { ...(file.services.web?.deploy as object), update_config: { order: "start-first" } };
+  const name = await world.onControl("docker secret ls --format '{{.Name}}'");
+  const stack = {
+    ...file,
+    services: { web: { ...file.services.web, image, deploy } },
+    secrets: { password: { external: true, name } },
+  };
+  await world.onControl(
+    `mkdir -p login && echo '${outside.dockerConfig()}' >login/config.json && docker --config login stack deploy --with-registry-auth --detach=false -c - shop`,
+    JSON.stringify(stack),
+  );
+}
+
+/** Asserts that Traefik has no socket of the engine, and that its filter lets only reading through. */
+async function noSocket(world: World): Promise<void> {
+  assert.doesNotMatch(await world.onControl("docker service inspect ingress_traefik"), /docker\.sock/);
+  const socket = "$(docker volume inspect --format '{{.Mountpoint}}' ingress_questions)/filter";
+  const status = (method: string, at: string) =>
+    world.onControl(
+      `curl -s -o /dev/null -w '%{http_code}' -X ${method} --unix-socket ${socket} http://docker/v1.41/${at}`,
+    );
+  assert.equal(await status("GET", "services"), "200");
+  for (const [method, at] of [
+    ["POST", "services"],
+    ["GET", "swarm"],
+    ["GET", "secrets"],
+    ["GET", "services/shop_web/logs"],
+  ] as const)
+    assert.equal(await status(method, at), "403", at);
+}
+
+async function builds(world: World, outside: Outside): Promise<void> {
+  const folder = path.join(world.dir, "build");
+  await rm(folder, { recursive: true, force: true });
+  await mkdir(folder);
+  const dockerfile = (last: string) =>
+    writeFile(
+      path.join(folder, "Dockerfile"),
+      `FROM lab/workload:1\nRUN --mount=type=secret,id=token sleep 2; wc -c </run/secrets/token >/length; ${last}\n`,
+    );
+  const file = (more: object = {}) => ({
+    services: { web: sleeper({ image: undefined, build: { context: folder, secrets: ["token"], ...more } }) },
+    secrets: { token: { environment: "PASSWORD" } },
+  });
+  await world.up({ managers: managers(1), workers: {}, cloudInit: `#!/bin/sh\n${outside.trust}` });
+  const app = new AppStack(world);
+  app.password = newPassword();
+  const args = { build: { repository: outside.repository }, dockerConfig: outside.dockerConfig() };
+  const env = { ...outside.env, SHOP_PASSWORD: app.password };
+  let processes = "";
+  const looks = poll(
+    100,
+    async () =>
+      void (processes +=
+        (await execa("ps", ["-eww", "-o", "args"])).stdout.match(/.*(buildx|deploy-stack).*/g)?.join() ?? ""),
+  );
+  world.pollers.push(looks);
+  await dockerfile("true");
+  const { outputs } = await app.up(file(), args, { env });
+  const [{ image }] = outputs.services as [{ image: string }];
+  assert.equal(await world.onControl(`docker run --rm ${image} cat /length`), "24");
+  const history = await world.onControl(`docker history --no-trunc ${image}; docker inspect ${image}`);
+  const before = await world.onControl("docker service inspect shop_web");
+
+  await dockerfile("cat /run/secrets/token; exit 7");
+  assert.match(
+    await app.upFails(file(), args, { env }),
+    /was not changed, as the build has failed[^]*exit code: 7/,
+  );
+  await dockerfile("echo other");
+  assert.match(
+    await app.upFails(file({ args: { TOKEN: "${PASSWORD}" } }), args, { env }),
+    /build.args: has a secret/,
+  );
+  assert.match(
+    await app.upFails(file(), args, { env: { ...env, DOCKER_HOST: `unix://${folder}/none` } }),
+    /Docker engine does not answer/,
+  );
+  const tools = path.join(world.dir, "tools");
+  await rm(tools, { recursive: true, force: true });
+  await mkdir(tools);
+  for (const tool of needs("node", "pulumi", "pulumi-language-nodejs", "npm", "sh"))
+    await symlink(tool, path.join(tools, path.basename(tool)));
+  assert.match(
+    await app.upFails(file(), args, { env: { ...env, PATH: tools } }),
+    /this machine has no `docker`/,
+  );
+  await outside.logIn("wrong");
+  assert.match(await app.upFails(file(), args, { env }), /the registry has not taken .* run `docker login /);
+  assert.equal(await world.onControl("docker service inspect shop_web"), before);
+
+  const { stdout: state } = await execa("grep", ["-r", "", path.join(world.dir, "state")], {
+    maxBuffer: 1e9,
+  });
+  assert.match(processes, /buildx build/);
+  for (const [place, text] of Object.entries({ processes, history, state, log: app.log }))
+    assert.ok(!text.includes(app.password), `the secret is in the ${place}`);
+  await app.destroy();
+}
+
+/** Adds a build and an ingress with DigitalOcean's DNS to the example of a language. */
+async function inLanguage(language: "yaml" | "python", world: World, outside: Outside): Promise<void> {
+  await provideProxy(world);
+  await ask(world, "POST", "domains", { name: DOMAIN });
+  await UserProject.example(world, language, async project => {
+    project.env = outside.env;
+    const web = {
+      build: { dockerfile_inline: "FROM lab/workload:1\nRUN echo built >/www/index.html" },
+      init: true,
+      command: "httpd -f -h /www",
+      "x-ports": [`${DOMAIN}:80`],
+    };
+    await writeFile(path.join(project.dir, "../hello/compose.yaml"), JSON.stringify({ services: { web } }));
+    const quoted = JSON.stringify;
+    const cloudInit = quoted(awaiting(...PROXY) + outside.trust);
+    const [build, login, acme] = [
+      { repository: outside.repository },
+      outside.dockerConfig(),
+      outside.letsEncrypt,
+    ].map(one => quoted(one));
+    if (language === "yaml") {
+      await project.insert("Pulumi.yaml", /properties:\n/, `      cloudInit: ${cloudInit}\n`);
+      await project.insert(
+        "Pulumi.yaml",
+        /resources:\n/,
+        `  ingress:\n    type: digitalocean-swarm:SwarmIngress\n    properties: { cluster: "\${swarm.access}", domain: ${DOMAIN}, loadBalancer: false, letsEncrypt: ${acme} }\n`,
+      );
+      await project.insert(
+        "Pulumi.yaml",
+        /compose.yaml\n/,
+        `      build: ${build}\n      dockerConfig: ${login}\n`,
+      );
+      await project.shell("sed -i 's/^      cluster: ${swarm/      cluster: ${ingress/' Pulumi.yaml");
+    } else {
+      await project.insert("__main__.py", /"swarm",\n/, `    cloud_init=${cloudInit},\n`);
+      await project.insert(
+        "__main__.py",
+        /\n\)\n/,
+        `ingress = digitalocean_swarm.SwarmIngress("ingress", cluster=swarm.access, domain="${DOMAIN}", load_balancer=False, lets_encrypt=${acme})\n`,
+      );
+      await project.insert(
+        "__main__.py",
+        /compose.yaml",\n/,
+        `    build=${build},\n    docker_config=${login},\n`,
+      );
+      await project.shell("sed -i 's/^    cluster=swarm/    cluster=ingress/' __main__.py");
+    }
+    const config = { [`swarm-${language}:sshFrom`]: "198.18.0.0/15" };
+    const { values } = await project.up(config);
+    assert.equal(
+      await pageOf({ name: DOMAIN, address: String(values.controlEndpoint), ca: await outside.root() }),
+      "built\n",
+    );
+    assert.deepEqual(Object.keys((await project.up(config)).changes), ["same"]);
+    await project.destroy();
+  });
+  await ask(world, "DELETE", `domains/${DOMAIN}`);
+}

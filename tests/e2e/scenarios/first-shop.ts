@@ -1,0 +1,101 @@
+import * as assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { ask } from "../account-api";
+import { cli } from "../commands";
+import { containersOf } from "../data";
+import { failuresDuring, pageOf, provideProxy } from "../https";
+import { provide } from "../images/images";
+import { Outside } from "../outside";
+import { UserProject } from "../project";
+import type { Scenario } from "../scenario";
+import type { OutputNode, World } from "../world";
+
+const DOMAIN = "example.org";
+/** How long requests are counted after a droplet has lost its power. The swarm has replaced its tasks by then. */
+const AFTER_LOSS_MS = 60_000;
+
+/** examples/shop as its README says, on droplets as DigitalOcean's Debian 13 makes them. */
+export const FIRST_SHOP: Scenario = {
+  name: "first hour: the shop goes from its folder to HTTPS behind a load balancer, and no request fails while it changes",
+  account: "new",
+  async run(world) {
+    await provideProxy(world);
+    await provide(world, "postgres", "17", /swarm/);
+    await ask(world, "POST", "domains", { name: DOMAIN });
+    await Outside.with(world, outside =>
+      UserProject.nodejs(world, "shop", project => story(world, outside, project)),
+    );
+    await ask(world, "DELETE", `domains/${DOMAIN}`);
+  },
+};
+
+async function story(world: World, outside: Outside, project: UserProject): Promise<void> {
+  project.env = outside.env;
+  await project.addCloudInit(`#!/bin/sh\n${outside.trust}`);
+  await project.insert("index.ts", /new SwarmCluster\(.*\{/, ` dockerMirror: "${world.lab.dockerMirror}",`);
+  const started = await project.follow("Start it", {
+    "YOUR.OWN.ADDRESS/32": "198.18.0.0/15",
+    "YOUR.DOMAIN": DOMAIN,
+    // The lab has no registry of DigitalOcean's.
+    "registry YOUR-REGISTRY && docker login registry.digitalocean.com": `repository ${outside.repository}\npulumi config set --secret dockerConfig '${outside.dockerConfig()}'`,
+  });
+  assert.match(started, /shop_web serves https:\/\/shop.example.org/);
+  const address = String((await project.outputs()).address);
+  const ca = await project.shell(`openssl s_client -connect ${address}:443 </dev/null | openssl x509`);
+  const site = { name: `shop.${DOMAIN}`, address, ca };
+  assert.equal((await outside.run(`getent hosts ${site.name}`)).split(" ")[0], address);
+  assert.match(await pageOf(site), /Our books[^]*The Life of the Bee[^]*You are at 198\.18\.\d+\.1\./);
+  const builds = async () => (await outside.calls()).filter(call => call === "buildx build").length;
+  assert.equal(await builds(), 1);
+
+  await project.shell("pulumi up --expect-no-changes");
+  assert.deepEqual(await outside.calls(), []);
+  const command = (line: string) => project.shell(`node ${cli().join(" ")} ${line}`);
+  assert.match(await command("status"), /Nothing is wrong/);
+  assert.match(await command("logs web"), /shop_web\.1\..*Listening at/);
+  await project.shell(`echo "INSERT INTO books VALUES ('Swarm')" >rows.sql`);
+  await command("exec db psql --username postgres <rows.sql");
+  await command("exec shop_db pg_dump --username postgres --format custom >shop.dump");
+  assert.match(await command("exec db pg_restore --file - <shop.dump"), /^Swarm$/m);
+  assert.match(await command("exec dump sh -c 'pg_restore --file - /dumps/*.dump'"), /The Life of the Bee/);
+  await assert.rejects(command("exec web false"), { exitCode: 1 });
+
+  const edit = (change: string, file = "index.ts") =>
+    project.shell(`sed -i '${change}' ${file} && pulumi up`);
+  const failures = await failuresDuring(site, "a deployment", () => project.follow("Release a change"));
+  assert.match(await pageOf(site), /Our finest books/);
+  assert.equal(await builds(), 1);
+  failures.push(...(await failuresDuring(site, "the old commit", () => edit("s/finest //", "app/shop.py"))));
+  assert.match(await pageOf(site), /Our books/);
+  assert.equal(await builds(), 0);
+
+  // The database is down while its own node is updated, so only the managers are.
+  const ofManagers = 's/count: 3,/& daemon: { raw: { "max-concurrent-downloads": 2 } },/';
+  failures.push(...(await failuresDuring(site, "a rolling update", () => edit(ofManagers))));
+  const replaced = 's/count: 3,/& nodes: { 0: { revision: "r2" } },/';
+  failures.push(...(await failuresDuring(site, "the replacement of a manager", () => edit(replaced))));
+  assert.deepEqual(failures, []);
+
+  const managers = (await project.outputs()).managers as OutputNode[];
+  await edit("s/replicas: 2/replicas: 4/", "compose.yaml");
+  const hosts = (await containersOf(world, "shop_web")).map(({ hostname }) => hostname);
+  assert.ok(hosts.includes(managers[0]?.hostname ?? ""), "the node that has joined later runs no task");
+
+  const lost = managers.slice(1).find(({ hostname }) => hosts.includes(hostname))?.hostname ?? "";
+  await failuresDuring(site, "a droplet without power", async () => {
+    await world.lab.act(lost, "power_off");
+    await sleep(AFTER_LOSS_MS);
+  });
+  await world.eventually(120, "every request to be answered", async () => {
+    for (let i = 0; i < 12; i++) await pageOf(site);
+  });
+  await world.lab.act(lost, "power_on");
+  await world.eventually(180, "the cluster to be whole", async () => void (await command("status")));
+
+  await project.follow("Replace the database's node");
+  await world.eventually(180, "the database to have its rows", async () =>
+    assert.match(await pageOf(site), /Swarm/),
+  );
+  await project.follow("Remove it");
+}
