@@ -261,7 +261,7 @@ program
 
 program
   .command("take-back")
-  .description("undoes a replacement of the control address or the VPC that an earlier version has begun")
+  .description("undoes a replacement of the control endpoint or the VPC that an earlier version has begun")
   .action(async () => say(await takeBack(source())));
 
 async function agree(): Promise<boolean> {

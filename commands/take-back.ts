@@ -1,5 +1,5 @@
 /**
- * Undoes a replacement of the control address or the VPC that an earlier version has begun, after an edit of `region` or
+ * Undoes a replacement of the control endpoint or the VPC that an earlier version has begun, after an edit of `region` or
  * `vpc.range`. Pulumi has then made a new one, and would delete the one that is in use with the next `up` that succeeds.
  */
 import { pulumi, type Source } from "./outputs";

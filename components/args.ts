@@ -85,8 +85,8 @@ export interface SwarmClusterArgs {
    */
   readonly controlEndpoint?: ControlEndpoint;
   /**
-   * A reserved IP that your account has in this region, as the control address. The first manager takes it from the droplet that
-   * holds it, and `pulumi destroy` leaves it in the account. In a running cluster you can name only its present control address.
+   * A reserved IP that your account has in this region, as the control endpoint. The first manager takes it from the droplet that
+   * holds it, and `pulumi destroy` leaves it in the account. In a running cluster you can name only its present control endpoint.
    * @default the cluster creates one
    * @change refused
    */

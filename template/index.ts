@@ -13,6 +13,6 @@ const cluster = new SwarmCluster("swarm", {
   },
 });
 
-// The commands of `npx digitalocean-swarm` read these outputs, and so does `clusterFromStack` in other projects.
+// The commands of `digitalocean-swarm` read these outputs, and so does `clusterFromStack` in other projects.
 // Add your own outputs beside them.
 export = { ...outputsOf(cluster) };

@@ -5,8 +5,8 @@ import { isIn } from "../../components/network/cidr";
 import { deadAgent } from "../../components/ssh/agent";
 import { messageOf, run } from "../process";
 
-/** The oldest version of Node.js that works. `engines` in package.json has the same. */
-const LEAST_NODE = 20;
+/** The versions of Node.js that all dependencies accept. `engines` in package.json has the same. */
+const GOOD_NODE = /^(20\.(19|[2-9]\d)|22\.(1[3-9]|[2-9]\d)|(2[4-9]|[3-9]\d)\.\d+)\./;
 /** The oldest Pulumi CLI that replaces a node when its `revision` changes. Pulumi.yaml has the same. */
 const LEAST_PULUMI = "3.208.0";
 /** Answers with the address that a request comes from. */
@@ -15,9 +15,10 @@ const ADDRESS_SERVICE = "https://api.ipify.org";
 /** Checks whether this machine has what `pulumi up` needs. */
 export async function checkMachine(): Promise<Check[]> {
   const { node } = process.versions;
-  const isOld = Number(node.split(".")[0]) < LEAST_NODE;
+  // Other versions from 20 on mostly work, though npm warns of them.
+  const old = { todo: "Install 20.19, 22.13, 24 or a later one", isWarning: parseInt(node) >= 20 };
   return [
-    { what: `Node.js is ${node}`, ...(isOld ? { todo: `Install ${LEAST_NODE} or newer` } : {}) },
+    { what: `Node.js is ${node}`, ...(GOOD_NODE.test(node) ? {} : old) },
     await checkPulumi(),
     await checkProgram("OpenSSH's client", "ssh", "-V"),
     ...deadAgent().map(({ path, reason }) => ({

@@ -96,7 +96,7 @@ async function vpcFaults({ network: { vpc } }: Wanted, found: Findings): Promise
   return range === ownVpc.ipRange ? [] : fault("vpc.range", `is ${range}`, back);
 }
 
-/** Refuses an `up` that would give the control address up. One that was deleted in the console may be replaced. */
+/** Refuses an `up` that would give the control endpoint up. One that was deleted in the console may be replaced. */
 async function refuseOtherAddress({ subject, network }: Wanted, { last, account }: Findings): Promise<void> {
   const { reserved, assigned, named: former } = last.control;
   if (assigned === undefined) return;
@@ -106,12 +106,12 @@ async function refuseOtherAddress({ subject, network }: Wanted, { last, account 
   if ((!isReplaced && named === assigned) || (await account.regionOf(assigned)) === undefined) return;
   if (isReplaced)
     throw new UserError(
-      `an earlier \`pulumi up\` has begun to replace the control address, ${assigned}, and this one would delete it. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
+      `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this one would delete it. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
     );
   raise(subject, [
     {
       path: "reservedIp",
-      reason: `is ${named}, and a running cluster keeps its control address: set it to ${assigned}`,
+      reason: `is ${named}, and a running cluster keeps its control endpoint: set it to ${assigned}`,
     },
   ]);
 }

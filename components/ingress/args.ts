@@ -27,7 +27,7 @@ export interface SwarmIngressArgs {
   readonly domain: string;
   /**
    * Whether a load balancer ends HTTPS, and passes requests to a proxy on each manager. Without one, a single proxy at the control
-   * address gets its certificates from Let's Encrypt, and the sites are down while the first manager is. @default true
+   * endpoint gets its certificates from Let's Encrypt, and the sites are down while the first manager is. @default true
    */
   readonly loadBalancer?: boolean;
   /** Who answers for the domain. With `elsewhere`, you set the records that `pulumi up` prints. @default "digitalocean" */

@@ -62,7 +62,7 @@ export interface LastCluster {
   readonly ownVpc?: { readonly id?: string; readonly ipRange?: string };
   /** The id of the VPC that `vpc` has asked for. */
   readonly askedVpc?: string;
-  /** The control address that the stack has reserved or read, the one that it has assigned, and the one in `reservedIp`. */
+  /** The control endpoint that the stack has reserved or read, the one that it has assigned, and the one in `reservedIp`. */
   readonly control: { readonly reserved?: string; readonly assigned?: string; readonly named?: string };
   readonly addresses: readonly LastAddress[];
   readonly settings: RunningSettings;

@@ -169,7 +169,7 @@ export function inboundRules(
  * Returns the firewall's outbound rules. Traffic that no rule allows is dropped. Members can always reach each other's
  * swarm ports.
  *
- * @param control - The control address as a range, if it is a reserved IP. Nodes connect to it to join the swarm.
+ * @param control - The control endpoint as a range, if it is a reserved IP. Nodes connect to it to join the swarm.
  */
 export function outboundRules(
   firewall: Pick<Firewall, "outbound">,

@@ -25,7 +25,7 @@ export interface NetworkSettings {
   readonly vpc?: VpcOptions;
   readonly firewall: Firewall;
   readonly controlEndpoint: ControlEndpoint;
-  /** A reserved IP of the account, if that is to be the control address. */
+  /** A reserved IP of the account, if that is to be the control endpoint. */
   readonly reservedIp?: pulumi.Input<string>;
   /** Whether the Docker API is on, as `firewall.dockerApiFrom` lets somebody reach it. */
   readonly servesDockerApi: boolean;
@@ -123,7 +123,7 @@ function resolveFirewall(
     ...parts,
     publish: reader.read("firewall.publish", publish, (texts, report) => {
       const published = parsePublished(texts, ports, report);
-      // Only the number of rules matters here, so any control address will do.
+      // Only the number of rules matters here, so any control endpoint will do.
       const outbound = outboundRules(parts, ports, hasReservedIp ? "" : undefined);
       countRules([...inboundRules(parts, published, ports), ...outbound], report);
       return published;

@@ -4,7 +4,7 @@
 # begins.
 # In: ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, POOLS (CIDRs, as words), POOL_SIZE and
 #     INGRESS_SIZE (prefix lengths), BOOT_SECONDS, GENERATION, OTHERS (the other managers, a line each: name and ip:port; the name
-#     "-" stands for the control address), RESTORE (the input of restore-backup.py, as JSON; secret; empty if the swarm does not
+#     "-" stands for the control endpoint), RESTORE (the input of restore-backup.py, as JSON; secret; empty if the swarm does not
 #     begin with a backup), REPORT (the input of report-swarm.py, as JSON).
 # Out: the output of report-swarm.py.
 . shared/host.sh
@@ -43,7 +43,7 @@ find_or_init() {
       fi
       ;;
     active) say "already in a swarm" ;;
-    locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run the update again" ;;
+    locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again" ;;
     *) wait_until "$WAIT_SECONDS" "the engine to find its swarm again" is_active || ((GENERATION > 0)) || fail "the engine's swarm state is $SWARM_STATE" ;;
   esac
   # restore-backup.py finds out whether there is anything to do: an earlier run of it may have been interrupted.
@@ -76,8 +76,8 @@ refuse_beside_others() {
     [[ -n $address ]] || continue
     answers "$address" || continue
     [[ $name != - ]] ||
-      fail "a new swarm is not initialised while the control endpoint leads to one that lives, at $address. To go on with that one, take swarm.generation back; if nothing in it is wanted any more, copy the data off its managers' disks, and delete their droplets. Then run the update again"
-    fail "a new swarm is not initialised while $name still serves one at $address. To go on with what $name has, let it be the first manager (managers.skip names the numbers before its own); if nothing on it is wanted any more, replace it. Then run the update again"
+      fail "a new swarm is not initialised while the control endpoint leads to one that lives, at $address. To go on with that one, take swarm.generation back; if nothing in it is wanted any more, copy the data off its managers' disks, and delete their droplets. Then run 'pulumi up' again"
+    fail "a new swarm is not initialised while $name still serves one at $address. To go on with what $name has, let it be the first manager (managers.skip names the numbers before its own); if nothing on it is wanted any more, replace it. Then run 'pulumi up' again"
   done 3<<<"$OTHERS"
   await_others
 }
@@ -92,7 +92,7 @@ await_others() {
     is_up "$address" && continue
     say "waits for $name to boot"
     wait_until "$BOOT_SECONDS" "$name to answer at $address" is_up "$address" ||
-      fail "the swarm is not given up while $name is off, or cut off: it may have all that the swarm consists of. Start it, and run the update again; if it is gone for good, delete its droplet, and run the update with --refresh"
+      fail "the swarm is not given up while $name is off, or cut off: it may have all that the swarm consists of. Start it, and run 'pulumi up' again; if it is gone for good, delete its droplet, and run the update with --refresh"
   done 3<<<"$OTHERS"
 }
 
@@ -103,7 +103,7 @@ go_on_alone() {
   ((GENERATION > 0)) ||
     fail "the swarm has no leader; see 'journalctl -u docker' on the host. If the other managers are gone for good, raise swarm.generation by one"
   ! is_encrypted ||
-    fail "the swarm has no leader, and Docker cannot make this host its only manager, as swarm.autolock is on. Bring back more than half of the managers; if they are gone for good, so are the services: copy the data off the managers' disks, delete the droplets of all managers, then run the update again with --refresh"
+    fail "the swarm has no leader, and Docker cannot make this host its only manager, as swarm.autolock is on. Bring back more than half of the managers; if they are gone for good, so are the services: copy the data off the managers' disks, delete the droplets of all managers, then run 'pulumi up' again with --refresh"
   if [[ $SWARM_STATE == error || $SWARM_STATE == inactive ]]; then
     refuse_beside_others
     forget_membership
@@ -125,7 +125,7 @@ refuse_beside_quorum() {
     [[ $address == "$ADVERTISE" ]] || ! answers "$address" || found+=("$address")
   done
   ((2 * ${#found[@]} <= managers)) ||
-    fail "the swarm is not given up, as most of its managers answer, at ${found[*]}, and can go on without this host. If they were just started, wait until 'docker node ls' on them shows a leader. If they do not reach this host, open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run the update again. If 'docker node ls' finds no leader on them either, stop their engines first"
+    fail "the swarm is not given up, as most of its managers answer, at ${found[*]}, and can go on without this host. If they were just started, wait until 'docker node ls' on them shows a leader. If they do not reach this host, open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run 'pulumi up' again. If 'docker node ls' finds no leader on them either, stop their engines first"
 }
 
 # With autolock, the unlock key encrypts the key of the Raft logs on the disk.

@@ -42,7 +42,7 @@ main() {
   while [[ $SWARM_STATE != active || $SWARM_NODE == - ]]; do
     ((SECONDS < deadline)) || give_up "$reason"
     case $SWARM_STATE in
-      locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run the update again" ;;
+      locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again" ;;
       inactive) join_through_first_answering || sleep 0.2 ;;
       error) leave_failed_join ;;
       active) reason="the engine has no node ID" && sleep 0.2 ;;
@@ -52,7 +52,7 @@ main() {
   done
   # Only managers know which swarm they are in. reconcile-pool.py checks the workers.
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
-    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, take it out with 'docker swarm leave --force', then run the update again"
+    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, take it out with 'docker swarm leave --force', then run 'pulumi up' again"
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   report_data "${PATHS-}"
   printf '%s\n' "$SWARM_NODE"
@@ -64,7 +64,7 @@ give_up() {
   case $1 in
     '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Start them, or unlock them ('docker info' on a manager says what it lacks), or let this host reach them there; if half of the managers or more are gone for good, $way_out" ;;
     *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer: bring them back; if they are gone for good, $way_out ($1)" ;;
-    *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or that of the managers is wrong: see 'timedatectl' on them, then run the update again ($1)" ;;
+    *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or that of the managers is wrong: see 'timedatectl' on them, then run 'pulumi up' again ($1)" ;;
     *) fail "could not join within $JOIN_SECONDS s: $1" ;;
   esac
 }
@@ -106,7 +106,7 @@ knows_its_state() {
 join_through_first_answering() {
   local manager
   for manager in $MANAGERS; do
-    # The control address may lead to this host itself, where nothing answers before it is a member.
+    # The control endpoint may lead to this host itself, where nothing answers before it is a member.
     answers "$manager" || continue
     say "joining through $manager"
     join_through "$manager" && return
@@ -125,7 +125,7 @@ join_through() {
   case $answer in
     *200) return 0 ;;
     # "invalid join token", "A valid join token is necessary to join this cluster"
-    *"valid join token"*) fail "the swarm refused the join token: it was rotated by hand, or its rotation was set back to an earlier value. Raise the token's rotation by one and run the update again" ;;
+    *"valid join token"*) fail "the swarm refused the join token: it was rotated by hand, or its rotation was set back to an earlier value. Raise the token's rotation by one and run 'pulumi up' again" ;;
     # The engine stops waiting after 20 s, but the join goes on.
     *"Timeout was reached"*) say "the join through $1 goes on in the background" ;;
     # Any other manager would give the same certificate, and the swarm keeps a node for each one: so this pauses, to get few.

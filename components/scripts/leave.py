@@ -59,7 +59,7 @@ def main(
                 node,
                 node_id,
                 kept,
-                f"services would be worse off without it: {'; '.join(lost)}. Mend that, then run the update"
+                f"services would be worse off without it: {'; '.join(lost)}. Mend that, then run 'pulumi up'"
                 " again. To take the node out all the same, set swarm.allowMissingReplicas to true before",
             )
         last = find_node(node, node_id)
@@ -105,8 +105,8 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
         # The control address was moved by hand, or leads to one manager alone.
         fail(
             node,
-            "the control address leads to this very node, which cannot remove itself. Let it lead to another"
-            " manager, then run the update again",
+            "the control endpoint leads to this very node, which cannot remove itself. Let it lead to another"
+            " manager, then run 'pulumi up' again",
         )
     return seen
 

@@ -75,7 +75,7 @@ def refuse_other_ports(who: str, swarm: Json, listen_port: int, data_path_port: 
                 fail(
                     who,
                     f"swarm.{option} is {wanted}, and the swarm uses {port}, which cannot be changed while it"
-                    f" lives: set it to {port}, then run the update again",
+                    f" lives: set it to {port}, then run 'pulumi up' again",
                 )
 
 

@@ -43,7 +43,7 @@ def main(
         fail(node, why_no_manager(node))
     what = f"the swarm to find this manager at {advertise}"
     if not wait_until(node, WAIT_SECONDS, what, lambda: correct_address(f"{state}/certificates", advertise)):
-        fail(node, "the restored swarm takes this manager for one at another address; run the update again")
+        fail(node, "the restored swarm takes this manager for one at another address; run 'pulumi up' again")
     remove_others(node)
     os.remove(f"{state}/{UNFINISHED}")
 

@@ -129,7 +129,7 @@ def drain(node: Json, seconds: int) -> None:
         fail(
             name,
             f"is {node['Status']['State']} in the swarm, so its host is not updated, nor are those after it:"
-            " bring it back, replace it or scale it away, then run the update again",
+            " bring it back, replace it or scale it away, then run 'pulumi up' again",
         )
     if is_manager(node):
         require_all_managers(name)
@@ -179,7 +179,7 @@ def give_up(node: Json, reason: str) -> None:
     change_node(name_of(node), node["ID"], lambda spec: without_label(given_back(spec), ROLLOUT_LABEL))
     fail(
         name_of(node),
-        f"its host is not updated, nor are those after it, as {reason}, then run the update again",
+        f"its host is not updated, nor are those after it, as {reason}, then run 'pulumi up' again",
     )
 
 
@@ -206,7 +206,7 @@ def give_back(node: Json, seconds: int) -> None:
         fail(
             name,
             f"did not come back within {seconds} s after its host was updated. The nodes after it were"
-            " left alone. Look at the host ('journalctl -u docker'), or replace the node; then run the update"
+            " left alone. Look at the host ('journalctl -u docker'), or replace the node; then run 'pulumi up'"
             " again",
         )
 
@@ -242,8 +242,8 @@ def await_services(node: Json, seconds: int, lacking: set[str]) -> None:
         fail(
             name,
             "is back after its host was updated, and services lack replicas since:"
-            f" {', '.join(missing())}. See 'docker service ps'. When they have them, or are gone, run the"
-            " update again",
+            f" {', '.join(missing())}. See 'docker service ps'. When they have them, or are gone, run"
+            " 'pulumi up' again",
         )
     change_node(name, node["ID"], lambda spec: without_label(spec, ROLLOUT_LABEL))
     say(name, "is back")
@@ -271,7 +271,7 @@ def require_all_managers(name: str) -> None:
         fail(
             name,
             f"its host is not updated, as managers are not reachable: {', '.join(unreachable())}. Bring them"
-            " back or replace them, then run the update again",
+            " back or replace them, then run 'pulumi up' again",
         )
 
 

@@ -50,7 +50,7 @@ def rotate_ca(node: str, number: int, seconds: int) -> None:
             node,
             "the root CA's rotation waits for nodes that have not renewed their certificates:"
             f" {', '.join(map(describe, not_renewed()))}. Bring back what is down. If it is gone for"
-            " good, with its data, remove it with the command beside it; then run the update again",
+            " good, with its data, remove it with the command beside it; then run 'pulumi up' again",
         )
     say(node, "the swarm has a new root CA")
 

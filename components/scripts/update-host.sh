@@ -50,7 +50,7 @@ note() {
 # A failure in a subshell makes the script itself fail, too, which then reports it.
 give_up() {
   ((BASH_SUBSHELL == 0)) || exit 1
-  fail "failed while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)} (log: $LOG on the host). Run the update again when that is mended; the node stays drained until then"
+  fail "failed while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)} (log: $LOG on the host). Run 'pulumi up' again when that is mended; the node stays drained until then"
 }
 
 # Fails if tasks run here: the managers have drained the node, but somebody may have given it tasks since.
@@ -58,7 +58,7 @@ require_drained() {
   local tasks
   tasks=$(docker ps --quiet --filter label=com.docker.swarm.task.id 2>/dev/null) || return 0
   [[ -z $tasks ]] ||
-    fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run the update again. Then give it its availability back"
+    fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run 'pulumi up' again. Then give it its availability back"
 }
 
 # begin_change STEP: begins a step that restarts the engine.

@@ -40,7 +40,7 @@ export interface ClusterSite {
   readonly vpcId: pulumi.Input<string>;
   readonly vpcRange: pulumi.Input<string>;
   readonly controlAddress: pulumi.Input<string>;
-  /** The name of the node that the control address leads to. */
+  /** The name of the node that the control endpoint leads to. */
   readonly firstManager: string;
   /** Those of the managers. */
   readonly availabilities: readonly pulumi.Input<string>[];

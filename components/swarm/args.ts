@@ -29,8 +29,8 @@ export interface SwarmHosts {
    */
   readonly controlAddress: pulumi.Input<string>;
   /**
-   * The reserved IP that has the control address. `Swarm` assigns it to the first manager's droplet.
-   * @default none: you assign the control address yourself
+   * The reserved IP that has the control endpoint. `Swarm` assigns it to the first manager's droplet.
+   * @default none: you assign the control endpoint yourself
    */
   readonly reservedIp?: digitalocean.ReservedIp;
   /**

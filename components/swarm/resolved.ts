@@ -44,7 +44,7 @@ interface ClusterFacts {
   readonly withLastingVolumes: readonly string[];
   /** Gets the Command that writes `deleteData`. A node that leaves before it is replaced has to wait for it. */
   readonly onPermitted: (command: pulumi.Resource) => void;
-  /** Gets the assignment of the control address. */
+  /** Gets the assignment of the control endpoint. */
   readonly onAssigned: (assignment: digitalocean.ReservedIpAssignment) => void;
 }
 

@@ -65,7 +65,7 @@ export class Swarm extends pulumi.ComponentResource {
   public readonly recorded: pulumi.Resource;
   /** Creates Commands that run on the swarm's hosts. */
   public readonly context: SwarmContext;
-  /** The host of the first manager, known when it is in the swarm. From then on it may have the control address. */
+  /** The host of the first manager, known when it is in the swarm. From then on it may have the control endpoint. */
   public readonly firstManager: pulumi.Output<HostFacts>;
   /** Address that always leads to a manager. A reserved IP is known when it leads to the first manager. */
   public readonly controlAddress: pulumi.Output<string>;

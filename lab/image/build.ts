@@ -5,6 +5,15 @@ import execa from "execa";
 
 import { type Report, searchPath } from "../engine/prerequisites";
 
+/** How mmdebstrap announces its steps, and what they are. */
+const STEPS = [
+  ["running apt-get update", "fetching Debian's list of packages"],
+  ["downloading packages", "fetching the packages"],
+  ["extracting archives", "unpacking them"],
+  ["installing remaining packages", "installing them, which takes longest"],
+  ["creating tarball", "packing the result"],
+] as const;
+
 /** A build script and its settings. */
 export interface Build {
   readonly command: readonly [string, ...string[]];
@@ -12,7 +21,7 @@ export interface Build {
   readonly timeoutMs: number;
   /** The name of the thing that is built, for the error. */
   readonly what: string;
-  /** Receives each step that the script announces with a line of the form `I: doing something...`. */
+  /** Receives each step. */
   readonly report: Report;
 }
 
@@ -32,8 +41,8 @@ export async function runBuild({ command, environment, timeoutMs, what, report }
     for await (const line of createInterface({ input: build.all })) {
       tail.push(line);
       if (tail.length > 20) tail.shift();
-      const step = /^I: (.*\.\.\.)$/.exec(line)?.[1];
-      if (step !== undefined) report(`  ${step}`);
+      const step = STEPS.findIndex(([said]) => line.startsWith(`I: ${said}`));
+      if (step >= 0) report(`  ${what}, step ${step + 1} of ${STEPS.length}: ${STEPS[step]?.[1]}`);
     }
   }
   const result = await build;

@@ -95,7 +95,7 @@ async function buildImage(docker: Docker, wanted: Wanted, report: Report): Promi
           ...environment,
         },
         timeoutMs: BUILD_MS,
-        what: "the image",
+        what: "the droplets' image",
         report,
       }),
     );

@@ -273,7 +273,7 @@ test.each([
   expect(diagnose(CLUSTER, found({ services }), NOW).map(({ what }) => what)).toEqual(wrong);
 });
 
-test("a sound first manager is not blamed if the control address does not lead to it", () => {
+test("a sound first manager is not blamed if the control endpoint does not lead to it", () => {
   const engine = { ServerVersion: "28.5.2", Swarm: { LocalNodeState: "active", ControlAvailable: true } };
   const look = { ...found({}, { "manager-0": { ...HOST, engine } }), controlFault: "timed out" };
   expect(diagnose(CLUSTER, look, NOW).map(({ todo }) => todo)).toEqual([

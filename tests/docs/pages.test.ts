@@ -51,14 +51,17 @@ test.each(COMMANDS)(
   ({ text }) => {
     expect(spawnSync("bash", ["-n"], { input: text, encoding: "utf8" }).stderr).toBe("");
     const calls = text
-      .replaceAll("npx digitalocean-swarm", "npm run swarm --")
+      .replaceAll(/(?<=^|\| )digitalocean-swarm /gm, "npm run swarm -- ")
       .matchAll(/npm run (?:--silent )?([\w:-]+)(?: -- (.*))?/g);
     for (const [, script = "", args = ""] of calls) {
       expect(Object.keys(scripts)).toContain(script);
       const file = /\S+\.ts\b/.exec(scripts[script as keyof typeof scripts])?.[0];
       // The words after another `--`, or after `ssh NODE`, are for another program.
       const own = args.replace(/ -- .*|(?<=^ssh|^exec) .*/, "").match(/^\w+|--[a-z][\w-]*/g) ?? [];
-      const files = [file ?? "", ...(script === "swarm" ? ["commands/volumes/commands.ts", "commands/tasks.ts"] : [])];
+      const files = [
+        file ?? "",
+        ...(script === "swarm" ? ["commands/volumes/commands.ts", "commands/tasks.ts"] : []),
+      ];
       for (const word of own)
         expect(files.map(one => readFileSync(path.join(ROOT, one), "utf8")).join()).toMatch(
           new RegExp(`("|, )${word}[" ]`),
@@ -67,10 +70,11 @@ test.each(COMMANDS)(
   },
 );
 
-test("the tests that a block names exist", () => {
-  const named = COMMANDS.flatMap(({ info }) => info.match(/\S*tests\/\S+\w/g) ?? []);
-  expect(named.filter(file => !existsSync(path.join(ROOT, file)))).toEqual([]);
-});
+test.each(
+  [...PAGES.keys()].filter(page => /^(README|CHANGELOG|docs\/(?!architecture)|examples|template)/.test(page)),
+)("%s names no commit, no test's file, and no command that would fetch a package", page =>
+  expect(pageAt(page).match(/`[\da-f]{7}`|\btests\/\S*|npx digitalocean-swarm/g)).toBeNull(),
+);
 
 test("no block uses `$(pulumi ...)`: without a terminal Pulumi asks for no passphrase, and prints nothing", () => {
   const made = [...PAGES].flatMap(([page, text]) =>

@@ -226,7 +226,7 @@ export class UserProject {
 }
 
 /** Copies the examples, with ports that answer on this kernel. Their nodes get the lab's fast image, which is Debian 13, too. */
-async function copyExamples(to: string): Promise<void> {
+export async function copyExamples(to: string): Promise<void> {
   await cp(path.join(ROOT, "examples"), to, { recursive: true, filter: isOurs });
   for (const name of [
     "ingress/index.ts",

@@ -4,8 +4,9 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { hasMesh } from "../../lab/engine/mesh";
 import { fencesOf } from "../../tools/markdown";
+import { say } from "./make-world";
+import { copyExamples } from "./project";
 import { Terminal } from "./terminal";
 import type { World } from "./world";
 
@@ -28,13 +29,18 @@ export class Reader {
     private readonly world: World,
     /** The folder with the clone and the reader's home. */
     private readonly dir: string,
+    private readonly more: Readonly<Record<string, string>>,
   ) {
     const { clone: cwd, environment: env, atHome: wrap } = this;
     this.terminal = new Terminal({ cwd, env, dir, wrap, report: world.report });
   }
 
   /** Calls `act` with a new reader, and destroys the reader's stack afterwards. */
-  public static async begin(world: World, act: (reader: Reader) => Promise<void>): Promise<void> {
+  public static async begin(
+    world: World,
+    act: (reader: Reader) => Promise<void>,
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
     const dir = path.join(world.dir, "reader");
     await rm(dir, { recursive: true, force: true });
     await settle(dir, await ownAddress(world));
@@ -43,7 +49,7 @@ export class Reader {
       path.join(dir, "clone/Pulumi.dev.yaml"),
       `  digitalocean-swarm:dockerMirror: ${world.lab.dockerMirror}\n`,
     );
-    const reader = new Reader(world, dir);
+    const reader = new Reader(world, dir, env);
     try {
       await act(reader);
     } finally {
@@ -54,34 +60,38 @@ export class Reader {
 
   /**
    * Pastes the commands of each `console run` of a page into the terminal.
-   * @param prepare - Is called before each block, to provide what its commands need and the lab lacks.
+   * @param own - Placeholders in the commands, each with the value that a reader puts in its place.
+   * @param after - Is called after each block.
    */
-  public async follow(page: string, prepare?: (commands: string) => void): Promise<void> {
+  public async follow(
+    page: string,
+    own: Readonly<Record<string, string>> = {},
+    after?: (commands: string) => Promise<void>,
+  ): Promise<void> {
     for (const { info, text, line } of fencesOf(await readFile(path.join(ROOT, page), "utf8"))) {
       if (info !== "run") continue;
-      this.world.report(`\n${page}:${line}\n`);
-      prepare?.(text);
-      // In a clone the commands are run this way, as docs/commands.md says.
-      let commands = text.replaceAll("npx digitalocean-swarm", "npm run --silent swarm --");
-      if (!(await hasMesh()))
-        commands = commands.replace(
-          "--replicas 2 --publish 80:80",
-          "--mode global --publish mode=host,published=80,target=80",
-        );
+      const start = Date.now();
       try {
         await this.terminal.paste(
-          commands,
+          Object.entries(own).reduce((all, [words, mine]) => all.replaceAll(words, mine), text),
           [
             [/Logged in to/, PASSPHRASE],
             [/value: /, this.world.lab.token],
-            [/Do you want to perform this \w+\?/, "yes"],
+            [/Do you want to perform this \w+\?|Go on\?/, "yes"],
           ],
           LONGEST,
         );
       } catch (error) {
         throw new Error(`${page}:${line} does not work as it is written`, { cause: error });
       }
+      say(`       ${page}:${line}: ${Math.round((Date.now() - start) / 1000)} s`);
+      await after?.(text);
     }
+  }
+
+  /** Saves a file in the clone. */
+  public save(name: string, text: string): Promise<void> {
+    return writeFile(path.join(this.clone, name), text);
   }
 
   /** Runs commands in the clone, outside the terminal. @returns their stdout. */
@@ -111,6 +121,7 @@ export class Reader {
 
   private get environment(): Record<string, string> {
     return {
+      ...this.more,
       HOME: path.join(this.dir, "home"),
       PATH: [path.join(this.dir, "bin"), process.env.PATH].join(path.delimiter),
       TERM: "xterm",
@@ -137,6 +148,7 @@ async function settle(dir: string, address: string): Promise<void> {
   await symlink(path.join(pulumi, "plugins"), path.join(home, ".pulumi", "plugins"));
   for (const name of await readdir(ROOT))
     if (OWN_FILES.includes(name)) await cp(path.join(ROOT, name), path.join(clone, name));
+    else if (name === "examples") await copyExamples(path.join(clone, name));
     else if (!name.startsWith(".")) await symlink(path.join(ROOT, name), path.join(clone, name));
   // This curl stands in for api.ipify.org, which cannot know the reader's address in the lab.
   const curl = path.join(bin, "curl");

@@ -50,6 +50,8 @@ describe("the package", () => {
   test("holds only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {
     const allowed = [
       /^(package\.json|README\.md|LICENSE|CHANGELOG\.md)$/,
+      // Errors name these pages.
+      /^docs\/[\w-]+\.md$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
       /^components\/plugin\.js$/,

@@ -27,7 +27,7 @@ describe("a later generation, on a host that is in no swarm", () => {
   });
 });
 
-test("a later generation is refused while the control address leads to a swarm that no manager of the program is in", async () => {
+test("a later generation is refused while the control endpoint leads to a swarm that no manager of the program is in", async () => {
   const host = new FakeHost();
   const peer = await listen();
   const { code, stderr } = await bootstrap(host, {

@@ -92,7 +92,7 @@ describe("the rotations that the swarm was initialised with", () => {
 
 test("the script needs Python 3.9 or later, and says so before it changes anything", async () => {
   const said =
-    "web-0: error: a manager needs python3, 3.9 or newer, which this host (the-host) does not have: install it, then run the update again\n";
+    "web-0: error: a manager needs python3, 3.9 or newer, which this host (the-host) does not have: install it, then run 'pulumi up' again\n";
   const host = new FakeHost().uninstall("python3");
   expect(await host.run("bootstrap", BOOTSTRAP)).toEqual({ code: 1, stdout: "", stderr: said });
   const old = new FakeHost();

@@ -147,7 +147,7 @@ describe("python3", () => {
       code: 1,
       stdout: "",
       stderr:
-        "web-0: error: a manager needs python3, 3.9 or newer, which this host (the-host) does not have: install it, then run the update again\n",
+        "web-0: error: a manager needs python3, 3.9 or newer, which this host (the-host) does not have: install it, then run 'pulumi up' again\n",
     });
     expect(host.engine.asked).toEqual([]);
     expect(await join(host)).toMatchObject({ code: 0, stdout: "joined-node\n" });

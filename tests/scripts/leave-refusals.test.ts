@@ -25,7 +25,7 @@ describe("refusals", () => {
   test("the control endpoint does not remove itself", async () => {
     const host = new FakeHost().manager("the-cluster", "gone").node("gone", MANAGER);
     expect(await refused(host)).toMatch(
-      /error: the control address leads to this very node, which cannot remove itself/,
+      /error: the control endpoint leads to this very node, which cannot remove itself/,
     );
     expect(host.engine.changes).toEqual([]);
   });

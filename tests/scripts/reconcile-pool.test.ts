@@ -127,7 +127,7 @@ describe("refusals", () => {
     [
       "is locked",
       { state: "locked" },
-      "is locked: unlock it with 'docker swarm unlock', then run the update again",
+      "is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again",
     ],
   ])("the error says that the host %s", async (_, engine, said) => {
     const { code, stderr } = await run(new FakeHost().is(engine, "other"));
@@ -169,7 +169,7 @@ describe("refusals", () => {
     const full = new FakeHost().is({ state: "error", error: "can't start: no space left on device" });
     expect(await run(full)).toMatchObject({
       code: 1,
-      stderr: `web-0: error: the disk of this host (the-host) is full: its engine needs 64 MB for the swarm's log, at ${full.engine.root}. Make room there, run 'systemctl restart docker' on it, then run the update again\n`,
+      stderr: `web-0: error: the disk of this host (the-host) is full: its engine needs 64 MB for the swarm's log, at ${full.engine.root}. Make room there, run 'systemctl restart docker' on it, then run 'pulumi up' again\n`,
     });
     const broken = new FakeHost().is({ state: "error", error: "irreparable WAL error" });
     expect((await run(broken)).stderr).toContain(

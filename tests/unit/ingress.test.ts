@@ -11,19 +11,35 @@ import { faults, GOOD } from "./stack-config";
 
 async function withIngress(args: Partial<SwarmIngressArgs>): Promise<Recording> {
   const world = await startRecording();
-  new SwarmIngress("ingress", { cluster: new SwarmCluster("demo", CLUSTER).access, domain: "example.org", ...args });
+  new SwarmIngress("ingress", {
+    cluster: new SwarmCluster("demo", CLUSTER).access,
+    domain: "example.org",
+    ...args,
+  });
   await quiet();
   return world;
 }
-const ofType = (world: Recording, type: string) => world.resources.filter(one => one.type.endsWith(`:${type}`)).map(({ inputs }) => inputs);
-const stdinOf = (world: Recording, stack: string) => JSON.parse(String(world.get(`${stack}-stack-deploy`).inputs.stdin)) as Record<string, unknown>;
+const ofType = (world: Recording, type: string) =>
+  world.resources.filter(one => one.type.endsWith(`:${type}`)).map(({ inputs }) => inputs);
+const stdinOf = (world: Recording, stack: string) =>
+  JSON.parse(String(world.get(`${stack}-stack-deploy`).inputs.stdin)) as Record<string, unknown>;
 
 test("the load balancer alone reaches the proxy, and the names lead to it", async () => {
   const world = await withIngress({ domain: " Apps.Example.org. " });
-  expect(world.get("ingress", "LoadBalancer").inputs).toMatchObject({ dropletTag: "demo-tag", region: "fra1" });
-  expect(world.get("ingress", "Firewall").inputs).toMatchObject({ tags: ["demo-tag"], inboundRules: [{ portRange: "8480", sourceLoadBalancerUids: ["ingress-id"] }] });
-  expect(ofType(world, "Certificate")).toMatchObject([{ domains: ["apps.example.org", "*.apps.example.org"] }]);
-  expect(ofType(world, "DnsRecord")).toMatchObject(["apps", "*.apps"].map(name => ({ name, domain: "example.org", value: "198.51.100.9" })));
+  expect(world.get("ingress", "LoadBalancer").inputs).toMatchObject({
+    dropletTag: "demo-tag",
+    region: "fra1",
+  });
+  expect(world.get("ingress", "Firewall").inputs).toMatchObject({
+    tags: ["demo-tag"],
+    inboundRules: [{ portRange: "8480", sourceLoadBalancerUids: ["ingress-id"] }],
+  });
+  expect(ofType(world, "Certificate")).toMatchObject([
+    { domains: ["apps.example.org", "*.apps.example.org"] },
+  ]);
+  expect(ofType(world, "DnsRecord")).toMatchObject(
+    ["apps", "*.apps"].map(name => ({ name, domain: "example.org", value: "198.51.100.9" })),
+  );
   expect(world.warnings).toEqual([]);
 });
 
@@ -33,11 +49,13 @@ test("with DNS elsewhere it takes an uploaded certificate, and makes no records"
   expect(JSON.stringify(ofType(world, "LoadBalancer"))).toContain('"certificateName":"mine"');
 });
 
-test("without a load balancer, the proxy is on the first manager, at the control address", async () => {
+test("without a load balancer, the proxy is on the first manager, at the control endpoint", async () => {
   const world = await withIngress({ loadBalancer: false });
   expect(ofType(world, "LoadBalancer")).toEqual([]);
   expect(ofType(world, "DnsRecord")).toMatchObject([{ value: "198.51.100.1" }, { value: "198.51.100.1" }]);
-  expect(stdinOf(world, "ingress")).toHaveProperty("compose.services.traefik.deploy.placement.constraints", ["node.labels.digitalocean-swarm.node == manager-0"]);
+  expect(stdinOf(world, "ingress")).toHaveProperty("compose.services.traefik.deploy.placement.constraints", [
+    "node.labels.digitalocean-swarm.node == manager-0",
+  ]);
 });
 
 test.each<[Partial<SwarmIngressArgs>, RegExp]>([
@@ -59,7 +77,9 @@ test.each([
 ])("a record for %s is refused", async (domain, error) => {
   await startRecording();
   const parent = new pulumi.ComponentResource("test:index:Parent", "parent");
-  await expect(zoneOf({ subject: "", ingress: "ingress", domain, names: [domain], parent })).rejects.toThrow(error);
+  await expect(zoneOf({ subject: "", ingress: "ingress", domain, names: [domain], parent })).rejects.toThrow(
+    error,
+  );
 });
 
 test("a variable of the configuration is secret unless the stack's file has it in plain text", async () => {
@@ -83,9 +103,12 @@ test.each([
   expect(Object.keys(await faults({ ...GOOD, ...config }))).toEqual([path]);
 });
 
-test.each(["{hunter2", '{"credsStore":"desktop","auths":{"ghcr.io":{}}}'])("a config.json without a login is refused: %s", text => {
-  expect(() => loginsIn(text, "")).toThrow(/^(?![^]*hunter2)[^]*dockerConfig: has no login/);
-});
+test.each(["{hunter2", '{"credsStore":"desktop","auths":{"ghcr.io":{}}}'])(
+  "a config.json without a login is refused: %s",
+  text => {
+    expect(() => loginsIn(text, "")).toThrow(/^(?![^]*hunter2)[^]*dockerConfig: has no login/);
+  },
+);
 
 test("examples/shop makes its registry, gives the nodes its login, and has alerts", async () => {
   const before = process.cwd();
@@ -93,15 +116,29 @@ test("examples/shop makes its registry, gives the nodes its login, and has alert
   process.chdir(`${__dirname}/../../examples/shop`);
   try {
     const world = await startRecording();
-    const config = { domain: "example.org", sshFrom: "192.0.2.7/32", password: "pw", registry: "team", email: "a@example.org" };
-    pulumi.runtime.setAllConfig(Object.fromEntries(Object.entries(config).map(([key, value]) => [`digitalocean-swarm:${key}`, value])));
+    const config = {
+      domain: "example.org",
+      sshFrom: "192.0.2.7/32",
+      password: "pw",
+      registry: "team",
+      email: "a@example.org",
+    };
+    pulumi.runtime.setAllConfig(
+      Object.fromEntries(Object.entries(config).map(([key, value]) => [`digitalocean-swarm:${key}`, value])),
+    );
     await jest.isolateModulesAsync(async () => {
-      await valueOf(jest.requireActual<{ services: pulumi.Output<unknown> }>("../../examples/shop/index").services);
+      await valueOf(
+        jest.requireActual<{ services: pulumi.Output<unknown> }>("../../examples/shop/index").services,
+      );
       await quiet();
     });
     expect(stdinOf(world, "shop")).toMatchObject({
       registries: [{ server: "registry.digitalocean.com", username: "t", password: "o:k" }],
-      compose: { services: { web: { image: expect.stringMatching(/^registry.digitalocean.com\/team\/shop:\w{16}$/) as string } } },
+      compose: {
+        services: {
+          web: { image: expect.stringMatching(/^registry.digitalocean.com\/team\/shop:\w{16}$/) as string },
+        },
+      },
     });
     expect(ofType(world, "MonitorAlert")).toMatchObject([{ tags: ["swarm-tag"] }, { tags: ["swarm-tag"] }]);
     expect(ofType(world, "UptimeCheck")).toMatchObject([{ target: "https://shop.example.org" }]);

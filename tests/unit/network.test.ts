@@ -132,7 +132,7 @@ test("a node advertises its private address and listens on all, unless it is tol
   expect(sentTo(world, "demo-manager-1-join")).toMatchObject({ ...usual, ADVERTISE: "203.0.113.11:2377" });
 });
 
-test("managers that listen on one address only are dialled there, not at the control address", async () => {
+test("managers that listen on one address only are dialled there, not at the control endpoint", async () => {
   const world = await makeCluster({ swarm: { listen: "private", dataPath: "public" } });
   expect(sentTo(world, "demo-manager-1-join")).toMatchObject({
     ADVERTISE: "10.110.0.11:2377",

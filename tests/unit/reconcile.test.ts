@@ -73,7 +73,7 @@ describe("another generation", () => {
       expect([name, sent(world, name).GENERATION]).toEqual([name, "2"]);
   });
 
-  test("has a bootstrap that knows the other managers and the control address; the first one knows none", async () => {
+  test("has a bootstrap that knows the other managers and the control endpoint; the first one knows none", async () => {
     const later = sent(await sharedCluster(options), "bootstrap-g2");
     expect(later.OTHERS).toBe("manager-1 10.110.0.11:2377\nmanager-2 10.110.0.12:2377\n- 198.51.100.1:2377");
     expect(sent(await sharedCluster(), "bootstrap")).toMatchObject({ GENERATION: "0", OTHERS: "" });

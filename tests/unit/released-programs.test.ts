@@ -118,7 +118,7 @@ test("the output dockerApi can be used as a whole, and by its properties", async
   expect(await valueOf(api.host)).toBe("tcp://198.51.100.1:2376");
 });
 
-test("Swarm takes its nodes in pools, without a control address, and in one list", async () => {
+test("Swarm takes its nodes in pools, without a control endpoint, and in one list", async () => {
   const host: HostFacts = { hostname: "a", privateAddress: "10.0.0.1", publicAddress: "192.0.2.1" };
   const one = (name: string): SwarmNode => ({
     ...{ name, identity: name, labels: {}, availability },

@@ -86,7 +86,7 @@ test("hosts that answer SSH become a swarm, without any DigitalOcean resource", 
     "rack-rotation",
     "rack-worker-reconcile",
   ]);
-  // Nodes leave through the control address; without a host key, no host is verified.
+  // Nodes leave through the control endpoint; without a host key, no host is verified.
   expect(world.get("rack-b-leave").inputs.connection).toMatchObject({ host: "192.0.2.9", user: "admin" });
   expect(world.get("rack-b-join").inputs.connection).not.toHaveProperty("hostKey");
 });

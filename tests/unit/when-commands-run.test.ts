@@ -55,7 +55,7 @@ describe.each<[string, Partial<SwarmClusterArgs>, number]>([
     }
   });
 
-  test("a Command that runs at deletion dials the control address, and is tied to the cluster's tag", async () => {
+  test("a Command that runs at deletion dials the control endpoint, and is tied to the cluster's tag", async () => {
     const world = await sharedCluster(args);
     const deleted = world.commands().filter(({ inputs }) => inputs.delete !== undefined);
     expect(deleted.map(one => [short(one), hostOf(one), one.deletedWith])).toEqual(
@@ -85,7 +85,7 @@ test("a new cluster runs only the Commands that form it; those for backups and t
   );
 });
 
-test("nodes leave, tokens rotate and members are listed through the control address; the rest dials the node itself or the first manager", async () => {
+test("nodes leave, tokens rotate and members are listed through the control endpoint; the rest dials the node itself or the first manager", async () => {
   const args = {
     managers: { count: 1 },
     swarm: { autolock: true, reconcile: "1" },

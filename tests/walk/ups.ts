@@ -31,7 +31,7 @@ export function wayOut(model: Model): Way {
       managers: standing.managers,
       swarm: { ...asked.swarm, generation: asked.swarm.generation + 1 },
     };
-  // New managers find the swarm through a sound manager that stays, or through the control address, which leads to the first.
+  // New managers find the swarm through a sound manager that stays, or through the control endpoint, which leads to the first.
   else if (isFirstManagerLost(model) && !staysAny(model)) asked = { ...asked, managers: standing.managers };
   const isOutOfStep = found.has("stranger") || found.has("demoted") || found.has("promoted");
   // The interrupted run may have undone a drain by hand, or removed a node that is now to stay.

@@ -6,7 +6,7 @@ require_age() {
   local reason
   command -v age >/dev/null && return
   command -v apt-get >/dev/null ||
-    fail "there is no age, which encrypts backups (https://age-encryption.org): install it, then run the update again"
+    fail "there is no age, which encrypts backups (https://age-encryption.org): install it, then run 'pulumi up' again"
   say "installs age"
   wait_until $((3 * WAIT_SECONDS)) "age to be installed" install_age ||
     fail "age, which encrypts backups, could not be installed: $reason"

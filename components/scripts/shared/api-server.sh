@@ -8,7 +8,7 @@ DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
 
 serve() {
   ! has_hosts ||
-    fail "$DAEMON_JSON has \"hosts\", which cannot stand beside the addresses of docker.service: take it out, then run the update again"
+    fail "$DAEMON_JSON has \"hosts\", which cannot stand beside the addresses of docker.service: take it out, then run 'pulumi up' again"
   umask 077
   mkdir -p "$API_DIR"
   put "$API_DIR/served" "not yet"

@@ -73,5 +73,5 @@ require_python() {
   python3 -I -S -c 'import sys
 from importlib.machinery import PathFinder
 sys.exit(sys.version_info < (3, 9) or not PathFinder.find_spec("json"))' 2>/dev/null ||
-    fail "a manager needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run the update again"
+    fail "a manager needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run 'pulumi up' again"
 }

@@ -39,7 +39,7 @@ def look_at_newcomers(pool: Pool, cluster: str, data_path_port: int) -> None:
             pool.name,
             f"does not reach: {';'.join(closed)}. The cloud firewall lets members reach these ports, so that"
             " a firewall of the host closes them ('ufw status', 'nft list ruleset' on it): open them there,"
-            " or turn it off. Then run the update again, with another value of swarm.reconcile if six hours"
+            " or turn it off. Then run 'pulumi up' again, with another value of swarm.reconcile if six hours"
             " have passed",
         )
 

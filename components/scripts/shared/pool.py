@@ -111,7 +111,7 @@ class Pool:
                     node.name,
                     f"its node ID {node.id} is unknown to swarm {cluster}: it was removed by hand, or by an"
                     " update that was interrupted, or its host is in another swarm. Set swarm.reconcile to"
-                    " another value, then run the update again",
+                    " another value, then run 'pulumi up' again",
                 )
             status = found["Status"]
             fail(node.name, f"is {status['State']} in the swarm, not ready: {status.get('Message', '')}")

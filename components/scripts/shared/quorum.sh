@@ -7,7 +7,7 @@
 wait_for_quorum_margin() {
   local count=0 dead=
   wait_until "$WAIT_SECONDS" "the managers to have a quorum without this one" may_stop && return
-  fail "is not restarted: without it fewer than half of the $count managers would answer; these do not: ${dead:-(the swarm does not list its managers)}. Bring them back, or demote them with 'docker node demote', then run the update again"
+  fail "is not restarted: without it fewer than half of the $count managers would answer; these do not: ${dead:-(the swarm does not list its managers)}. Bring them back, or demote them with 'docker node demote', then run 'pulumi up' again"
 }
 
 # One manager of two never has a quorum alone, so with one or two managers all others must be up.

@@ -73,7 +73,7 @@ def why_no_manager(who: str) -> str:
             " docker' on it"
         )
     if state == "locked":
-        fail(who, f"{HERE} is locked: unlock it with 'docker swarm unlock', then run the update again")
+        fail(who, f"{HERE} is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again")
     error = here.get("Error", "")
     if "not valid after" in error:
         fail(
@@ -85,8 +85,8 @@ def why_no_manager(who: str) -> str:
         fail(
             who,
             f"the disk of {HERE} is full: its engine needs 64 MB for the swarm's log, at"
-            f" {engine['DockerRootDir']}. Make room there, run 'systemctl restart docker' on it, then run the"
-            " update again",
+            f" {engine['DockerRootDir']}. Make room there, run 'systemctl restart docker' on it, then run"
+            " 'pulumi up' again",
         )
     if not here["ControlAvailable"]:
         fail(
@@ -101,11 +101,11 @@ def why_no_manager(who: str) -> str:
         return (
             f"{HERE} finds no leader, though the managers at {' '.join(reached)} answer it: they do not reach"
             f" it. Open its port {reached[0].rpartition(':')[2]}/tcp to them (see 'ufw status' and 'nft list"
-            " ruleset' on it), or replace the node; then run the update again"
+            " ruleset' on it), or replace the node; then run 'pulumi up' again"
         )
     return (
         "the swarm has no leader: more than half of its managers must be up, and reach each other. Bring them"
-        " back, then run the update again; if they are gone for good, raise swarm.generation by one"
+        " back, then run 'pulumi up' again; if they are gone for good, raise swarm.generation by one"
     )
 
 

@@ -38,7 +38,9 @@ class Routes:
         if self.keys and not self.ingress:
             yield "x-ports: the swarm has no ingress; add `ingress` to the cluster's configuration, or a SwarmIngress"
             return
-        owners = {host: one["Spec"]["Name"] for one in self.others for host in label(one, ROUTES_LABEL).split()}
+        owners = {
+            host: one["Spec"]["Name"] for one in self.others for host in label(one, ROUTES_LABEL).split()
+        }
         for host, key in self.keys.items():
             domain = label(self.ingress, f"{INGRESS_LABEL}.domain")
             if host in owners:
@@ -85,7 +87,9 @@ class Routes:
             answer = connection.getresponse()
             is_empty = answer.status == 503 and answer.read(30).startswith(b"no available server")
         except (OSError, http.client.HTTPException) as error:
-            return f"the proxy gives no answer ({error}); see 'docker service ps {self.ingress['Spec']['Name']}'"
+            return (
+                f"the proxy gives no answer ({error}); see 'docker service ps {self.ingress['Spec']['Name']}'"
+            )
         finally:
             connection.close()
         if "traefik" not in (answer.getheader("Via") or ""):
@@ -99,12 +103,21 @@ class Routes:
         address = label(self.ingress, f"{INGRESS_LABEL}.address") if self.serving else ""
         lacking = [host for host in self.serving if address and not self.has_certificate(host)]
         coming = [host for host in lacking if address in addresses_of(host)]
-        wait_until(self.stack.who, CERTIFICATE_SECONDS, "the certificates", lambda: all(map(self.has_certificate, coming)))
+        wait_until(
+            self.stack.who,
+            CERTIFICATE_SECONDS,
+            "the certificates",
+            lambda: all(map(self.has_certificate, coming)),
+        )
         for host in lacking:
             if host not in coming:
-                self.stack.say(f"warning: {host} does not lead here yet. Set its A record to {address}: the proxy then gets its certificate by itself")
+                self.stack.say(
+                    f"warning: {host} does not lead here yet. Set its A record to {address}: the proxy then gets its certificate by itself"
+                )
             elif not self.has_certificate(host):
-                self.stack.say(f"warning: {host} has no certificate yet; 'docker service logs {self.ingress['Spec']['Name']}' says why")
+                self.stack.say(
+                    f"warning: {host} has no certificate yet; 'docker service logs {self.ingress['Spec']['Name']}' says why"
+                )
 
     def has_certificate(self, host: str) -> bool:
         try:

@@ -26,7 +26,7 @@ export interface Run {
   /**
    * When the script runs. `create`: when the Command is created, and again when its input changes. `update`: only when its
    * input changes, so that it costs a new cluster nothing. `delete`: only when the Command is deleted. A script for `delete`
-   * runs on the control address, because any other host may be gone by then.
+   * runs on the control endpoint, because any other host may be gone by then.
    * @default "create"
    */
   readonly at?: "create" | "update" | "delete";
@@ -34,7 +34,7 @@ export interface Run {
   readonly alsoOnCreate?: pulumi.Output<boolean>;
   /** The node, pool or place that the script's messages begin with. */
   readonly about: string;
-  /** The host that the script runs on: a node's host, or the one that the control address leads to. */
+  /** The host that the script runs on: a node's host, or the one that the control endpoint leads to. */
   readonly on: SwarmNode | "control";
   /** The script's values, from `input`. */
   readonly stdin: pulumi.Input<string>;
@@ -63,7 +63,7 @@ export class SwarmContext {
   public readonly last: Promise<LastSwarm>;
   /** Where SSH connections arrive: at the bastion, or else at the SSH port of each host. */
   private readonly sshAddress: pulumi.Output<Omit<SshAddress, "host"> & { readonly host?: string }>;
-  /** The connection to the control address. It is made once, because every node has Commands that use it. */
+  /** The connection to the control endpoint. It is made once, because every node has Commands that use it. */
   public readonly toControl: pulumi.Output<Connection>;
   private readonly silence: SilenceWatch;
   private readonly connections: Connections;

@@ -39,7 +39,7 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
   const { firstManager, settings } = context;
   const { timeouts } = settings;
   // Only a later generation needs the addresses of the other managers. The script checks that no swarm lives there, because a
-  // second swarm would do harm. If all managers are new, only the control address leads to the old swarm.
+  // second swarm would do harm. If all managers are new, only the control endpoint leads to the old swarm.
   const isLater = settings.generation > 0;
   const others = isLater ? context.managers.filter(node => node !== firstManager) : [];
   const hosts = pulumi.all([

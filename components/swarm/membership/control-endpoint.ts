@@ -11,7 +11,7 @@ import type { SwarmContext } from "../commands/context";
  * cluster it is assigned while the first host boots, because the provider takes at least 13 s for it.
  *
  * @param member - The first manager's host, known when it is in the swarm.
- * @returns The control address, known when the swarm answers there.
+ * @returns The control endpoint, known when the swarm answers there.
  */
 export function leadToFirstManager(
   { stem, args, parent, isNew, firstManager }: SwarmContext,

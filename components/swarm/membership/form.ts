@@ -47,7 +47,7 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const known = knownMembers(context, clusterId);
   const asked = joinsAgainFor(settings, bootstrapped);
   // The bootstrap makes the first manager a member. If it is replaced, the new one joins like any other node. It cannot ask
-  // at the control address what the managers know about it, because that address is about to lead to itself.
+  // at the control endpoint what the managers know about it, because that address is about to lead to itself.
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
     known: () => pulumi.output({ KNOWN: "manager" }),
@@ -79,7 +79,7 @@ export function settle(
     ...pool,
     reconciled: reconcilePool(context, pool, clusterId, first.joined),
   }));
-  // Nodes leave at the control address, so it must lead to the manager that is told. None leaves a new cluster.
+  // Nodes leave at the control endpoint, so it must lead to the manager that is told. None leaves a new cluster.
   const leadsThere = context.isNew
     .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
     .apply(() => [first.joined]);

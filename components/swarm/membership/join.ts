@@ -95,7 +95,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
 
 /**
  * Returns what a node needs to join. Its `peers` are the manager that initialised the swarm, then all managers of the program,
- * so that nodes can join while a manager is off. The control address comes last: if all managers are being replaced and no new
+ * so that nodes can join while a manager is off. The control endpoint comes last: if all managers are being replaced and no new
  * one has joined yet, it leads to an old one that is still in the swarm.
  *
  * Waiting for the addresses of all managers costs no time, because a new cluster is not ready before its last manager has a
@@ -111,7 +111,7 @@ export function admission(
   const present = pulumi.all(
     managers.map(({ host }) => host.apply(facts => engineAddresses(facts, settings).advertise)),
   );
-  // Managers that listen on one address do not answer at the control address.
+  // Managers that listen on one address do not answer at the control endpoint.
   const control =
     settings.listen === "any" ? [pulumi.interpolate`${controlAddress}:${settings.ports.listen}`] : [];
   return pulumi

@@ -110,7 +110,7 @@ export const CHANGES: readonly Scenario[] = [
   },
   change(
     "replace the only manager of a one-manager swarm",
-    // The second replacement finds the swarm through the control address alone: the manager that initialised it is gone.
+    // The second replacement finds the swarm through the control endpoint alone: the manager that initialised it is gone.
     ["r2", "r3"].map(revision => ({ config: { ...BASE, managers: managers(1, { revision }) } })),
     {
       from: { ...BASE, managers: managers(1) },

@@ -1,8 +1,17 @@
 import * as assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import * as path from "node:path";
 
-import { onEachDroplet } from "../images/images";
+import { forThisKernel } from "../../../lab/engine/mesh";
+import { fencesOf } from "../../../tools/markdown";
+import { ask } from "../account-api";
+import { pageOf, provideProxy } from "../https";
+import { onEachDroplet, provide, provideBusybox } from "../images/images";
+import { Outside } from "../outside";
+import { inside } from "../prepared-droplet";
 import { Reader } from "../reader";
 import type { Scenario } from "../scenario";
+import { pageAt } from "../traffic";
 import type { World } from "../world";
 import { EXISTING_SWARM } from "./existing-swarm";
 
@@ -12,26 +21,55 @@ export const DOCS: readonly Scenario[] = [
     name: "docs: the commands of the README work, and then those of all other pages",
     run: world =>
       Reader.begin(world, async reader => {
-        await reader.follow("README.md", commands => {
-          // Nodes come and go, and the service of the README starts on new ones.
-          if (commands.includes("nginx:alpine"))
-            onEachDroplet(world, hostname => makeWebServer(world, hostname));
-        });
-        const address = await reader.run("pulumi stack output controlEndpoint");
-        await world.eventually(60, "the first service to answer", async () => {
-          const page = await fetch(`http://${address}/`, { signal: AbortSignal.timeout(10_000) });
-          assert.equal(await page.text(), "Welcome\n");
-        });
+        await beginWithReadme(world, reader);
+        onEachDroplet(world, hostname => makeWebServer(world, hostname));
+        const [first] = fencesOf(await readFile(path.join(__dirname, "../../../docs/services.md"), "utf8"));
+        await reader.save("compose.yaml", await forThisKernel(first?.text ?? ""));
+        await reader.follow("docs/services.md");
         for (const page of ["configure", "networking", "operate", "security", "migrating", "troubleshooting"])
           await reader.follow(`docs/${page}.md`);
         const nodes = await reader.run("docker --context swarm node ls --format '{{.Status}}'");
         assert.deepEqual(nodes.split("\n"), Array(6).fill("Ready"));
       }),
   },
+  { name: "docs: the way through, from the README to a replaced node", run: wayThrough },
   EXISTING_SWARM,
 ];
 
-/** Gives a droplet a stand-in for the README's image, made from busybox, because droplets reach no registry. */
+async function beginWithReadme(world: World, reader: Reader): Promise<void> {
+  provideBusybox(world);
+  await reader.follow("README.md");
+  const address = await reader.run("pulumi stack output controlEndpoint");
+  assert.equal(await pageAt(`http://${address}/`), "Hello from your swarm");
+}
+
+async function wayThrough(world: World): Promise<void> {
+  await world.destroy();
+  await provideProxy(world);
+  await provide(world, "postgres", "17", /worker/);
+  await ask(world, "POST", "domains", { name: "example.org" });
+  await Outside.with(world, outside => {
+    const follow = async (reader: Reader) => {
+      onEachDroplet(world, async hostname =>
+        assert.equal((await inside(world, hostname, outside.trust)).code, 0),
+      );
+      await beginWithReadme(world, reader);
+      const [server = ""] = outside.repository.split("/");
+      // The password of this user is the lab's token, which the reader types wherever one is asked for.
+      await reader.follow("docs/first-site.md", { "ghcr.io": server, reader: "me" }, async commands => {
+        if (commands.includes("config rm")) return;
+        const address = await reader.run("pulumi stack output ingressAddress");
+        const ca = await reader.run(`openssl s_client -connect ${address}:443 </dev/null | openssl x509`);
+        const book = /echo|replace/.test(commands) ? /The Second Swarm/ : /The Life of the Bee/;
+        assert.match(await pageOf({ name: "shop.example.org", address, ca }), book);
+      });
+    };
+    return Reader.begin(world, follow, outside.env);
+  });
+  await ask(world, "DELETE", "domains/example.org");
+}
+
+/** Gives a droplet a stand-in for nginx, made from busybox, because droplets reach no registry. */
 async function makeWebServer(world: World, hostname: string): Promise<void> {
   const change = `--change 'CMD ["sh", "-c", "echo Welcome >index.html && httpd -f -p 80"]' --change 'STOPSIGNAL SIGKILL'`;
   const command = `docker commit ${change} "$(docker create lab/workload:1)" nginx:alpine`;

@@ -69,7 +69,7 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
       const kept = world.output("controlEndpoint");
       await failing("up", world.upgrade(program, moved));
       assert.match(await world.upFails(moved), /region: is nyc3, and the running cluster has fra1/);
-      assert.match(await world.upFails(SMALL), /has begun to replace the control address.*take-back/);
+      assert.match(await world.upFails(SMALL), /has begun to replace the control endpoint.*take-back/);
       assert.match(await command(world, "take-back"), new RegExp(`The reserved IP ${kept} stays`));
       await world.up(SMALL);
       assert.equal(world.output("controlEndpoint"), kept);

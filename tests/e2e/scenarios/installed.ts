@@ -1,8 +1,10 @@
 import * as assert from "node:assert/strict";
-import { mkdir } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
+import { forThisKernel } from "../../../lab/engine/mesh";
 import { pack } from "../../package/consumer";
+import { provideBusybox } from "../images/images";
 import { UserProject } from "../project";
 import type { Scenario } from "../scenario";
 import type { World } from "../world";
@@ -24,7 +26,7 @@ exports.clusterId = new SwarmCluster("swarm", args).clusterId;`;
 /** Scenarios that install the package into empty projects outside the clone. */
 export const INSTALLED: readonly Scenario[] = [
   ...Object.entries(SOURCES).map(([source, find]): Scenario => ({
-    name: `installed: the template makes a cluster with the package from ${source}`,
+    name: `installed: the template makes a cluster and deploys a compose file, with the package from ${source}`,
     run: world =>
       UserProject.empty(world, async project => {
         await project.shell(
@@ -36,10 +38,21 @@ export const INSTALLED: readonly Scenario[] = [
           /new SwarmCluster\(.*\{/,
           ` dockerMirror: "${world.lab.dockerMirror}",`,
         );
+        provideBusybox(world);
+        await writeFile(
+          path.join(project.dir, "compose.yaml"),
+          await forThisKernel(await readFile(`${ROOT}/examples/hello/compose.yaml`, "utf8")),
+        );
+        await project.shell(`sed -i 's/SwarmCluster }/SwarmCluster, SwarmStack }/' index.ts`);
+        await project.insert(
+          "index.ts",
+          /^\}\);\n/m,
+          `new SwarmStack("hello", { cluster: cluster.access, compose: "compose.yaml" });\n`,
+        );
         await project.follow("Create the cluster", { "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" });
         assert.match(
-          await project.shell("npx digitalocean-swarm status"),
-          /^1 manager and 1 worker[^]*Nothing is wrong/,
+          await project.shell("node_modules/.bin/digitalocean-swarm status"),
+          /^1 manager and 1 worker[^]*hello_web +all nodes[^]*Nothing is wrong/,
         );
         await project.shell("pulumi destroy --skip-preview");
       }),

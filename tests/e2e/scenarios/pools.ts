@@ -58,7 +58,7 @@ export const POOLS: readonly Scenario[] = [
     },
   }),
   lastOfItsCluster({
-    name: "pools: a reserved IP of the account is the control address, and a node's own one follows its replacement",
+    name: "pools: a reserved IP of the account is the control endpoint, and a node's own one follows its replacement",
     async run(world) {
       await world.destroy();
       const made = await ask<{ reserved_ip: { ip: string } }>(world, "POST", "reserved_ips", {
@@ -74,7 +74,7 @@ export const POOLS: readonly Scenario[] = [
       assert.match(await world.upFails(other), /the account has no reserved IP 198.19.255.1 in fra1/);
       await world.up(config({}));
       assert.equal(world.output("controlEndpoint"), reservedIp);
-      assert.match(await world.upFails(other), /a running cluster keeps its control address/);
+      assert.match(await world.upFails(other), /a running cluster keeps its control endpoint/);
       const address = world.node("worker-0").reservedIp;
       const [{ sshHostKey: hostKey }] = world.outputs.workers as [{ sshHostKey: string }];
       const holder = async () => (await ssh({ ...world.target(address), hostKey }, "hostname")).stdout.trim();
