@@ -158,10 +158,16 @@ function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean, subjec
       fact,
     ),
   ) as Site;
-  site.availabilities.apply(all => {
+  const checked = site.availabilities.apply(all => {
     if (isBalanced ? all.includes("active") : all[0] === "active") return;
     const reason = `the proxy runs on ${isBalanced ? "the managers, and none is active" : "the first manager, which is not active"}; set \`managers.availability: active\``;
     raise(subject, [{ path: "cluster", reason }]);
   });
-  return site;
+  // All resources of the ingress wait for one of these.
+  return {
+    ...site,
+    tag: checked.apply(() => site.tag),
+    firstManager: checked.apply(() => site.firstManager),
+    vpcRange: checked.apply(() => site.vpcRange),
+  };
 }

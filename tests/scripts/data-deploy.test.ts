@@ -184,3 +184,13 @@ test.each(["2222:22", "2370-2379:2370-2379", "4789:1/udp"])(
     ]);
   },
 );
+
+test.each<[string, Record<string, NodeState>, object, number]>([
+  ["is refused while its volume would be new", {}, {}, 1],
+  ["is refused for a global service, too", {}, { mode: "global" }, 1],
+  ["is the volume that a node has", { "web-1": HAS_ROWS }, {}, 0],
+])("a folder with files %s", async (_, nodes, more, code) => {
+  const filled = [{ key: "rows", at: "services.db.volumes", path: "./rows", command: "import" }];
+  const result = await deploy(swarmWith(nodes), file({ db: service(["rows:/data"], more) }), { filled });
+  expect([result.code, result.stderr.includes("./rows has files")]).toEqual([code, code === 1]);
+});

@@ -58,6 +58,7 @@ def too_new(compose: Json) -> Iterator[str]:
             old = [one for one in engines if one[:2].isdigit() and int(one[:2]) < SUBPATH_FROM]
             if old:
                 yield (
-                    f"services.{name}.volumes: a subpath or an image as a mount needs Docker {SUBPATH_FROM}, and"
+                    f"services.{name}.volumes: a subpath or an image as a mount needs Docker"
+                    f" {SUBPATH_FROM}, and"
                     f" a node has {min(old)}; raise the cluster's dockerVersion"
                 )

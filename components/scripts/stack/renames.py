@@ -58,7 +58,8 @@ def filled_folders(homes: Homes, filled: Sequence[Json]) -> Iterator[str]:
     mounted = {name for service in homes.survey.services for name in mounted_by(service["Spec"])}
     for folder in filled:
         name = f"{homes.stack}_{folder['key']}"
-        if name not in mounted and not homes.survey.holders(name):
+        # The survey has the records of the plan by now.
+        if name not in mounted and (name in homes.new or not homes.survey.holders(name)):
             yield (
                 f"{folder['at']}: {folder['path']} has files, and its volume {name} would begin empty. If the"
                 f" service only reads them, add `:ro`. Otherwise import them: {folder['command']}"

@@ -16,8 +16,8 @@ export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
 /** Name of the tar file on a host. */
 export const ARCHIVE = "scripts.tar";
 
-/** The content of the tar file. The same scripts give the same bytes on every machine. */
-const BYTES = createTar(
+/** The files in a tar file. The same scripts give the same bytes on every machine. */
+const FILES = createTar(
   readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
     .map(file => file.replaceAll(path.sep, "/"))
@@ -25,6 +25,8 @@ const BYTES = createTar(
     .map(name => ({ name, data: readFileSync(path.join(SCRIPTS, name)) })),
   { attrs: { mode: "644", uid: 0, gid: 0, mtime: 0 } },
 );
+/** tar warns unless the file ends in two empty blocks, which nanotar leaves out at some sizes. */
+const BYTES = Buffer.concat([FILES, Buffer.alloc(1024)]);
 
 /** Names this edition of the scripts by a hash of their content. */
 const EDITION = createHash("sha256").update(BYTES).digest("hex").slice(0, 7);

@@ -83,6 +83,13 @@ export function awaiting(...images: readonly string[]): string {
   return `#!/bin/sh\nuntil docker image inspect ${images.join(" ")}; do sleep 2; done\n`;
 }
 
+/** Does the same for a droplet that gets its engine only after that script: the engine counts as started when it has the images. */
+export function awaitingOnStock(...images: readonly string[]): string {
+  const folder = "/etc/systemd/system/docker.service.d";
+  const wait = `ExecStartPost=/bin/sh -c "until docker image inspect ${images.join(" ")} >/dev/null; do sleep 2; done"`;
+  return `#!/bin/sh\nmkdir -p ${folder}\nprintf '[Service]\\n%s\\n' '${wait}' >${folder}/images.conf\n`;
+}
+
 /** Gives the lab's busybox the name that it has on Docker Hub, on each droplet until the scenario ends. */
 export function provideBusybox(world: World): void {
   onEachDroplet(world, async hostname => {

@@ -16,7 +16,7 @@ import { Outside } from "../outside";
 import { poll } from "../poller";
 import { UserProject } from "../project";
 import { needs, type Scenario } from "../scenario";
-import type { World } from "../world";
+import { failing, type World } from "../world";
 import { managers, workers } from "./configs";
 
 const DOMAIN = "example.org";
@@ -69,7 +69,7 @@ async function configured(world: World, outside: Outside): Promise<void> {
   });
   const options = { env: outside.env };
   assert.match(
-    await world.upFails(config({ availability: "drain" }), options),
+    await failing("preview", world.driver.preview(world.config(config({ availability: "drain" })))),
     /set `managers.availability: active`/,
   );
   const { log } = await world.up(config(), options);

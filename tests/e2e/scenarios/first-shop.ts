@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ask } from "../account-api";
 import { cli } from "../commands";
 import { containersOf } from "../data";
-import { failuresDuring, pageOf, provideProxy } from "../https";
-import { provide } from "../images/images";
+import { failuresDuring, pageOf, provideProxy, PROXY } from "../https";
+import { awaitingOnStock, provide } from "../images/images";
 import { Outside } from "../outside";
 import { UserProject } from "../project";
 import type { Scenario } from "../scenario";
@@ -20,8 +20,8 @@ export const FIRST_SHOP: Scenario = {
   name: "first hour: the shop goes from its folder to HTTPS behind a load balancer, and no request fails while it changes",
   account: "new",
   async run(world) {
+    await provide(world, "postgres", "17", /swarm-db/);
     await provideProxy(world);
-    await provide(world, "postgres", "17", /swarm/);
     await ask(world, "POST", "domains", { name: DOMAIN });
     await Outside.with(world, outside =>
       UserProject.nodejs(world, "shop", project => story(world, outside, project)),
@@ -32,7 +32,7 @@ export const FIRST_SHOP: Scenario = {
 
 async function story(world: World, outside: Outside, project: UserProject): Promise<void> {
   project.env = outside.env;
-  await project.addCloudInit(`#!/bin/sh\n${outside.trust}`);
+  await project.addCloudInit(awaitingOnStock(...PROXY) + outside.trust);
   await project.insert("index.ts", /new SwarmCluster\(.*\{/, ` dockerMirror: "${world.lab.dockerMirror}",`);
   const started = await project.follow("Start it", {
     "YOUR.OWN.ADDRESS/32": "198.18.0.0/15",
@@ -53,7 +53,7 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   assert.deepEqual(await outside.calls(), []);
   const command = (line: string) => project.shell(`node ${cli().join(" ")} ${line}`);
   assert.match(await command("status"), /Nothing is wrong/);
-  assert.match(await command("logs web"), /shop_web\.1\..*Listening at/);
+  assert.match(await command("logs web"), /^(?=[^]*shop_web\.1\..*GET)(?=[^]*shop_web\.2\..*GET)/);
   await project.shell(`echo "INSERT INTO books VALUES ('Swarm')" >rows.sql`);
   await command("exec db psql --username postgres <rows.sql");
   await command("exec shop_db pg_dump --username postgres --format custom >shop.dump");

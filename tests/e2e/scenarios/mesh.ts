@@ -27,22 +27,43 @@ const SLOW = 600;
 const IMAGE = "lab/workload:1";
 const textOf = (file: string) => readFileSync(path.join(__dirname, "../../..", file), "utf8");
 
+/** Each check of health takes an emulated machine a second or more, so a healthy task is left alone. */
+const UNTIL_HEALTHY = { interval: "1h", start_period: "10m", start_interval: "4s" };
+
 /** Returns a web server that ends as soon as it is told to. Its page has its version and its container's name. */
 const server = (port: number, replicas: number, version = 1) => ({
   image: IMAGE,
   init: true,
   command: ["sh", "-c", `cd /www; echo ${version} $$(hostname) >index.html; seq 200000 >big; exec httpd -f`],
   ports: [`${port}:80`],
-  healthcheck: { test: "wget -q -O /dev/null http://127.0.0.1/", interval: "5s" },
+  healthcheck: { test: "wget -q -O /dev/null http://127.0.0.1/", ...UNTIL_HEALTHY },
   deploy: { replicas },
 });
 const WEB = { web: server(8080, 2) };
+const plain = (ports: unknown[], more: object = {}) => ({
+  ...server(0, 1),
+  healthcheck: undefined,
+  ports,
+  ...more,
+});
+/** The services that the cluster begins with. Some are silent, each for another cause. */
+const SITE = {
+  ...WEB,
+  single: server(8082, 1),
+  closed: plain(["9090:80"]),
+  stopped: plain(["8086:80"], { deploy: { replicas: 0 } }),
+  hosted: plain([{ published: 8083, target: 80, mode: "host" }], {
+    deploy: { placement: { constraints: ["node.role == worker"] } },
+  }),
+  deaf: plain(["8084:8000"]),
+  local: plain(["8085:80"], { command: "httpd -f -p 127.0.0.1:80" }),
+};
 
 /** Returns the configuration of the cluster, with the stack `site`. */
 const withSite = (services: object, more: object = {}, inbound: object[] = []) => ({
   managers: managers(1),
   workers: workers(2),
-  firewall: { sshFrom: ["198.18.0.0/15"], publish: ["80", "8080", "8082-8085", "5000/udp"], inbound },
+  firewall: { sshFrom: ["198.18.0.0/15"], publish: ["80", "8080", "8082-8086", "5000/udp"], inbound },
   timeouts: { drain: SLOW },
   ...stacks({ site: { compose: { services } } }),
   ...more,
@@ -53,6 +74,11 @@ const onEachNode = (world: World, port: number, title = "") =>
   Object.fromEntries(
     world.nodes.map(node => [`${title}${node.name}`, `http://${node.publicAddress}:${port}/`]),
   );
+
+/** Makes the cluster, unless an earlier scenario has left it. */
+async function withCluster(world: World): Promise<void> {
+  if (!world.askedFor?.["app:stacks"]) await world.up(withSite(SITE));
+}
 
 function mesh(name: string, run: Scenario["run"]): Scenario {
   return {
@@ -68,9 +94,9 @@ function mesh(name: string, run: Scenario["run"]): Scenario {
 
 export const MESH: readonly Scenario[] = [
   mesh("a published port answers on every node, unless the firewall closes it; the guard holds", answers),
-  mesh("a deployment loses no request, with one replica and with two", deployments),
   mesh("`status` names the cause of a silent site", silentSites),
   mesh("port 22 and the swarm's ports are refused before anything is lost", reservedPorts),
+  mesh("a deployment loses no request, with one replica and with two", deployments),
   mesh("an application reaches PostgreSQL by its virtual address, and UDP is answered", application),
   lastOfItsCluster(mesh("behind a load balancer no request fails while nodes change", changes)),
 ];
@@ -81,7 +107,7 @@ async function answers(world: World): Promise<void> {
     withSite(
       {},
       stacks({
-        site: { compose: { services: { ...WEB, closed: server(9090, 1) } } },
+        site: { compose: { services: SITE } },
         hello: { compose: parse(textOf("examples/hello/compose.yaml")) as object, variables: { IMAGE } },
       }),
     ),
@@ -119,30 +145,20 @@ async function answers(world: World): Promise<void> {
 }
 
 async function deployments(world: World): Promise<void> {
-  const version = (n: number) => withSite({ web: server(8080, 2, n), single: server(8082, 1, n) });
-  await world.up(version(1));
+  const second = withSite({ web: server(8080, 2, 2), single: server(8082, 1, 2) });
+  await withCluster(world);
   const urls = { ...onEachNode(world, 8082, "one replica, "), ...onEachNode(world, 8080, "two replicas, ") };
-  assert.deepEqual(await failingDuring(world, "a deployment", urls, () => world.up(version(2))), []);
+  assert.deepEqual(await failingDuring(world, "a deployment", urls, () => world.up(second)), []);
   for (const url of Object.values(urls)) assert.match(await pageAt(url), /^2 /);
 }
 
 async function silentSites(world: World): Promise<void> {
-  const onWorker = { placement: { constraints: ["node.role == worker"] } };
-  await world.up(
-    withSite({
-      ...WEB,
-      closed: server(9090, 1),
-      stopped: server(8082, 0),
-      hosted: { ...server(0, 1), ports: [{ published: 8083, target: 80, mode: "host" }], deploy: onWorker },
-      deaf: { ...server(0, 1), ports: ["8084:8000"] },
-      local: { image: IMAGE, init: true, command: "httpd -f -p 127.0.0.1:80", ports: ["8085:80"] },
-    }),
-  );
+  await withCluster(world);
   const said = await command(world, "status", 1);
   say(said.slice(said.indexOf("PORT ")).replaceAll(/^/gm, "     "));
   assert.match(said, /8080\/tcp +site_web +all nodes/);
   assert.match(said, /9090\/tcp of site_closed is closed in the firewall/);
-  assert.match(said, /8082\/tcp of site_stopped leads nowhere, as the service has no task/);
+  assert.match(said, /8086\/tcp of site_stopped leads nowhere, as the service has no task/);
   assert.match(said, /8083\/tcp of site_hosted has `mode: host`, so it answers only on worker-\d/);
   assert.match(said, /8084\/tcp of site_deaf .* nothing listens.\s+The container listens on 80: .*"8084:80"/);
   assert.match(said, /8085\/tcp of site_local .* listens only on localhost/);
@@ -150,12 +166,14 @@ async function silentSites(world: World): Promise<void> {
 }
 
 async function reservedPorts(world: World): Promise<void> {
-  await world.up(withSite(WEB));
+  await withCluster(world);
+  const services = () => world.onControl("docker service ls --format '{{.Name}} {{.Replicas}}'");
+  const before = await services();
   const git = { ...server(0, 1), ports: ["22:22", "2377:1", "7946:2", "7946:2/udp", "4789:3/udp"] };
-  const log = await world.upFails(withSite({ ...WEB, git }));
+  const log = await world.upFails(withSite({ ...SITE, git }));
   for (const port of ["22/tcp", "2377/tcp", "7946/tcp", "7946/udp", "4789/udp"])
     assert.ok(log.includes(`the nodes need ${port} for`), port);
-  assert.equal(await world.onControl("docker service ls --format '{{.Name}}'"), "site_web");
+  assert.equal(await services(), before);
   for (const url of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(url), /^1 /);
 }
 
@@ -166,12 +184,20 @@ while True:
     s.sendto(*s.recvfrom(2000))`;
 
 async function application(world: World): Promise<void> {
-  await provide(world, "postgres", "17");
+  await provide(world, "postgres", "17", /worker/);
   await provide(world, "shop", "1");
-  if (!world.askedFor) await world.up(withSite(WEB));
+  await withCluster(world);
   for (const node of world.nodes)
     await world.eventually(2 * SLOW, `${node.name} to have the images`, async () =>
-      assert.equal((await world.inside(node, "docker image inspect postgres:17 shop:1")).code, 0),
+      assert.equal(
+        (
+          await world.inside(
+            node,
+            `docker image inspect shop:1 ${node.name.startsWith("worker") ? "postgres:17" : ""}`,
+          )
+        ).code,
+        0,
+      ),
     );
   const app = new AppStack(world);
   app.password = newPassword();
@@ -179,7 +205,7 @@ async function application(world: World): Promise<void> {
     const { services, ...others } = shop(String(version), version);
     const slowly = (name: string, more: object = {}) => {
       const { healthcheck } = services[name] as { healthcheck: object };
-      return { ...services[name], healthcheck: { ...healthcheck, interval: "10s" }, ...more };
+      return { ...services[name], healthcheck: { ...healthcheck, ...UNTIL_HEALTHY, timeout: "2m" }, ...more };
     };
     const ports = ["5000:5000/udp", "5001:5000/udp"];
     const echo = { image: "shop:1", init: true, entrypoint: ["python3", "-c", ECHO], ports };
@@ -215,12 +241,12 @@ async function echoOf(address: string, port: number): Promise<string> {
 
 async function changes(world: World): Promise<void> {
   provideBusybox(world);
-  if (!world.askedFor) await world.up(withSite(WEB));
+  await withCluster(world);
   const manual = fencesOf(textOf("docs/networking.md")).find(({ text }) => text.includes("in-service"));
   const { services } = parse(manual?.text ?? "") as { services: object };
   const { id, address } = await balancer(world);
   const config = (more: object) =>
-    withSite({ ...WEB, ...services }, more, [{ ports: "8081", loadBalancers: [id] }]);
+    withSite({ web: server(8080, 2, 2), ...services }, more, [{ ports: "8081", loadBalancers: [id] }]);
   await world.up(config({}));
   const url = `http://${await address()}/`;
   await world.eventually(SLOW, "the load balancer to answer", async () => void (await pageAt(url)));
@@ -229,7 +255,7 @@ async function changes(world: World): Promise<void> {
     const urls = { "the load balancer": url, ...onEachNode(world, 8080) };
     const failing = await failingDuring(world, title, urls, () => world.up(config(more)));
     // A new node serves as soon as `up` has ended.
-    for (const one of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(one), /^1 /);
+    for (const one of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(one), /^2 /);
     return failing.filter(name => !mayFail.includes(name)).map(name => `${title}: ${name}`);
   };
   const daemon = { raw: { "max-concurrent-downloads": 2 } };
