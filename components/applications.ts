@@ -46,6 +46,8 @@ function secrecy(): (value: string, ...keys: string[]) => pulumi.Input<string> {
     const plain = [`${pulumi.getProject()}:stacks`, "stacks"].map(key =>
       saved.getIn(["config", key, ...keys]),
     );
-    return plain.some(one => one !== undefined && String(one) === value) ? value : pulumi.secret(value);
+    return plain.some(one => ["string", "number", "boolean"].includes(typeof one) && String(one) === value)
+      ? value
+      : pulumi.secret(value);
   };
 }

@@ -1,10 +1,10 @@
 /** Asks the published ports from this machine, and says why one does not answer. */
 import { connect } from "node:net";
 
-import { accessTo } from "../../components/network/ports";
-import type { NodeOutput } from "../../components/nodes/node";
 import { INGRESS_LABEL } from "../../components/network/ingress";
 import { cutsConnections } from "../../components/network/mesh";
+import { accessTo } from "../../components/network/ports";
+import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { EngineService } from "../look/engine-objects";
 import type { Listener } from "../look/listeners";

@@ -1,6 +1,6 @@
 /** The records of the ingress in DigitalOcean's DNS. */
 import * as digitalocean from "@pulumi/digitalocean";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
 import { lastState } from "../last-state/read";

@@ -1,8 +1,8 @@
 /** Writes the compose file of the proxy: Traefik, and beside it an HAProxy that passes on its few questions to the engine. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { LetsEncryptOptions } from "./args";
 import { INGRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
+import type { LetsEncryptOptions } from "./args";
 
 /** The port of the managers to which the load balancer sends requests. */
 export const BEHIND_BALANCER = 8480;

@@ -5,11 +5,11 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { InvalidArgsError, raise } from "../common/faults";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
+import { isHostName } from "../network/ingress";
 import { type AccessOutput, type ClusterSite, leadsToSameCluster, withOwnCluster } from "../ssh/access";
 import { SwarmStack } from "../stack/swarm-stack";
 import { Dns, INGRESS, type SwarmIngressArgs } from "./args";
 import { makeRecords, wholeName, zoneOf } from "./dns";
-import { isHostName } from "../network/ingress";
 import { BEHIND_BALANCER, CHECK_PATH, type Form, proxyFile } from "./proxy";
 
 /**

@@ -4,10 +4,26 @@ import { Hasher } from "../../components/stack/build/hash";
 import type { Build } from "../../components/stack/compose/builds";
 import { type Contents, inFolder, read, web } from "./folder";
 
-const FILES = { Dockerfile: "FROM a", "src/a": "a", ".dockerignore": "node_modules\n**/*.log\ndocs\n!docs/*/keep\n" };
-const BUILD = { dockerfile: { path: "Dockerfile" }, args: { A: "a", B: "b" }, labels: {}, platforms: ["linux/amd64"], secrets: {}, options: [] };
+const FILES = {
+  Dockerfile: "FROM a",
+  "src/a": "a",
+  ".dockerignore": "node_modules\n**/*.log\ndocs\n!docs/*/keep\n",
+};
+const BUILD = {
+  dockerfile: { path: "Dockerfile" },
+  args: { A: "a", B: "b" },
+  labels: {},
+  platforms: ["linux/amd64"],
+  secrets: {},
+  options: [],
+};
 
-function hash(files: Contents = {}, build: Partial<Build> = {}, redeploy = "", touch?: (file: string) => void): string {
+function hash(
+  files: Contents = {},
+  build: Partial<Build> = {},
+  redeploy = "",
+  touch?: (file: string) => void,
+): string {
   return inFolder({ ...FILES, ...files }, context => {
     touch?.(`${context}/src/a`);
     return new Hasher(redeploy).of({ ...BUILD, context, ...build });
@@ -16,10 +32,14 @@ function hash(files: Contents = {}, build: Partial<Build> = {}, redeploy = "", t
 
 test.each<[string, Parameters<typeof hash>]>([
   ["ignored files", [{ "node_modules/a/b": "b", "src/deep/a.log": "a", "docs/a/other": "a" }]],
-  ["the files of Git and Pulumi", [{ ".git/HEAD": "a", "Pulumi.dev.yaml": "a", "infra/Pulumi.yaml": "a", "empty/": "" }]],
+  [
+    "the files of Git and Pulumi",
+    [{ ".git/HEAD": "a", "Pulumi.dev.yaml": "a", "infra/Pulumi.yaml": "a", "empty/": "" }],
+  ],
   ["the order of arguments", [{}, { args: { B: "b", A: "a" } }]],
   ["a secret", [{}, { secrets: { a: { value: "a" } } }]],
-  ["a file's time, or the umask", [{}, {}, "", file => (utimesSync(file, 0, 0), chmodSync(file, 0o664))]],
+  ["a file's time", [{}, {}, "", file => utimesSync(file, 0, 0)]],
+  ["the umask", [{}, {}, "", file => chmodSync(file, 0o664)]],
 ])("the hash of a build does not change with %s", (_, args) => {
   expect(hash(...args)).toBe(hash());
 });
@@ -73,11 +93,16 @@ test("`x-ports` becomes a router, and the service keeps its own network", () => 
 });
 
 test.each([
-  ...["a`) || Host(`b.org", 'a"b.org', "a'b.org", "*.a.org", "a b.org", "localhost", "ü.org"].map(host => [[`${host}:80`], "has no host name"]),
+  ...["a`) || Host(`b.org", 'a"b.org', "a'b.org", "*.a.org", "a b.org", "localhost", "ü.org"].map(host => [
+    [`${host}:80`],
+    "has no host name",
+  ]),
   [["a.org"], "takes a name and the container's port"],
   [["https://a.org:80"], "takes a name and the container's port"],
   [["a.org:80/tcp"], "the ingress serves only `/https`"],
   [["a.org:80", "A.org:81"], "has a name that services.web has already"],
 ])("the `x-ports` %j are refused", (routes, reason) => {
-  expect(read({ "compose.yaml": web(`x-ports: ${JSON.stringify(routes)}`) }).faults).toEqual([expect.stringContaining(String(reason))]);
+  expect(read({ "compose.yaml": web(`x-ports: ${JSON.stringify(routes)}`) }).faults).toEqual([
+    expect.stringContaining(String(reason)),
+  ]);
 });

@@ -17,29 +17,48 @@ const TRUE_REASONS: readonly [RegExp, RegExp][] = [
   [/is empty, and a swarm then forgets/, /entrypoint:/],
 ];
 
-(COMPOSE ? test : test.skip)("made-up stacks mean what they mean to Docker Compose, or are refused for a true reason", () => {
-  let compared = 0;
-  const property = fc.property(STACK, files =>
-    inFolder(files, folder => {
-      const sources = ["compose.yaml", "override.yaml"].map(name => path.join(folder, name));
-      const { read: ours, ...meanings } = readBoth(sources, VARIABLES);
-      if (!meanings.theirs) return;
-      const text = Object.values(files).join("\n");
-      const isTrue = (reason: string) => TRUE_REASONS.some(([said, cause]) => said.test(reason) && cause.test(text));
-      expect(ours.faults.filter(fault => !/\.(yaml|env): \w/.test(fault.path) || !isTrue(fault.reason))).toEqual([]);
-      if (!meanings.ours) return;
-      expect(meanings.ours).toEqual(meanings.theirs);
-      compared++;
-    }),
-  );
-  fc.assert(property, { seed, numRuns, endOnFailure: true });
-  expect(compared).toBeGreaterThan(numRuns / 4);
-}, 3_600_000);
+(COMPOSE ? test : test.skip)(
+  "made-up stacks mean what they mean to Docker Compose, or are refused for a true reason",
+  () => {
+    let compared = 0;
+    const property = fc.property(STACK, files =>
+      inFolder(files, folder => {
+        const sources = ["compose.yaml", "override.yaml"].map(name => path.join(folder, name));
+        const { read: ours, ...meanings } = readBoth(sources, VARIABLES);
+        if (!meanings.theirs) return;
+        const text = Object.values(files).join("\n");
+        const isTrue = (reason: string) =>
+          TRUE_REASONS.some(([said, cause]) => said.test(reason) && cause.test(text));
+        expect(
+          ours.faults.filter(fault => !/\.(yaml|env): \w/.test(fault.path) || !isTrue(fault.reason)),
+        ).toEqual([]);
+        if (!meanings.ours) return;
+        expect(meanings.ours).toEqual(meanings.theirs);
+        compared++;
+      }),
+    );
+    fc.assert(property, { seed, numRuns, endOnFailure: true });
+    expect(compared).toBeGreaterThan(numRuns / 4);
+  },
+  3_600_000,
+);
 
-if (!COMPOSE) process.stderr.write("Docker Compose is not installed, so the reader is not held against it.\n");
+if (!COMPOSE)
+  process.stderr.write("Docker Compose is not installed, so the reader is not held against it.\n");
 
 test("no input crashes the reader, and each refusal names a file", () => {
-  const SIGNS = [..."{}[]:,&*!#$'\"\\\n\t\0-~<|", "", "valueOf", "__proto__", "*web", "!reset ", "${", "null", "\ud800", "../"];
+  const SIGNS = [
+    ...Array.from("{}[]:,&*!#$'\"\\\n\t\0-~<|"),
+    "",
+    "valueOf",
+    "__proto__",
+    "*web",
+    "!reset ",
+    "${",
+    "null",
+    "\ud800",
+    "../",
+  ];
   const edit = fc.tuple(fc.nat(), fc.nat(), fc.nat(8), fc.constantFrom(...SIGNS));
   const property = fc.property(STACK, fc.array(edit, { minLength: 1, maxLength: 3 }), (files, edits) => {
     const names = Object.keys(files);

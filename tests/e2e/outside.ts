@@ -89,10 +89,8 @@ export class Outside {
       httpPort: 80,
       tlsPort: 443,
     };
-    await world.eventually(
-      180,
-      "the images to be loaded",
-      async () => void (await this.run("docker image inspect registry:3 pebble:2 debian:lab")),
+    await world.eventually(180, "the images to be loaded", () =>
+      this.run("docker image inspect registry:3 pebble:2 debian:lab"),
     );
     await this
       .run(`set -e; mkdir /tls; echo '${keyAndCertificate}' >${TLS}; echo '${JSON.stringify({ pebble })}' >/tls/pebble.json

@@ -195,7 +195,7 @@ export class World {
    * @param seconds - The time limit on a machine with one lab.
    * @throws WaitTimeout With the reason why the last attempt failed.
    */
-  public async eventually(seconds: number, what: string, attempt: () => Promise<void>): Promise<void> {
+  public async eventually(seconds: number, what: string, attempt: () => Promise<unknown>): Promise<void> {
     let reason = "";
     const timeoutMs = seconds * 1000 * this.labs;
     await waitFor({ what, timeoutMs, intervalMs: 500, advice: () => reason }, async () => {

@@ -43,7 +43,12 @@ export async function provideImages(real: Compose, shown: Compose, building: Bui
       void pulumi.log.info(`services.${name}.build: builds ${image}, unless the registry has it`, parent);
     return;
   }
-  const faults = await Promise.all([...missing].map(([image, name]) => provide(image, name, real, building)));
+  const faults = await Promise.all(
+    Object.entries(real.builds).flatMap(([name, build]) => {
+      const image = images.get(name) ?? "";
+      return missing.get(image) === name ? provide(image, name, build, building) : [];
+    }),
+  );
   raise(subject, faults.flat());
 }
 
@@ -104,10 +109,9 @@ function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, 
   }
 }
 
-async function provide(image: string, name: string, real: Compose, building: Building): Promise<Fault[]> {
+async function provide(image: string, name: string, build: Build, building: Building): Promise<Fault[]> {
   const { redeploy, secrets, parent } = building;
   const path = `services.${name}.build`;
-  const build = real.builds[name] as Build;
   if (await isPushed(image)) return [];
   const values = Object.values(build.secrets).flatMap(one => ("value" in one ? one.value : []));
   const hide = (text: string) =>

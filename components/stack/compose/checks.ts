@@ -67,7 +67,7 @@ function checkMounts({ volumes = [] }: Service, file: ComposeFile, complain: Com
     if (type === "bind" && source?.startsWith("/") && mount.bind?.create_host_path)
       refuse("has `create_host_path`, and a swarm creates no folders on nodes; use a volume, or `cloudInit`");
     const { o = "", device = "/" } =
-      (type === "volume" && own(file.volumes, source ?? "")?.driver_opts) || {};
+      own(file.volumes, (type === "volume" ? source : undefined) ?? "")?.driver_opts ?? {};
     if (/\br?bind\b/.test(o) && !device.startsWith("/"))
       refuse(
         "is a volume whose `device` is a path of this machine, which nodes do not have; mount that path itself, or remove `driver_opts`",

@@ -1,6 +1,7 @@
 /** Turns compose files as teams have them into the one file that `docker stack deploy` takes. */
 import type { Fault } from "../../common/faults";
 import { type Build, buildsOf } from "./builds";
+import { checkService } from "./checks";
 import { type Kind, readContents, withName } from "./contents";
 import { Disk } from "./disk";
 import { Faults } from "./faults";
@@ -10,7 +11,6 @@ import { TooLarge } from "./limits";
 import { type Folder, LocalMounts } from "./local-mounts";
 import type { Reading } from "./reading";
 import { awaitedIn, type Release, releaseOf } from "./release";
-import { checkService } from "./checks";
 import { Routes } from "./routes";
 import { translate } from "./service";
 import { type ComposeFile, FILE } from "./table";
@@ -164,12 +164,12 @@ function checked(tree: Tree, { complain }: Reading): ComposeFile {
     for (const kind of ["volumes", "configs", "secrets"] as const)
       for (const { source } of service[kind] ?? []) used.add(`${kind}.${source}`);
   }
-  const others = mapValues({ ...tree, services: null } as Tree, (objects, kind) => {
+  const others = mapValues({ ...tree, services: null }, (objects, kind) => {
     if (!isTree(objects) || !["networks", "volumes", "configs", "secrets"].includes(kind)) return objects;
     const isKept = ([name, one]: [string, unknown]) => {
-      let isSound = true;
-      FILE({ [kind]: { [name]: one } }, "", () => (isSound = false));
-      return used.has(`${kind}.${name}`) || isSound;
+      const faults: string[] = [];
+      FILE({ [kind]: { [name]: one } }, "", at => faults.push(at));
+      return used.has(`${kind}.${name}`) || faults.length === 0;
     };
     return Object.fromEntries(Object.entries(objects).filter(isKept));
   });

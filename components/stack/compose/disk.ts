@@ -46,18 +46,24 @@ export class Disk {
    * @param tooLarge - The least size that is refused, and the advice for it.
    */
   public read(file: string, report: Report, tooLarge: { bytes: number; advice: string }): Buffer | undefined {
-    const refuse = (reason: string) => void report(`${path.resolve(file)} ${reason}`);
+    const refuse = (reason: string) => report(`${path.resolve(file)} ${reason}`);
     let content: Buffer;
     try {
       const stats = statSync(file);
       // A pipe or a device may never end.
-      if (!stats.isFile() && file !== "/dev/null") return refuse("is no file");
-      if (stats.size >= tooLarge.bytes)
-        return refuse(`is too large: the limit is ${tooLarge.bytes / KIB} KiB; ${tooLarge.advice}`);
+      if (!stats.isFile() && file !== "/dev/null") {
+        refuse("is no file");
+        return;
+      }
+      if (stats.size >= tooLarge.bytes) {
+        refuse(`is too large: the limit is ${tooLarge.bytes / KIB} KiB; ${tooLarge.advice}`);
+        return;
+      }
       content = readFileSync(file);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      return refuse(code === "ENOENT" ? "does not exist" : `cannot be read (${code})`);
+      refuse(code === "ENOENT" ? "does not exist" : `cannot be read (${code})`);
+      return;
     }
     this.budget.spend(1, content.length);
     return content;

@@ -1,5 +1,5 @@
 /** Merges compose files as Compose does: https://github.com/compose-spec/compose-go/tree/v2.15.0/override */
-import { posix } from "node:path";
+import * as path from "node:path";
 
 import { isTree, mapValues, own, type Tree, treeOf } from "./tree";
 
@@ -60,14 +60,14 @@ export function mergeService(base: unknown, over: unknown): unknown {
 
 const byTarget = (folder: string) => (item: Tree) =>
   typeof (item.target ?? item.source) === "string" &&
-  posix.resolve(folder, String(item.target ?? item.source));
+  path.posix.resolve(folder, String(item.target ?? item.source));
 
 /** For some lists of a service, what two items share if the later one replaces the earlier one. */
 const IDENTITIES: Readonly<Record<string, (item: Tree) => unknown>> = {
   volumes: byTarget("/"),
   configs: byTarget("/"),
   secrets: byTarget("/run/secrets"),
-  env_file: ({ path }) => path,
+  env_file: item => item.path,
   ports: ({ host_ip = "0.0.0.0", published, target, protocol = "tcp" }) =>
     target && JSON.stringify([host_ip, published, target, protocol]),
 };
@@ -81,7 +81,7 @@ export function withoutRepeats(service: Tree): Tree {
     // An item that cannot be read stays, for the check of its shape.
     if (identityOf) return lastOf(list, item => [identityOf(treeOf(item))].find(Boolean) ?? item);
     if (key === "tmpfs") return lastOf(list, item => String(item).split(":")[0]);
-    return SETS.includes(key) ? [...new Set(list)] : list;
+    return SETS.includes(key) ? [...new Set<unknown>(list)] : (list as unknown[]);
   });
 }
 

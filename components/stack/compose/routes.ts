@@ -39,21 +39,27 @@ export class Routes {
   }
 
   private read(service: string, text: string, at: string): { host: string; port: string } | undefined {
-    const refuse = (reason: string) => void this.reading.complain(at, reason);
+    const refuse = (reason: string) => this.reading.complain(at, reason);
     const [, written = "", port = "", protocol = "https"] =
       /^([^:]*):(\d{1,5})(?:\/(\w+))?$/.exec(text.trim().toLowerCase()) ?? [];
     const host = written.replace(/\.$/, "");
-    if (!(Number(port) >= 1 && Number(port) <= 65_535))
-      return refuse("takes a name and the container's port, such as `shop.example.com:8000/https`");
-    if (!isHostName(host))
-      return refuse('has no host name: one has a dot, and only letters from a to z, digits and "-"');
-    if (protocol !== "https")
-      return refuse("the ingress serves only `/https`; publish other protocols in `ports`");
+    if (!(Number(port) >= 1 && Number(port) <= 65_535)) {
+      refuse("takes a name and the container's port, such as `shop.example.com:8000/https`");
+      return;
+    }
+    if (!isHostName(host)) {
+      refuse('has no host name: one has a dot, and only letters from a to z, digits and "-"');
+      return;
+    }
+    if (protocol !== "https") {
+      refuse("the ingress serves only `/https`; publish other protocols in `ports`");
+      return;
+    }
     const owner = this.owners.get(host);
-    if (owner !== undefined)
-      return refuse(
-        `has a name that services.${owner} has already; give each name to one service and one port`,
-      );
+    if (owner !== undefined) {
+      refuse(`has a name that services.${owner} has already; give each name to one service and one port`);
+      return;
+    }
     this.owners.set(host, service);
     return { host, port: String(Number(port)) };
   }

@@ -81,7 +81,7 @@ async function configured(world: World, outside: Outside): Promise<void> {
 
   await ask(world, "POST", "domains", { name: DOMAIN });
   await ask(world, "POST", `domains/${DOMAIN}/records`, { type: "A", name: "*", data: address });
-  await world.eventually(120, "the certificate", async () => void (await pageOf(site)));
+  await world.eventually(120, "the certificate", () => pageOf(site));
   assert.match(await pageOf(site, { "X-Forwarded-For": "192.0.2.1" }), /You are at 198\.18\.\d+\.1\./);
   const moved = await fetch(`http://${address}/`, { redirect: "manual" });
   assert.match(moved.headers.get("location") ?? "", /^https:/);
@@ -96,11 +96,11 @@ async function configured(world: World, outside: Outside): Promise<void> {
     await world.upFails(config(), options),
     /nothing listens where services.web.x-ports leads[^]*was rolled back/,
   );
-  await world.eventually(30, "the page", async () => void (await pageOf(site)));
+  await world.eventually(30, "the page", () => pageOf(site));
   await edit("compose.yaml", ":8080/https", ":8000/https");
 
   await world.up(config({ revision: "r2" }), options);
-  await world.eventually(120, "the page on the new first manager", async () => void (await pageOf(site)));
+  await world.eventually(120, "the page on the new first manager", () => pageOf(site));
   const up = () => timed(() => world.up(config({ revision: "r2" }), options));
   const change = (version: string) => edit("app/shop.py", /Our [\w ]*books/, `Our ${version} books`);
   const isServed = async (version: string) =>

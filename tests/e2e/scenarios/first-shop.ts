@@ -91,7 +91,7 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
     for (let i = 0; i < 12; i++) await pageOf(site);
   });
   await world.lab.act(lost, "power_on");
-  await world.eventually(180, "the cluster to be whole", async () => void (await command("status")));
+  await world.eventually(180, "the cluster to be whole", () => command("status"));
 
   await project.follow("Replace the database's node");
   await world.eventually(180, "the database to have its rows", async () =>

@@ -249,7 +249,7 @@ async function changes(world: World): Promise<void> {
     withSite({ web: server(8080, 2, 2), ...services }, more, [{ ports: "8081", loadBalancers: [id] }]);
   await world.up(config({}));
   const url = `http://${await address()}/`;
-  await world.eventually(SLOW, "the load balancer to answer", async () => void (await pageAt(url)));
+  await world.eventually(SLOW, "the load balancer to answer", () => pageAt(url));
 
   const change = async (title: string, more: object, mayFail: readonly string[]) => {
     const urls = { "the load balancer": url, ...onEachNode(world, 8080) };
