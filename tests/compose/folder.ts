@@ -14,7 +14,8 @@ export function inFolder<T>(files: Contents, act: (folder: string) => T): T {
   try {
     for (const [name, content] of Object.entries(files)) {
       mkdirSync(path.join(folder, name.replace(/[^/]*$/, "")), { recursive: true });
-      if (!name.endsWith("/")) writeFileSync(path.join(folder, name), content, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
+      if (!name.endsWith("/"))
+        writeFileSync(path.join(folder, name), content, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
     }
     return act(folder);
   } finally {

@@ -4,12 +4,16 @@ import * as path from "node:path";
 import { readCompose } from "../../components/stack/compose/compose";
 import { type Contents, inFolder, read, web } from "./folder";
 
-const mounting = (mounts: string, files: Contents = {}) => read({ "compose.yaml": web(`volumes: [${mounts}]`), ...files });
+const mounting = (mounts: string, files: Contents = {}) =>
+  read({ "compose.yaml": web(`volumes: [${mounts}]`), ...files });
 
 test("a file travels as a config, and one with a key or a password as a secret", () => {
-  const files = { "a.conf": "a", "tls.key": "k", "db.ini": "password = x", "url": "is hunter22" };
+  const files = { "a.conf": "a", "tls.key": "k", "db.ini": "password = x", url: "is hunter22" };
   const mounts = Object.keys(files).map(name => `./${name}:/${name}`);
-  const { file, contents, notes } = read({ "compose.yaml": web(`user: '7:8', volumes: [${mounts.join()}]`), ...files }, { secrets: ["hunter22"] });
+  const { file, contents, notes } = read(
+    { "compose.yaml": web(`user: '7:8', volumes: [${mounts.join()}]`), ...files },
+    { secrets: ["hunter22"] },
+  );
   expect(file.services.web).toMatchObject({
     volumes: [],
     configs: [{ target: "/a.conf", mode: 0o644, uid: "7", gid: "8" }],
@@ -20,7 +24,13 @@ test("a file travels as a config, and one with a key or a password as a secret",
 });
 
 test("a read-only folder travels with its modes, but without what other mounts hide", () => {
-  const files = { "d/run.sh": "a", "d/sub/empty": "", "d/.gitkeep": "", "d/data/rows": "b", "d/other/c": "c" };
+  const files = {
+    "d/run.sh": "a",
+    "d/sub/empty": "",
+    "d/.gitkeep": "",
+    "d/data/rows": "b",
+    "d/other/c": "c",
+  };
   const { file, folders, notes } = mounting("./d:/app:ro, ./d/data:/rows, /srv:/app/other", files);
   expect(file.services.web).toMatchObject({
     volumes: [{ type: "tmpfs", target: "/app" }, { source: "d-data" }, { source: "/srv" }],
@@ -35,7 +45,12 @@ test("what travels has the same names and modes in every checkout", () => {
     inFolder({ "compose.yaml": web("volumes: [./d:/d:ro]"), "d/a": "a" }, folder => {
       chmodSync(path.join(folder, "d/a"), mode);
       symlinkSync("a", path.join(folder, "d/link"));
-      const { file, contents } = readCompose({ name: "shop", files: [`${folder}/compose.yaml`], variables: {}, profiles: [] });
+      const { file, contents } = readCompose({
+        name: "shop",
+        files: [`${folder}/compose.yaml`],
+        variables: {},
+        profiles: [],
+      });
       return { file, contents };
     });
   expect(of(0o664)).toEqual(of(0o644));
@@ -52,13 +67,22 @@ test.each<[string, Contents, string, boolean]>([
 ])("the folder %s becomes a volume", (source, files, key, hasFiles) => {
   const { file, folders, faults } = mounting(`'${source}:/data'`, files);
   expect(faults).toEqual([]);
-  expect(file).toMatchObject({ services: { web: { volumes: [{ type: "volume", source: key }] } }, volumes: { [key]: {} } });
+  expect(file).toMatchObject({
+    services: { web: { volumes: [{ type: "volume", source: key }] } },
+    volumes: { [key]: {} },
+  });
   expect(folders).toMatchObject({ [key]: { hasFiles } });
 });
 
 test("a folder that one service writes to is the same volume for one that reads it, also in an included file", () => {
-  const { file } = read({ "compose.yaml": `include: [sub/c]\n${web("volumes: [./sub/d:/d:ro]")}`, "sub/c": "services: {app: {image: i, volumes: [./d:/d]}}" });
-  expect(file.services).toMatchObject({ app: { volumes: [{ source: "sub-d" }] }, web: { volumes: [{ source: "sub-d", read_only: true }] } });
+  const { file } = read({
+    "compose.yaml": `include: [sub/c]\n${web("volumes: [./sub/d:/d:ro]")}`,
+    "sub/c": "services: {app: {image: i, volumes: [./d:/d]}}",
+  });
+  expect(file.services).toMatchObject({
+    app: { volumes: [{ source: "sub-d" }] },
+    web: { volumes: [{ source: "sub-d", read_only: true }] },
+  });
 });
 
 test.each<[string, Contents, string]>([
@@ -69,7 +93,11 @@ test.each<[string, Contents, string]>([
   ["./a/b:/a, ./a-b:/b", {}, "./a-b would become the volume a-b"],
   ["./a:/a, ./a/b:/b", {}, "./a/b is inside a, which becomes a volume"],
   ["./big:/a:ro", { big: Buffer.alloc(1000 * 1024) }, "big is too large"],
-  ["./d:/a:ro", Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`d/${i}`, "a"])), "./d has more than 200 files"],
+  [
+    "./d:/a:ro",
+    Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`d/${i}`, "a"])),
+    "./d has more than 200 files",
+  ],
 ])("the mount %s is refused", (mounts, files, reason) => {
   expect(mounting(mounts, files).faults).toEqual([expect.stringContaining(`]: ${reason}`)]);
 });

@@ -14,6 +14,7 @@ const numRuns = Number(process.env.COMPOSE_RUNS ?? 60);
 const TRUE_REASONS: readonly [RegExp, RegExp][] = [
   [/outside quotes, where Compose cuts/, /&&/],
   [/or text after it/, /"a"b|"open|'it's/],
+  [/variable A\w+ has no value|begins no known variable/, /\$A[xy]/],
   [/is empty, and a swarm then forgets/, /entrypoint:/],
 ];
 
@@ -38,7 +39,7 @@ const TRUE_REASONS: readonly [RegExp, RegExp][] = [
       }),
     );
     fc.assert(property, { seed, numRuns, endOnFailure: true });
-    expect(compared).toBeGreaterThan(numRuns / 4);
+    expect(compared).toBeGreaterThan(numRuns / 3);
   },
   3_600_000,
 );

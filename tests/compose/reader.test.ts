@@ -23,7 +23,10 @@ test.each([
   ["command: a 'b c'", "command: a 'b c'"],
   ["command: 'serve --pass #abc --yes'", "command: [serve, --pass, '#abc', --yes]"],
   ["entrypoint: [], command: [a]", "entrypoint: [''], command: [a]"],
-  ["ports: [1-2, 2], cap_add: [A, A]", "ports: [{target: 1, protocol: tcp}, {target: 2, protocol: tcp}], cap_add: [A]"],
+  [
+    "ports: [1-2, 2], cap_add: [A, A]",
+    "ports: [{target: 1, protocol: tcp}, {target: 2, protocol: tcp}], cap_add: [A]",
+  ],
   ["ports: ['${BIND:-}:80:80', '[::]:80:80']", "ports: [{published: 80, target: 80, protocol: tcp}]"],
   ["extra_hosts: ['db=10.0.0.1,[::1]']", "extra_hosts: ['db:10.0.0.1', 'db:::1']"],
   ["privileged: False, ulimits: {nofile: 65_536}", "ulimits: {nofile: 65536}"],
@@ -44,7 +47,10 @@ test.each([
   ["ports: [{published: 70000, target: 1}]", "ports[0].published: takes one port up to 65535"],
   ["valueOf: x", "valueOf: is not a key that a swarm knows"],
   ["networks: [constructor]", "networks.constructor: is not among the `networks`"],
-  ["user: $toString", "user: the variable toString has no value; add it to `variables`, or write ${toString:-}"],
+  [
+    "user: $toString",
+    "user: the variable toString has no value; add it to `variables`, or write ${toString:-}",
+  ],
   ["volumes: ['${EMPTY}:/data']", "volumes[0]: takes SOURCE:TARGET"],
   ["volumes: ['${UNSET}:/data']", "volumes[0].source: the variable UNSET has no value"],
   ["volumes: ['/a:/b:$UNSET']", "volumes[0]: the variable UNSET has no value"],

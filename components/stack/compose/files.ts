@@ -156,7 +156,7 @@ export class Files {
     const { file, service: baseName = "" } = typeof read === "string" ? { service: read } : { ...read };
     const others = file ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at)) : among;
     const base = this.extended(others, baseName, scope, depth + 1);
-    if (!isTree(base))
+    if (!isTree(base) && base !== null)
       this.faults.add(among.file, at, "names a service that does not exist, or that extends this one");
     this.faults.layers.push({ file: others.file, tree: { services: { [name]: base } } });
     const resets = among.resets.get("services");

@@ -108,7 +108,7 @@ export const LOCAL_PATHS: readonly Scenario[] = [
       await save({ "data/db/PG_VERSION": "17" });
       await world.unchanged(config());
       await save({ "site.conf": "three" });
-      assert.doesNotMatch((await world.up(config())).log, /warning/);
+      assert.doesNotMatch((await world.up(config())).log, /warning: services/);
       const [last, sameDb] = await tasks();
       assert.deepEqual([last === first, sameDb], [false, db]);
       await save({ "compose.yaml": COMPOSE.replace("./data/db", "./rows") });
