@@ -144,7 +144,7 @@ function causesOf(
     .filter(task => task.serviceId === service.ID)
     .map(task => deafness(published, task.listeners));
   // One task that listens is enough: another one may just be starting.
-  if (deaf[0] && deaf.every(Boolean)) note(false, ...deaf[0]);
+  if (!answersOn?.length && deaf[0] && deaf.every(Boolean)) note(false, ...deaf[0]);
 
   const silent = nodes.filter(node => node.publicAddress && answersOn?.includes(node.name) === false);
   if (causes.length === 0 && silent.length > 0)

@@ -6,7 +6,7 @@ import { InvalidArgsError, raise } from "../common/faults";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
 import { isHostName } from "../network/ingress";
-import { type AccessOutput, type ClusterSite, leadsToSameCluster, withOwnCluster } from "../ssh/access";
+import { type AccessOutput, type ClusterSite, noteIngress, withOwnCluster } from "../ssh/access";
 import { SwarmStack } from "../stack/swarm-stack";
 import { Dns, INGRESS, type SwarmIngressArgs } from "./args";
 import { makeRecords, wholeName, zoneOf } from "./dns";
@@ -73,7 +73,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       [proxy.services, firewall.id, ...made.map(({ id }) => id)].map(one => known<unknown>(one)),
     );
     this.access = pulumi.secret(args.cluster).apply(async access => (await isReady, access as AccessOutput));
-    leadsToSameCluster(this.access, args.cluster);
+    noteIngress(this, this.access, args.cluster);
     this.registerOutputs({ address: this.address, access: this.access });
   }
 

@@ -54,6 +54,8 @@ export interface OwnCluster {
   readonly ports: SwarmPorts;
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
   readonly site: ClusterSite;
+  /** The ingress, if the login is its `access`. It outlasts the stacks that use its network. */
+  readonly ingress?: pulumi.Resource;
   /** `swarm.generation`. Another one may have no services, or those of a backup. */
   readonly generation: number;
 }
@@ -70,10 +72,10 @@ export function noteCluster(access: object, hostKey: pulumi.Output<string>, clus
   hostKey.apply(key => void all.set(key, cluster));
 }
 
-/** Notes that a login stands for another one. */
-export function leadsToSameCluster(access: object, original: object): void {
+/** Notes that the `access` of an ingress stands for that of its cluster. */
+export function noteIngress(ingress: pulumi.Resource, access: object, original: object): void {
   const cluster = clusters().get(original);
-  if (cluster) clusters().set(access, cluster);
+  if (cluster) clusters().set(access, { ...cluster, ingress });
 }
 
 /**

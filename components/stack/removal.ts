@@ -38,7 +38,7 @@ export function removal(context: StackContext): pulumi.Resource {
     {
       parent,
       deletedWith: cluster?.resource,
-      dependsOn: refuseRemovalOfVolumes(context),
+      dependsOn: refuseRemovalOfVolumes(context).apply(() => (cluster?.ingress ? [cluster.ingress] : [])),
       aliases: [
         ...(name === stem ? [formerAlias(context)] : []),
         ...(args.formerCommand ? [pulumi.createUrn(args.formerCommand, "command:remote:Command")] : []),

@@ -11,10 +11,10 @@ import { type Compose, readCompose } from "../../components/stack/compose/compos
 import { bytes } from "../../components/stack/compose/shapes";
 import { isTree } from "../../components/stack/compose/tree";
 
-/** The command that runs Compose on this machine, if it has version 2 or later. */
+/** The command that runs Compose on this machine, if it has version 5 or later: earlier ones read some files differently. */
 export const COMPOSE = [["docker-compose"], ["docker", "compose"]].find(([program = "", ...args]) => {
   const { status, stdout } = spawnSync(program, [...args, "version", "--short"], { encoding: "utf8" });
-  return status === 0 && !/^v?1\./.test(stdout);
+  return status === 0 && !/^v?[1-4]\./.test(stdout);
 });
 
 /** What the reader and Compose have made of some files. A meaning is missing if they were refused. */

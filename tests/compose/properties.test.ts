@@ -45,7 +45,7 @@ const TRUE_REASONS: readonly [RegExp, RegExp][] = [
 );
 
 if (!COMPOSE)
-  process.stderr.write("Docker Compose is not installed, so the reader is not held against it.\n");
+  process.stderr.write("Docker Compose 5 is not installed, so the reader is not held against it.\n");
 
 test("no input crashes the reader, and each refusal names a file", () => {
   const SIGNS = [

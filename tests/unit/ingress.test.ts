@@ -90,6 +90,7 @@ test("a variable of the configuration is secret unless the stack's file has it i
   });
   expect(stdinOf(world, "shop")).toHaveProperty("compose.services.web.user", " hunter2 ");
   expect(JSON.stringify(world.get("shop-stack-deploy").inputs.triggers)).not.toContain("hunter2");
+  expect(world.get("shop-stack-remove-shop").dependencies).toContain("Command ingress-stack-remove-ingress");
   expect(outputs.ingressAddress?.value).toBe("198.51.100.9");
 });
 
