@@ -6,13 +6,7 @@ services:
     depends_on: { migrate: { condition: service_completed_successfully } }
     # A new task gets requests when this has succeeded, and the old one stops only then.
     healthcheck:
-      test:
-        [
-          CMD,
-          bash,
-          -c,
-          'exec 3<>/dev/tcp/127.0.0.1/8000 && printf "GET /health HTTP/1.0\r\n\r\n" >&3 && grep -q ok <&3',
-        ]
+      test: curl --fail --silent 127.0.0.1:8000/health
       interval: 3s
       start_period: 1m
     deploy: { replicas: 2 }

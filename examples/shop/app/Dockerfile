@@ -1,6 +1,6 @@
 FROM debian:trixie-slim
 RUN apt-get update \
-  && apt-get install --yes --no-install-recommends gunicorn python3-flask python3-psycopg2 \
+  && apt-get install --yes --no-install-recommends curl gunicorn python3-flask python3-psycopg2 \
   && rm -rf /var/lib/apt/lists
 WORKDIR /app
 COPY . .

@@ -127,7 +127,7 @@ export const COMMANDS: readonly Scenario[] = [
         metrics: "--mode global",
       }))
         await world.onControl(
-          `docker service create --quiet --detach --no-resolve-image --name ${name} ${options} --stop-grace-period 1s lab/workload:1 sleep 100000`,
+          `docker service create --quiet --detach --no-resolve-image --name ${name} ${options} --stop-grace-period 1s lab/workload:1 httpd -f -p 8080`,
         );
       await world.eventually(60, "the services to run", async () =>
         assert.equal((await status(world)).exitCode, 0),
