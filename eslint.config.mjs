@@ -6,7 +6,7 @@ import tseslint from "typescript-eslint";
 /** The folders of `components/`. Each may import those before it, and nothing else of the repository. */
 const LAYERS = ["common", "last-state", "account", "network", "ssh", "nodes", "swarm", "stack", "ingress", "guards"];
 const layered = (folder, i) =>
-  ["*.ts", "*/*.ts"].map((files, depth) => {
+  ["*.ts", "*/*.ts", "*/*/*.ts"].map((files, depth) => {
     const allowed = LAYERS.slice(0, i);
     const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.join("|")})/)`;
     const message = `Outside its own folder, ${folder}/ may import: ${allowed.join(", ") || "nothing"}.`;

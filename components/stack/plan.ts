@@ -8,8 +8,8 @@ import { quote } from "../swarm/commands/script";
 import type { SwarmStackArgs } from "./args";
 import { provideImages } from "./build/images";
 import { type Compose, readCompose } from "./compose/compose";
+import { HIDDEN } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
-import { HIDDEN } from "./compose/variables";
 import type { StackContext } from "./context";
 import { closedPorts, reservedPorts } from "./ports";
 

@@ -1,7 +1,7 @@
 import { chmodSync, utimesSync } from "node:fs";
 
 import { Hasher } from "../../components/stack/build/hash";
-import type { Build } from "../../components/stack/compose/builds";
+import type { Build } from "../../components/stack/compose/translate/builds";
 import { type Contents, inFolder, read, web } from "./folder";
 
 const FILES = {

@@ -191,6 +191,8 @@ test.each<[string, Record<string, NodeState>, object, number]>([
   ["is the volume that a node has", { "web-1": HAS_ROWS }, {}, 0],
 ])("a folder with files %s", async (_, nodes, more, code) => {
   const filled = [{ key: "rows", at: "services.db.volumes", path: "./rows", command: "import" }];
-  const result = await deploy(swarmWith(nodes), file({ db: service(["rows:/data"], more) }), { filled });
+  const result = await deploy(swarmWith(nodes), file({ db: service(["rows:/data"], more) }), "shop", {
+    filled,
+  });
   expect([result.code, result.stderr.includes("./rows has files")]).toEqual([code, code === 1]);
 });

@@ -6,7 +6,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { SwarmCluster, type SwarmClusterArgs } from "../../components";
+import { SwarmCluster, type SwarmClusterArgs, SwarmIngress } from "../../components";
 import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
 import { ED25519 } from "./key-pairs";
 import { DROPLET, quiet, type Recorded, type Recording, startRecording } from "./mocks";
@@ -36,7 +36,9 @@ async function makeEveryKind(options: () => pulumi.ComponentResourceOptions): Pr
   for (const args of EVERY_KIND) {
     const getSshKeys = () => ({ sshKeys: [{ id: 512190, name: "laptop", publicKey, fingerprint: "12:34" }] });
     const world = await startRecording({ answers: { getSshKeys } });
-    new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...args }, options());
+    const given = options();
+    const { access } = new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...args }, given);
+    if (args.project) new SwarmIngress("ingress", { cluster: access, domain: "example.org" }, given);
     await quiet();
     worlds.push(world);
   }
@@ -144,7 +146,19 @@ test("`protect` applies to nodes, their keys, volumes and network, and to nothin
       type.startsWith("digitalocean:") ? type.split(":")[2] : name.split("-").at(-1),
     );
   expect([...new Set(kinds)].sort()).toEqual([
-    ...["Droplet", "Firewall", "ReservedIp", "ReservedIpAssignment", "SshKey", "Tag", "Volume", "Vpc"],
-    ...["key", "leave", "ssh"],
+    ...[
+      "Certificate",
+      "DnsRecord",
+      "Droplet",
+      "Firewall",
+      "LoadBalancer",
+      "ReservedIp",
+      "ReservedIpAssignment",
+      "SshKey",
+      "Tag",
+      "Volume",
+      "Vpc",
+    ],
+    ...["ingress", "key", "leave", "ssh"],
   ]);
 });

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import * as path from "node:path";
 
-import type { Build } from "../compose/builds";
+import type { Build } from "../compose/translate/builds";
 
 const BUILD_SECONDS = 3600;
 const QUESTION_SECONDS = 60;

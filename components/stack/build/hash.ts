@@ -14,7 +14,7 @@ import * as path from "node:path";
 
 import dockerignore from "@balena/dockerignore";
 
-import type { Build } from "../compose/builds";
+import type { Build } from "../compose/translate/builds";
 
 /** The files of Git and Pulumi change all the time, and no image is made of them. */
 const LEFT_OUT = /^(\.git|\.pulumi|Pulumi(\..+)?\.ya?ml)$/;

@@ -2,10 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/faults";
-import type { Build } from "../compose/builds";
 import type { Compose } from "../compose/compose";
+import { HIDDEN } from "../compose/load/variables";
+import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
-import { HIDDEN } from "../compose/variables";
 import { buildAndPush, isPushed, whyNoBuildx } from "./buildx";
 import { Hasher } from "./hash";
 

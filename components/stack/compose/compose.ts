@@ -1,21 +1,21 @@
 /** Turns compose files as teams have them into the one file that `docker stack deploy` takes. */
 import type { Fault } from "../../common/faults";
-import { type Build, buildsOf } from "./builds";
-import { checkService } from "./checks";
-import { type Kind, readContents, withName } from "./contents";
-import { Disk } from "./disk";
 import { Faults } from "./faults";
-import { Files, folderOf, overridesBeside } from "./files";
 import { gapsIn } from "./gaps";
 import { TooLarge } from "./limits";
-import { type Folder, LocalMounts } from "./local-mounts";
-import type { Reading } from "./reading";
-import { awaitedIn, type Release, releaseOf } from "./release";
-import { Routes } from "./routes";
-import { translate } from "./service";
+import { Disk } from "./load/disk";
+import { Files, folderOf, overridesBeside } from "./load/files";
+import { passwordsIn, plainValues, type Variables } from "./load/variables";
 import { type ComposeFile, FILE } from "./table";
+import { type Build, buildsOf } from "./translate/builds";
+import { checkService } from "./translate/checks";
+import { type Kind, readContents, withName } from "./translate/contents";
+import { type Folder, LocalMounts } from "./translate/local-mounts";
+import type { Reading } from "./translate/reading";
+import { awaitedIn, type Release, releaseOf } from "./translate/release";
+import { Routes } from "./translate/routes";
+import { translate } from "./translate/service";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
-import { passwordsIn, plainValues, type Variables } from "./variables";
 
 /** The sources of a stack. */
 export interface Sources {

@@ -36,13 +36,19 @@ export class Faults {
 
   /** Returns the last file that has the most of a path. */
   private fileOf(at: string): string {
-    const keys = at.replace(/\[.*/, "").split(".");
     let best = { file: "", depth: 1 };
     for (const { file, tree } of this.layers) {
-      let [value, depth]: [unknown, number] = [tree, 0];
-      for (const key of keys) if ((value = own(treeOf(value), key) ?? undefined) !== undefined) depth++;
+      const depth = depthOf(at, tree);
       if (depth >= best.depth) best = { file, depth };
     }
     return best.file;
   }
+}
+
+/** Returns how many keys of a path a value has. A key may itself have a dot. */
+function depthOf(at: string, value: unknown): number {
+  const found = Object.entries(treeOf(value)).find(
+    ([key, one]) => one !== null && at.startsWith(key) && /^[.[]?$/.test(at.charAt(key.length)),
+  );
+  return found ? 1 + depthOf(at.slice(found[0].length + 1), found[1]) : 0;
 }

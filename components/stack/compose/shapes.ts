@@ -115,7 +115,7 @@ export const named =
     }
     const read = mapValues(treeOf(value), (one, name) => {
       const reasons = name === "" || name === "__proto__" ? [`cannot have the key "${name}"`] : gapsIn(name);
-      for (const reason of reasons) complain(at, reason);
+      for (const reason of reasons) complain(name === "__proto__" ? below(at, name) : at, reason);
       return reasons.length > 0 ? undefined : each(one, below(at, name), complain, name);
     });
     return Object.fromEntries(Object.entries(read).filter(([, one]) => one !== undefined)) as Record<

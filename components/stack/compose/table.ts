@@ -3,7 +3,7 @@
  * https://github.com/docker/cli/blob/v28.5.2/cli/compose/convert/service.go passes on.
  */
 import { command } from "./command";
-import { pairs } from "./long-forms";
+import { pairs } from "./load/long-forms";
 import {
   all,
   bytes,

@@ -1,11 +1,12 @@
 /** Reads the key `build` of services, if the stack says where images go. */
 import * as path from "node:path";
 
-import { gapsIn } from "./gaps";
+import { gapsIn } from "../gaps";
+import { isRemote } from "../load/disk";
+import { all, dropped, items, keys, list, refused, text, truth } from "../shapes";
+import { type ComposeFile, environment, values } from "../table";
+import { mapValues, own } from "../tree";
 import type { Reading } from "./reading";
-import { all, dropped, items, keys, list, refused, text, truth } from "./shapes";
-import { type ComposeFile, environment, values } from "./table";
-import { mapValues, own } from "./tree";
 
 /** How an image is built. */
 export interface Build {
@@ -101,6 +102,3 @@ export function buildsOf(file: ComposeFile, { lookUp, complain }: Reading): Reco
   });
   return Object.fromEntries(builds);
 }
-
-/** Returns whether a context is the address of a repository or an archive. */
-export const isRemote = (context: string): boolean => /^(\w+:\/\/|git@|github\.com\/)/.test(context);

@@ -1,7 +1,7 @@
 /** Finds what Docker would refuse in a service whose keys all have their shapes. */
+import type { ComposeFile, Service } from "../table";
+import { type Complain, own } from "../tree";
 import type { Reading } from "./reading";
-import type { ComposeFile, Service } from "./table";
-import { type Complain, own } from "./tree";
 
 /** Reports the faults of a service. */
 export function checkService(name: string, service: Service, file: ComposeFile, reading: Reading): void {

@@ -1,6 +1,6 @@
 /** The keys of a compose file that say how its services are released, and that no service in a swarm has. */
-import type { ComposeFile } from "./table";
-import { mapValues, own } from "./tree";
+import type { ComposeFile } from "../table";
+import { mapValues, own } from "../tree";
 
 /** How a service is released, as deploy-stack.py takes it. */
 export interface Release {

@@ -1,14 +1,13 @@
 /** Turns one document of a compose file into what can be merged: variables filled in, long forms, and paths from one folder. */
 import * as path from "node:path";
 
-import { isRemote } from "./builds";
-import { within } from "./disk";
-import type { Faults } from "./faults";
-import { gap, hasGap } from "./gaps";
-import { type Budget, MOST_DEPTH } from "./limits";
+import type { Faults } from "../faults";
+import { gap, hasGap } from "../gaps";
+import { type Budget, MOST_DEPTH } from "../limits";
+import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS } from "./long-forms";
 import { type Resets, withoutRepeats } from "./merge";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
 import { interpolate, type LookUp } from "./variables";
 import { Replacing } from "./yaml";
 

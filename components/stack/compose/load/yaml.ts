@@ -4,7 +4,7 @@
  */
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from "js-yaml";
 
-import type { Complain } from "./tree";
+import type { Complain } from "../tree";
 
 /** A value with the tag `!override`, or none with the tag `!reset`. Both remove what earlier files have there. */
 export class Replacing {

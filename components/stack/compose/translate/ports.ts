@@ -1,6 +1,6 @@
 /** Decides which ports of a service a swarm publishes. */
+import type { Service } from "../table";
 import type { Reading } from "./reading";
-import type { Service } from "./table";
 
 type Ports = NonNullable<Service["ports"]>;
 

@@ -1,6 +1,6 @@
 /** Writes the keys of a service that have several forms in their long one, so that files can be merged. */
-import { gap, hasGap, UNREADABLE } from "./gaps";
-import { isTree, listOf, mapValues, own, type Tree } from "./tree";
+import { gap, hasGap, UNREADABLE } from "../gaps";
+import { isTree, listOf, mapValues, own, type Tree } from "../tree";
 
 /** Turns a list of `KEY=value` into keys with values. A key without a value gets `null`. */
 export function pairs(value: unknown): unknown {

@@ -1,7 +1,7 @@
 /** Merges compose files as Compose does: https://github.com/compose-spec/compose-go/tree/v2.15.0/override */
 import * as path from "node:path";
 
-import { isTree, mapValues, own, type Tree, treeOf } from "./tree";
+import { isTree, mapValues, own, type Tree, treeOf } from "../tree";
 
 /** Merges a later value over an earlier one. */
 type Rule = (earlier: unknown, later: unknown) => unknown;

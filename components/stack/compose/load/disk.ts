@@ -4,10 +4,10 @@ import { readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
+import type { Faults } from "../faults";
+import { hasGap } from "../gaps";
+import { Budget, KIB, MOST_FILE_BYTES } from "../limits";
 import { parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
-import type { Faults } from "./faults";
-import { hasGap } from "./gaps";
-import { Budget, KIB, MOST_FILE_BYTES } from "./limits";
 import { HIDDEN, type LookUp } from "./variables";
 
 /** Returns the path of a file that another one in `folder` names. */
@@ -15,6 +15,9 @@ export function within(folder: string, file: string): string {
   if (/^~(\/|$)/.test(file)) return path.join(homedir(), file.slice(1));
   return path.isAbsolute(file) ? file : path.join(folder, file);
 }
+
+/** Returns whether a path is the address of a repository or an archive. */
+export const isRemote = (place: string): boolean => /^(\w+:\/\/|git@|github\.com\/)/.test(place);
 
 /** Reports why a file cannot be read, at the key that names it. */
 export type Report = (reason: string) => void;

@@ -1,14 +1,14 @@
 /** Translates a service of `docker compose` into one of a swarm. */
 import { existsSync } from "node:fs";
 
-import { gapsIn } from "./gaps";
-import { mergeService } from "./merge";
+import { gapsIn } from "../gaps";
+import { mergeService } from "../load/merge";
+import type { LookUp, Variables } from "../load/variables";
+import { bytes } from "../shapes";
+import type { Service } from "../table";
+import { type Complain, mapValues, own, type Tree } from "../tree";
 import { publishedPorts } from "./ports";
 import type { Reading } from "./reading";
-import { bytes } from "./shapes";
-import type { Service } from "./table";
-import { type Complain, mapValues, own, type Tree } from "./tree";
-import type { LookUp, Variables } from "./variables";
 
 /** The names that nodes have for the architectures of `platform`. */
 const ARCHITECTURES: Variables = { amd64: "x86_64", x86_64: "x86_64", arm64: "aarch64" };

@@ -2,13 +2,13 @@
 import { createHash } from "node:crypto";
 import * as path from "node:path";
 
+import { MIB } from "../limits";
+import { within } from "../load/disk";
+import type { ComposeFile, Service } from "../table";
+import { own, type Tree } from "../tree";
 import { type Contents, type Kind, TOO_LARGE } from "./contents";
-import { within } from "./disk";
 import { filesIn, hasFiles, statsOf } from "./folders";
-import { MIB } from "./limits";
 import type { Reading } from "./reading";
-import type { ComposeFile, Service } from "./table";
-import { own, type Tree } from "./tree";
 
 type Mount = NonNullable<Service["volumes"]>[number];
 type Sent = NonNullable<Service["configs"]>[number] & { readonly kind: Kind };
@@ -168,7 +168,11 @@ export class LocalMounts {
   /** Makes a config of a file, or a secret if it looks like a key or has a password. */
   private send(file: string, at: string): Omit<Sent, "target"> | undefined {
     if (this.sent.has(file)) return this.sent.get(file);
-    const bytes = this.reading.disk.read(file, reason => this.reading.complain(at, reason), TOO_LARGE.configs);
+    const bytes = this.reading.disk.read(
+      file,
+      reason => this.reading.complain(at, reason),
+      TOO_LARGE.configs,
+    );
     if (!bytes) return undefined;
     const name = path.relative(this.reading.project, file);
     const text = bytes.toString();

@@ -2,7 +2,7 @@
 import { readdirSync, type Stats, statSync } from "node:fs";
 import * as path from "node:path";
 
-import { MOST_DEPTH } from "./limits";
+import { MOST_DEPTH } from "../limits";
 
 /** Files that are only there to keep a folder in Git, or that a file manager has left. */
 const NO_CONTENT = /^(\.gitkeep|\.keep|\.gitignore|\.placeholder|\.empty|\.DS_Store|Thumbs\.db)$/;

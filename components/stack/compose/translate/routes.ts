@@ -1,7 +1,7 @@
 /** Turns `x-ports` into what the ingress reads: labels for Traefik, and its network. */
-import { INGRESS_NETWORK, isHostName, ROUTES_LABEL } from "../../network/ingress";
+import { INGRESS_NETWORK, isHostName, ROUTES_LABEL } from "../../../network/ingress";
+import type { Service } from "../table";
 import type { Reading } from "./reading";
-import type { Service } from "./table";
 
 /** The routes of one stack. */
 export class Routes {

@@ -1,9 +1,9 @@
 /** Reads the configs and secrets of a stack. */
-import { gapsIn } from "./gaps";
-import { KIB } from "./limits";
+import { gapsIn } from "../gaps";
+import { KIB } from "../limits";
+import type { ComposeFile } from "../table";
+import type { Tree } from "../tree";
 import type { Reading } from "./reading";
-import type { ComposeFile } from "./table";
-import type { Tree } from "./tree";
 
 /** The sizes that a swarm refuses: https://github.com/moby/swarmkit/tree/v2.0.0/manager/controlapi */
 export const TOO_LARGE = {
@@ -49,7 +49,9 @@ export function readContents(
       );
     const text = content ?? lookUp(environment ?? "") ?? "";
     for (const reason of gapsIn(text)) complain(at, reason);
-    const bytes = file ? disk.read(file, reason => complain(`${at}.file`, reason), TOO_LARGE[kind]) : Buffer.from(text);
+    const bytes = file
+      ? disk.read(file, reason => complain(`${at}.file`, reason), TOO_LARGE[kind])
+      : Buffer.from(text);
     if (bytes?.length === 0)
       complain(
         at,

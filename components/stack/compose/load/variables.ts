@@ -1,6 +1,6 @@
 /** Variables in compose files: https://github.com/compose-spec/compose-spec/blob/main/12-interpolation.md */
-import { gap } from "./gaps";
-import { MIB, MOST_DEPTH, MOST_VALUE_BYTES } from "./limits";
+import { gap } from "../gaps";
+import { MIB, MOST_DEPTH, MOST_VALUE_BYTES } from "../limits";
 
 export type Variables = Readonly<Record<string, string>>;
 /** Returns the value of a variable, if it has one. */

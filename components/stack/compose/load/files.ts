@@ -2,13 +2,13 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
 
-import { type Disk, type EnvFile, type Report, within } from "./disk";
-import type { Faults } from "./faults";
+import type { Faults } from "../faults";
+import { MOST_DEPTH, TooLarge } from "../limits";
+import { either, keys, list, text } from "../shapes";
+import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import { type Disk, type EnvFile, isRemote, type Report, within } from "./disk";
 import { type Layer, layerOf } from "./layer";
-import { MOST_DEPTH, TooLarge } from "./limits";
 import { merge, mergeService, without } from "./merge";
-import { either, keys, list, text } from "./shapes";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
 import type { LookUp } from "./variables";
 import { parseYaml } from "./yaml";
 
@@ -43,7 +43,9 @@ export const folderOf = ([first = ""]: readonly string[]): string =>
 /** Returns the `compose.override.yaml` beside the first file, if there is one and the stack has no overrides. */
 export function overridesBeside([first = "", ...others]: readonly string[]): string[] {
   const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(isText(first) ? "" : first) ?? [];
-  return stem && others.length === 0 ? ["yaml", "yml"].map(end => `${stem}.override.${end}`).filter(isFile) : [];
+  return stem && others.length === 0
+    ? ["yaml", "yml"].map(end => `${stem}.override.${end}`).filter(isFile)
+    : [];
 }
 
 /** Reads the files of one stack. */
@@ -76,9 +78,7 @@ export class Files {
     const chain = [...above.chain, ...sources.map(source => path.resolve(source))];
     const scope = { folder, lookUp, chain, bases: new Map<string, Extending>() };
     let all: Tree = {};
-    for (const layer of sources.flatMap(source =>
-      this.layers(source, scope, above.report),
-    )) {
+    for (const layer of sources.flatMap(source => this.layers(source, scope, above.report))) {
       const { include, ...written } = layer.tree;
       // The file itself wins over what it includes, and so does an earlier include over a later one.
       const included = listOf(include).map((entry, i) =>
@@ -120,7 +120,7 @@ export class Files {
       env_file,
       project_directory,
     } = typeof read === "string" ? { path: read } : { ...read };
-    if ([named].flat().some(one => /^(\w+:\/\/|git@)/.test(one)))
+    if ([named].flat().some(isRemote))
       return refuse("names a file that is not on this machine; fetch it, and name its path");
     const sources = [named].flat().map(one => within(folder, one));
     if (sources.length === 0) return read === undefined ? {} : refuse("takes a `path`");
@@ -154,7 +154,9 @@ export class Files {
     const at = `services.${name}.extends`;
     const read = EXTENDS(written, at, (here, reason) => this.faults.add(among.file, here, reason));
     const { file, service: baseName = "" } = typeof read === "string" ? { service: read } : { ...read };
-    const others = file ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at)) : among;
+    const others = file
+      ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at))
+      : among;
     const base = this.extended(others, baseName, scope, depth + 1);
     if (!isTree(base) && base !== null)
       this.faults.add(among.file, at, "names a service that does not exist, or that extends this one");

@@ -1,6 +1,6 @@
-import type { Disk } from "./disk";
-import type { Complain } from "./tree";
-import type { LookUp } from "./variables";
+import type { Disk } from "../load/disk";
+import type { LookUp } from "../load/variables";
+import type { Complain } from "../tree";
 
 /** What the steps share that turn the merged files into a stack. */
 export interface Reading {
