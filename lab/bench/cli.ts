@@ -12,6 +12,7 @@ import { measureMove } from "./application/move";
 import { measureRelease } from "./application/release";
 import { withSite } from "./application/site";
 import { measureCompose } from "./compose";
+import { measureHash } from "./hash";
 import { measureReadiness } from "./readiness/measure";
 import { measureStock } from "./stock/measure";
 import { measureWhole } from "./whole/measure";
@@ -33,6 +34,7 @@ const QUESTIONS = {
   release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
   compose: () => measureCompose(SCRATCH),
+  hash: () => measureHash(SCRATCH),
 };
 const NAMES = Object.keys(QUESTIONS) as (keyof typeof QUESTIONS)[];
 
@@ -45,7 +47,7 @@ async function machine(): Promise<string> {
 program
   .name("bench")
   .description(
-    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nmove: a volume from one node to another\ncompose: reading large compose files",
+    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nmove: a volume from one node to another\ncompose: reading large compose files\nhash: the hash of a large build context",
   )
   .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
   .option("--nodes <count>", "only clusters of this size", Number)

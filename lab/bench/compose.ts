@@ -8,7 +8,8 @@ import { readCompose } from "../../components/stack/compose/compose";
 import { markdownTable, spread } from "./table";
 
 const RUNS = 5;
-const lines = (count: number, line: (i: number) => string) => Array.from({ length: count }, (_, i) => line(i)).join("");
+const lines = (count: number, line: (i: number) => string) =>
+  Array.from({ length: count }, (_, i) => line(i)).join("");
 
 const extending = (count: number) => ({
   "base.yaml": `services:\n${lines(count, i => `  b${i}: { image: i, environment: [A=${i}, B=b], ports: ["${10_000 + i}:80"] }\n`)}`,
@@ -34,7 +35,12 @@ export async function measureCompose(scratch: string): Promise<string> {
     for (const [file, text] of Object.entries(files)) writeFileSync(path.join(folder, file), text);
     const runs: number[][] = [];
     for (let i = 0; i < RUNS; i++) {
-      const { stdout } = await execa(process.execPath, ["-r", "ts-node/register/transpile-only", __filename, folder]);
+      const { stdout } = await execa(process.execPath, [
+        "-r",
+        "ts-node/register/transpile-only",
+        __filename,
+        folder,
+      ]);
       runs.push(JSON.parse(stdout) as number[]);
     }
     rows.push([name, ...[0, 1].map(column => spread(runs.map(run => run[column] ?? NaN)))]);
@@ -48,5 +54,7 @@ if (require.main === module) {
   const files = [path.join(String(process.argv[2]), "compose.yaml")];
   const { faults } = readCompose({ name: "shop", files, variables: {}, profiles: [] });
   if (faults.length > 0) throw new Error(JSON.stringify(faults));
-  process.stdout.write(JSON.stringify([performance.now() - start, (process.memoryUsage.rss() - memory) / 1e6]));
+  process.stdout.write(
+    JSON.stringify([performance.now() - start, (process.memoryUsage.rss() - memory) / 1e6]),
+  );
 }

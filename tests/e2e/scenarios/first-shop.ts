@@ -75,7 +75,6 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   failures.push(...(await failuresDuring(site, "a rolling update", () => edit(ofManagers))));
   const replaced = 's/count: 3,/& nodes: { 0: { revision: "r2" } },/';
   failures.push(...(await failuresDuring(site, "the replacement of a manager", () => edit(replaced))));
-  assert.deepEqual(failures, []);
 
   const managers = (await project.outputs()).managers as OutputNode[];
   await edit("s/replicas: 2/replicas: 4/", "compose.yaml");
@@ -98,4 +97,5 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
     assert.match(await pageOf(site), /Swarm/),
   );
   await project.follow("Remove it");
+  assert.deepEqual(failures, []);
 }
