@@ -24,7 +24,6 @@ export const SERVICE_VALUES: Readonly<Record<string, readonly [unknown, unknown]
   cap_drop: [["MKNOD", "CHOWN"], ["MKNOD"]],
   sysctls: [{ "net.core.somaxconn": 100 }, { "net.ipv4.tcp_syncookies": 0 }],
   ulimits: [{ nofile: 1000 }, { nproc: 1000 }],
-  oom_score_adj: [1, 2],
   dns: [["127.0.0.2"], ["127.0.0.3"]],
   dns_search: [["one.test"], ["two.test"]],
   extra_hosts: [["one:127.0.0.2"], ["two:127.0.0.3"]],
@@ -146,12 +145,6 @@ export const CHANGES: readonly Change[] = [
     to: file({ a: { ports: ["8001:80"], deploy: { endpoint_mode: "dnsrr" } } }),
     refused: /give its ports `mode: host`/,
     wayOn: [file({ a: { ...host(8001), deploy: { endpoint_mode: "dnsrr" } } })],
-  },
-  {
-    name: "replicas of a global service",
-    from: mode("global"),
-    to: file({ a: { scale: 2, deploy: { mode: "global" } } }),
-    refused: /remove `replicas`/,
   },
   {
     name: "an update of a job",

@@ -3,7 +3,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
-import { lastState } from "../last-state/read";
+import { zonesOfRecords } from "../last-state/records";
 
 /** Returns the whole name of a record. */
 export const wholeName = (record: string, domain: string): string =>
@@ -29,10 +29,9 @@ export interface Records {
  */
 export async function zoneOf(records: Records): Promise<string> {
   const { subject, ingress, domain, names, parent } = records;
-  const state = await lastState();
-  const own = state.byName<{ domain: string }>("DnsRecord");
-  const added = names.filter(name => !own.has(resourceOf(ingress, name)));
-  const known = names.map(name => own.get(resourceOf(ingress, name))?.domain).find(Boolean);
+  const own = await zonesOfRecords();
+  const added = names.filter(name => !own?.has(resourceOf(ingress, name)));
+  const known = names.map(name => own?.get(resourceOf(ingress, name))).find(Boolean);
   const zone = known ?? (await findZone(domain, parent));
   if (zone === undefined) {
     const reason = `${domain} is not in DigitalOcean's DNS. Run \`doctl compute domain create ${domain}\`, and enter DigitalOcean's name servers at your registrar; or set \`dns: elsewhere\``;
@@ -40,7 +39,7 @@ export async function zoneOf(records: Records): Promise<string> {
     return domain;
   }
   // Without the state, the ingress's own records look like those of others.
-  if (added.length === 0 || state.refusal !== undefined) return zone;
+  if (added.length === 0 || !own) return zone;
   const { records: there } = await digitalocean.getRecords({ domain: zone }, { parent });
   const taken = added.filter(name =>
     there.some(one => one.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(one.type)),

@@ -38,10 +38,11 @@ beforeAll(async () => {
   schema = JSON.parse(await provider.getSchema()) as Schema;
 });
 
-test("other languages have SwarmCluster and SwarmStack, by the name and version of the package", () => {
+test("other languages have the three components, by the name and version of the package", () => {
   expect([schema.name, schema.version]).toEqual(["digitalocean-swarm", version]);
   expect(Object.keys(schema.resources).sort()).toEqual([
     "digitalocean-swarm:index:SwarmCluster",
+    "digitalocean-swarm:index:SwarmIngress",
     "digitalocean-swarm:index:SwarmStack",
   ]);
 });
@@ -70,6 +71,7 @@ test("arguments with a fixed set of values are enumerations", () => {
   ).toEqual({
     Availability: ["active", "pause", "drain"],
     ControlEndpoint: ["reservedIp", "firstManager"],
+    Dns: ["digitalocean", "elsewhere"],
     ListenAddress: ["private", "public", "any"],
     NodeAddress: ["private", "public"],
     SecurityUpdates: ["image", "on", "off"],

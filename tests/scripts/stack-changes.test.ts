@@ -5,6 +5,8 @@ import { deploy } from "./fake-stacks";
 
 test("the table of changes has each key of a service that reaches the swarm", () => {
   const reaching = Object.entries(SERVICE_KEYS).filter(([key, shape]) => {
+    // A build reaches the swarm as an image.
+    if (key === "build") return false;
     const reasons: string[] = [];
     const value = shape(SERVICE_VALUES[key]?.[0] ?? "other", key, (_, reason) => reasons.push(reason));
     return reasons.every(one => one.includes("takes")) && (value !== undefined || key in SERVICE_VALUES);

@@ -59,8 +59,6 @@ def contradictions(service: Json, spec: Json) -> Iterator[str]:
     ingress = [one for one in service.get("ports", []) if one.get("mode") != "host"]
     if ingress and deploy.get("endpoint_mode") == "dnsrr":
         yield ".deploy.endpoint_mode: `dnsrr` has no ports in the routing mesh; give its ports `mode: host`"
-    if "replicas" in deploy and mode_of(spec).startswith("global"):
-        yield ".deploy.replicas: a global service has one task on each node; remove `replicas` or `scale`"
     for key in ("update_config", "rollback_config"):
         if key in deploy and mode_of(spec).endswith("-job"):
             yield f".deploy.{key}: a job has no updates; remove it"

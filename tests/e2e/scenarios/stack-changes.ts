@@ -21,8 +21,7 @@ export const STACK_CHANGES: readonly Scenario[] = [
     async run(world) {
       await world.up(CLUSTER);
       provideBusybox(world);
-      // The lab's Docker may be too old for this key.
-      const keys = Object.entries(SERVICE_VALUES).filter(([key]) => key !== "oom_score_adj");
+      const keys = Object.entries(SERVICE_VALUES);
       const service = (i: number) => Object.fromEntries(keys.map(([key, values]) => [key, values[i]]));
       const none = { image: "lab/workload:1", command: "sleep 100000", init: true };
       for (const [i, a] of [none, service(0), service(1), none].entries()) {

@@ -31,7 +31,7 @@ export function checkService(name: string, service: Service, file: ComposeFile, 
   )
     complain("healthcheck.test", "a list begins with CMD, CMD-SHELL or NONE");
   if (deploy.mode?.startsWith("global") && (deploy.replicas ?? service.scale) !== undefined)
-    complain("deploy.replicas", "a global service has one task on each node; remove it");
+    complain("deploy.replicas", "a global service has one task on each node; remove `replicas` or `scale`");
   if (service.entrypoint?.length === 0 && !service.command?.length)
     complain(
       "entrypoint",
