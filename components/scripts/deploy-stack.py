@@ -111,7 +111,13 @@ def main(
 
 
 def check_and_place(
-    stack: Stack, compose: Json, turn: Turn, prune: bool, seconds: int, found: list[str], filled: Sequence[Json]
+    stack: Stack,
+    compose: Json,
+    turn: Turn,
+    prune: bool,
+    seconds: int,
+    found: list[str],
+    filled: Sequence[Json],
 ) -> tuple[Homes, dict[str, Json]]:
     """Fails if anything is in the way, beside what was found. Otherwise it pins the services to their data.
     Returns their homes, and the services as a rollback would restore them."""

@@ -96,8 +96,8 @@ def parts(version: str) -> list[int]:
 
 
 def drops_old_clients(node: Json, version: str) -> bool:
-    """Returns whether a node changes to Docker 29.0, 29.1 or 29.2. These refuse clients of an API before 1.44,
-    which Docker 25 brought: https://docs.docker.com/engine/release-notes/29/"""
+    """Returns whether a node changes to Docker 29.0, 29.1 or 29.2. These refuse clients of an API before
+    1.44, which Docker 25 brought: https://docs.docker.com/engine/release-notes/29/"""
     return version != "any" and parts(engine_of(node)) < [29] <= parts(version) < [29, 3]
 
 
@@ -206,8 +206,8 @@ def give_back(node: Json, seconds: int) -> None:
         fail(
             name,
             f"did not come back within {seconds} s after its host was updated. The nodes after it were"
-            " left alone. Look at the host ('journalctl -u docker'), or replace the node; then run 'pulumi up'"
-            " again",
+            " left alone. Look at the host ('journalctl -u docker'), or replace the node; then run"
+            " 'pulumi up' again",
         )
 
     change_node(name, node["ID"], given_back)

@@ -14,7 +14,8 @@ SUBPATH_FROM = 28
 
 
 def obstacles(stack: Stack, compose: Json) -> list[str]:
-    return retry(stack.who, lambda: [*reserved_ports(compose), *unplaced(compose), *missing(compose), *too_new(compose)])
+    checks = (reserved_ports, unplaced, missing, too_new)
+    return retry(stack.who, lambda: [one for check in checks for one in check(compose)])
 
 
 def of_others(services: dict[str, Json], owner: str) -> Iterator[str]:
@@ -54,7 +55,7 @@ def too_new(compose: Json) -> Iterator[str]:
     for name, service in compose["services"].items():
         mounts = service.get("volumes", [])
         if any(one.get("type") == "image" or one.get("volume", {}).get("subpath") for one in mounts):
-            engines = [node["Description"].get("Engine", {}).get("EngineVersion", "") for node in list_nodes()]
+            engines = [one["Description"].get("Engine", {}).get("EngineVersion", "") for one in list_nodes()]
             old = [one for one in engines if one[:2].isdigit() and int(one[:2]) < SUBPATH_FROM]
             if old:
                 yield (

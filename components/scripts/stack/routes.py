@@ -150,8 +150,8 @@ class Routes:
 
 
 def mark(host: str, labels: dict[str, str]) -> str:
-    """Adds a route that only a request with a hash of the service's labels takes, and returns that hash. Until
-    Traefik answers it, the other routes may be those of the last deployment."""
+    """Adds a route that only a request with a hash of the service's labels takes, and returns that hash.
+    Until Traefik answers it, the other routes may be those of the last deployment."""
     own = {key: value for key, value in labels.items() if key.startswith("traefik.")}
     version = hashlib.sha256(json.dumps(own, sort_keys=True).encode()).hexdigest()[:12]
     router = f"traefik.http.routers.{host.replace('.', '_')}__version"
