@@ -4,7 +4,18 @@ import importSort from "eslint-plugin-simple-import-sort";
 import tseslint from "typescript-eslint";
 
 /** The folders of `components/`. Each may import those before it, and nothing else of the repository. */
-const LAYERS = ["common", "last-state", "account", "network", "ssh", "nodes", "swarm", "stack", "ingress", "guards"];
+const LAYERS = [
+  "common",
+  "last-state",
+  "account",
+  "network",
+  "ssh",
+  "nodes",
+  "swarm",
+  "stack",
+  "ingress",
+  "guards",
+];
 const layered = (folder, i) =>
   ["*.ts", "*/*.ts", "*/*/*.ts"].map((files, depth) => {
     const allowed = LAYERS.slice(0, i);

@@ -7,7 +7,11 @@ const inStack = (stack: string, name: string) => {
   return { ...plain, Spec: { ...plain.Spec, Labels: { "com.docker.stack.namespace": stack } } };
 };
 const on = (node: string, Slot: number) =>
-  task("shop_web", "running", { Slot, NodeID: `id-of-${node}`, Status: { State: "running", ContainerStatus: { ContainerID: `c${Slot}` } } });
+  task("shop_web", "running", {
+    Slot,
+    NodeID: `id-of-${node}`,
+    Status: { State: "running", ContainerStatus: { ContainerID: `c${Slot}` } },
+  });
 const { view } = found({
   nodes: [engineNode("manager-0", { Status: { State: "down" } }), engineNode("web-0"), engineNode("web-1")],
   services: [inStack("shop", "web"), inStack("blog", "web"), inStack("shop", "db")],

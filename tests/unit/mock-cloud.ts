@@ -69,7 +69,12 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   getImage: () => ({ regions: ["fra1", "nyc3"], minDiskSize: 7 }),
   getSshKeys: () => ({ sshKeys: [512190, 12345].map(id => ({ id, fingerprint: "12:34" })) }),
   getDomains: () => ({ domains: [{ name: "example.org" }, { name: "ample.com" }] }),
-  getRecords: () => ({ records: [{ name: "www", type: "A" }, { name: "@", type: "MX" }] }),
+  getRecords: () => ({
+    records: [
+      { name: "www", type: "A" },
+      { name: "@", type: "MX" },
+    ],
+  }),
   getAccount: () => ({ status: "active", dropletLimit: 10_000 }),
   readStackResourceOutputs: () => ({ outputs: {} }),
 };
@@ -123,7 +128,11 @@ export function outputs(
     case "digitalocean:index/containerRegistry:ContainerRegistry":
       return { endpoint: `registry.digitalocean.com/${String(given.name)}` };
     case "digitalocean:index/containerRegistryDockerCredentials:ContainerRegistryDockerCredentials":
-      return { dockerCredentials: JSON.stringify({ auths: { "registry.digitalocean.com": { auth: btoa("t:o:k") } } }) };
+      return {
+        dockerCredentials: JSON.stringify({
+          auths: { "registry.digitalocean.com": { auth: btoa("t:o:k") } },
+        }),
+      };
     case DROPLET: {
       const generation = options.generations?.[name] ?? 0;
       const last = serial(name, generation);
