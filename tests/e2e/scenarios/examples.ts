@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
+import { hasMesh } from "../../../lab/engine/mesh";
 import { ask } from "../account-api";
 import { startingApp, THIS_CLUSTER, withApp } from "../example-app";
 import { provideProxy, PROXY } from "../https";
@@ -72,7 +73,7 @@ export const EXAMPLES: readonly Scenario[] = [
         await app.shell(`pulumi config set --path variables.IMAGE ${registry}/web:2`);
         await app.shell("echo '<p>Edited.</p>' >stack/index.html && pulumi up");
         const pages = await Promise.all(world.nodes.map(({ publicAddress }) => pageOf(publicAddress)));
-        assert.equal(pages.filter(page => page.includes("Edited")).length, 2);
+        assert.equal(pages.filter(page => page.includes("Edited")).length, (await hasMesh()) ? 3 : 2);
         assert.equal((await world.onControl("docker config ls --quiet")).split("\n").length, 1);
         assert.deepEqual(await requests.stop(), [], "requests to the service failed");
         await app.follow("Remove it");

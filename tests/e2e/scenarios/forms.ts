@@ -52,7 +52,7 @@ export const FORMS: readonly Scenario[] = [
       await world.up();
       await startingApp(world, async app => {
         assert.deepEqual((await app.outputs()).services, [
-          { name: "app_web", image: "busybox:1.37", replicas: 2, ports: ["80/tcp"] },
+          { name: "app_web", image: "busybox:1.37", replicas: 2, ports: ["80/tcp"], urls: [] },
         ]);
         await app.shell("pulumi up --expect-no-changes");
         await app.follow("Remove it");

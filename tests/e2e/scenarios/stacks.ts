@@ -62,8 +62,8 @@ export const STACKS: readonly Scenario[] = [
       const { outputs, secretOutputs } = await app.up(shop("first"), args);
       assert.deepEqual([await page(world), await page(world, "secrets/password")], ["first", app.password]);
       assert.deepEqual(outputs.services, [
-        { name: "shop_db", image: "lab/workload:1", replicas: 1, ports: [] },
-        { name: "shop_web", image: "lab/workload:1", replicas: 1, ports: ["80/tcp"] },
+        { name: "shop_db", image: "lab/workload:1", replicas: 1, ports: [], urls: [] },
+        { name: "shop_web", image: "lab/workload:1", replicas: 1, ports: ["80/tcp"], urls: [] },
       ]);
       assert.deepEqual(secretOutputs, []);
       assert.match(
