@@ -6,7 +6,7 @@ import type { EngineService } from "./look/engine-objects";
 import { lookAtSwarm, type SwarmView } from "./look/look";
 import { CommandFailed } from "./process";
 import { Ssh } from "./ssh";
-import { stackOf } from "./status/facts";
+import { liveTasks, stackOf } from "./status/facts";
 
 const SERVICE = ["<service>", "shop_web, or web if only one stack has such a service"] as const;
 
@@ -35,12 +35,7 @@ export function containerOf(
   service: EngineService,
   on?: string,
 ): { node: string; id: string } {
-  const ready = new Set(swarm.nodes.filter(({ Status }) => Status.State === "ready").map(({ ID }) => ID));
-  const [found] = swarm.tasks
-    .filter(
-      ({ ServiceID, NodeID = "", Status }) =>
-        ServiceID === service.ID && Status.State === "running" && ready.has(NodeID),
-    )
+  const [found] = liveTasks(service, swarm)
     .sort((one, other) => (one.Slot ?? 0) - (other.Slot ?? 0))
     .flatMap(({ NodeID, Status }) => {
       const node = cluster.nodes.find(({ nodeId }) => nodeId === NodeID)?.name;

@@ -42,6 +42,15 @@ export function tasksRunning(
   return Math.max(0, (ServiceStatus?.RunningTasks ?? 0) - lost.length);
 }
 
+/** Returns the tasks of a service that run on a node that is ready. */
+export function liveTasks({ ID }: EngineService, { nodes, tasks }: SwarmView): EngineTask[] {
+  const ready = new Set(nodes.filter(({ Status }) => Status.State === "ready").map(node => node.ID));
+  return tasks.filter(
+    ({ ServiceID, NodeID = "", Status }) =>
+      ServiceID === ID && Status.State === "running" && ready.has(NodeID),
+  );
+}
+
 /** Returns the name of the stack that a service belongs to, if there is one. */
 export function stackOf({ Spec }: EngineService): string | undefined {
   return Spec.Labels?.["com.docker.stack.namespace"];

@@ -10,7 +10,7 @@ import type { EngineService } from "../look/engine-objects";
 import type { Listener } from "../look/listeners";
 import type { Look, SwarmView } from "../look/look";
 import { eachOf } from "../process";
-import { tasksRunning } from "./facts";
+import { liveTasks, tasksRunning } from "./facts";
 import type { Finding } from "./finding";
 
 /** A firewall drops a packet without an answer, so only time tells. */
@@ -78,27 +78,24 @@ function byTcp(host: string, port: number): Promise<boolean> {
   });
 }
 
-function publishedIn({ services, tasks, nodes: seen }: SwarmView, cluster: Cluster): Published[] {
+function publishedIn(swarm: SwarmView, cluster: Cluster): Published[] {
   const up = cluster.nodes.filter(({ nodeId }) =>
-    seen.some(({ ID, Status }) => ID === nodeId && Status.State === "ready"),
+    swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "ready"),
   );
-  const runs = (service: EngineService, { nodeId }: NodeOutput) =>
-    tasks.some(
-      one => one.ServiceID === service.ID && one.NodeID === nodeId && one.Status.State === "running",
-    );
   // Only the load balancer reaches the port of its proxy.
-  return services
+  return swarm.services
     .filter(({ Spec }) => Spec.Labels?.[INGRESS_LABEL] !== "loadBalancer")
-    .flatMap(service =>
-      (service.Endpoint?.Ports ?? []).slice(0, MOST_PORTS).map(port => ({
+    .flatMap(service => {
+      const busy = new Set(liveTasks(service, swarm).map(({ NodeID }) => NodeID));
+      return (service.Endpoint?.Ports ?? []).slice(0, MOST_PORTS).map(port => ({
         service,
         number: port.PublishedPort ?? 0,
         target: port.TargetPort,
         protocol: port.Protocol,
         isOfHost: port.PublishMode === "host",
-        nodes: up.filter(node => port.PublishMode !== "host" || runs(service, node)),
-      })),
-    )
+        nodes: up.filter(({ nodeId }) => port.PublishMode !== "host" || busy.has(nodeId)),
+      }));
+    })
     .filter(({ number }) => number > 0)
     .sort((one, other) => one.number - other.number);
 }
