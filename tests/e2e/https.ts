@@ -1,9 +1,8 @@
 /** Helps scenarios with the ingress. */
-import * as https from "node:https";
-
 import { provide } from "./images/images";
 import { say } from "./make-world";
 import { needs } from "./scenario";
+import { pageAt } from "./traffic";
 import type { World } from "./world";
 
 /** The images of the ingress. */
@@ -29,25 +28,7 @@ export function pageOf(
   { name, address, ca }: Site,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const options = {
-      host: address,
-      servername: name,
-      ca,
-      headers: { host: name, ...headers },
-      agent: false,
-      timeout: 10_000,
-    };
-    const request = https.get(options, answer => {
-      let text = "";
-      answer.on("data", (part: Buffer) => (text += part.toString())).on("error", reject);
-      answer.on("end", () =>
-        answer.statusCode === 200 ? resolve(text) : reject(new Error(`answered ${answer.statusCode}`)),
-      );
-    });
-    request.on("timeout", () => request.destroy(new Error("no answer within 10 s")));
-    request.on("error", reject);
-  });
+  return pageAt(`https://${address}/`, 10, { servername: name, ca, headers: { host: name, ...headers } });
 }
 
 /** Begins a request each 200 ms during a change, and tries none again. It prints the counts, and returns why requests have failed. */

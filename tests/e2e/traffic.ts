@@ -1,5 +1,6 @@
 /** Sends requests while something changes, and counts those that fail. Like a browser, it tries none of them again. */
 import * as http from "node:http";
+import * as https from "node:https";
 
 import { messageOf } from "../../lab/engine/errors";
 import { say } from "./make-world";
@@ -10,18 +11,21 @@ import type { World } from "./world";
 const ANSWER_SECONDS = 20;
 
 /** Returns a page, by a connection of its own. @throws Unless its status is 200. */
-export function pageAt(url: string): Promise<string> {
+export function pageAt(
+  url: string,
+  seconds = ANSWER_SECONDS,
+  more: https.RequestOptions = {},
+): Promise<string> {
+  const { get } = url.startsWith("https:") ? https : http;
   return new Promise((resolve, reject) => {
-    const request = http.get(url, { agent: false, timeout: ANSWER_SECONDS * 1000 }, answer => {
+    const request = get(url, { ...more, agent: false, timeout: seconds * 1000 }, answer => {
       let text = "";
       answer.on("data", (part: Buffer) => (text += part.toString())).on("error", reject);
       answer.on("end", () =>
         answer.statusCode === 200 ? resolve(text) : reject(new Error(`answered ${answer.statusCode}`)),
       );
     });
-    request.on("timeout", () =>
-      request.destroy(new Error(`${url} gave no answer within ${ANSWER_SECONDS} s`)),
-    );
+    request.on("timeout", () => request.destroy(new Error(`${url} gave no answer within ${seconds} s`)));
     request.on("error", reject);
   });
 }
