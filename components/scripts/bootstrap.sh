@@ -92,7 +92,7 @@ await_others() {
     is_up "$address" && continue
     say "waits for $name to boot"
     wait_until "$BOOT_SECONDS" "$name to answer at $address" is_up "$address" ||
-      fail "the swarm is not given up while $name is off, or cut off: it may have all that the swarm consists of. Start it, and run 'pulumi up' again; if it is gone for good, delete its droplet, and run the update with --refresh"
+      fail "the swarm is not given up while $name is off, or cut off: it may have all that the swarm consists of. Start it, and run 'pulumi up' again; if it is gone for good, delete its droplet, and run 'pulumi up' with --refresh"
   done 3<<<"$OTHERS"
 }
 
