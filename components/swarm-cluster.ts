@@ -221,7 +221,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ports: swarmSettings.ports,
       openPorts: this.openPorts,
       site: {
-        ...{ region, tag: this.tag, vpcId: this.vpcId, vpcRange: this.vpcRange },
+        region,
+        tag: this.tag,
+        vpcId: this.vpcId,
+        vpcRange: this.vpcRange,
         controlAddress: swarm.context.controlAddress,
         firstManager: firstManager.name,
         availabilities: managers.nodes.map(({ availability }) => availability),

@@ -102,8 +102,12 @@ export class SwarmIngress extends pulumi.ComponentResource {
         redirectHttpToHttps: true,
         // A node that comes gets requests after 10 s, and one that goes gets none after 15 s: so there always is one.
         healthcheck: {
-          ...{ protocol: "http", port: BEHIND_BALANCER, path: CHECK_PATH },
-          ...{ checkIntervalSeconds: 5, healthyThreshold: 2, unhealthyThreshold: 3 },
+          protocol: "http",
+          port: BEHIND_BALANCER,
+          path: CHECK_PATH,
+          checkIntervalSeconds: 5,
+          healthyThreshold: 2,
+          unhealthyThreshold: 3,
         },
         disableLetsEncryptDnsRecords: true,
       },

@@ -53,7 +53,9 @@ if (emails) {
     new digitalocean.MonitorAlert(kind, {
       description: `The ${kind} of a node is nearly full`,
       type: `v1/insights/droplet/${kind}_utilization_percent`,
-      ...{ compare: "GreaterThan", value: 85, window: "10m" },
+      compare: "GreaterThan",
+      value: 85,
+      window: "10m",
       tags: [cluster.tag],
       alerts: { emails },
     });

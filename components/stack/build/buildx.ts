@@ -90,20 +90,22 @@ export async function buildAndPush(
   });
   const { isDone, said } = await docker(
     [
+      "buildx",
+      "build",
+      "--push",
       // With provenance, each build of the same content would have another digest.
-      ...[
-        "buildx",
-        "build",
-        "--push",
-        "--provenance=false",
-        "--progress=plain",
-        `--tag=${image}`,
-        `--platform=${platforms.join()}`,
-      ],
+      "--provenance=false",
+      "--progress=plain",
+      `--tag=${image}`,
+      `--platform=${platforms.join()}`,
       `--file=${"path" in dockerfile ? path.resolve(context, dockerfile.path) : "-"}`,
       ...(target ? [`--target=${target}`] : []),
       ...(pulls ? ["--pull"] : []),
-      ...[...pairs("build-arg", args), ...pairs("label", labels), ...secrets, ...options, context],
+      ...pairs("build-arg", args),
+      ...pairs("label", labels),
+      ...secrets,
+      ...options,
+      context,
     ],
     BUILD_SECONDS,
     { env, onLine, stdin: "text" in dockerfile ? dockerfile.text : "" },

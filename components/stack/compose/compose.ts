@@ -55,7 +55,13 @@ export interface Compose {
 const NOTHING: Omit<Compose, "faults"> = {
   file: { services: {}, volumes: {} },
   contents: { configs: {}, secrets: {} },
-  ...{ hidden: [], plain: [], passwords: [], release: {}, builds: {}, folders: {}, notes: [] },
+  hidden: [],
+  plain: [],
+  passwords: [],
+  release: {},
+  builds: {},
+  folders: {},
+  notes: [],
 };
 
 /** Reads the sources of a stack, and finds all their faults. */

@@ -17,8 +17,16 @@ const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[^\S\n]*(?:([=:])[^\S\n]*|(?
 /** What may follow a closing quote: the line's end, a comment, or another setting. */
 const AFTER_QUOTE = /[^\S\n]*(?:\n|#|$)|[ \t]+[\w.-]+=/y;
 const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" },
-  ...{ $: "$$", '"': '"', "\\": "\\" },
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+  $: "$$",
+  '"': '"',
+  "\\": "\\",
 };
 
 /** Returns the settings of an env file. It reports the first line that cannot be read, and returns none then. */

@@ -96,7 +96,9 @@ export function buildsOf(file: ComposeFile, { lookUp, complain }: Reading): Reco
       args: Object.fromEntries(args.filter((entry): entry is [string, string] => entry[1] !== undefined)),
       platforms: build.platforms?.length ? build.platforms : [service.platform ?? "linux/amd64"],
       secrets: Object.fromEntries(secrets),
-      ...{ labels, target, options },
+      labels,
+      target,
+      options,
     };
     return [[name, read]];
   });
