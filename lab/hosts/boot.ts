@@ -58,6 +58,14 @@ export async function awaitBoot(docker: Docker, id: string): Promise<void> {
   );
 }
 
+/** Waits until systemd has started all units of the boot. Until then, `systemctl` may keep a command waiting. */
+export async function awaitUnits(docker: Docker, id: string): Promise<void> {
+  await waitFor({ what: "systemd to finish the boot", timeoutMs: BOOT_MS, intervalMs: 500 }, async () => {
+    const { stdout } = await execIn(docker, id, ["systemctl", "is-system-running"]);
+    return /^(running|degraded)/.test(stdout) || undefined;
+  });
+}
+
 /**
  * Shuts down a droplet's operating system, as the power button does.
  * @throws If it does not shut down in time, so that the engine has to kill it.

@@ -7,7 +7,7 @@ import { FORWARDING, raise } from "../engine/kernel";
 import { LAB_LABEL } from "../engine/paths";
 import type { Report } from "../engine/prerequisites";
 import { ensureImage } from "../image/image";
-import { awaitBoot, pullPlug, shutDown } from "./boot";
+import { awaitBoot, awaitUnits, pullPlug, shutDown } from "./boot";
 import type { ContainerHostsOptions } from "./container-hosts-options";
 import { createMachine, DROPLET_LABEL, volumeName } from "./container-settings";
 import { DropletDirectories } from "./droplet-directories";
@@ -136,6 +136,7 @@ export class ContainerHosts implements Hosts {
   public balance(id: number, balancer: HostBalancer): Promise<void> {
     return this.do("configure the load balancer on", id, async () => {
       const container = await this.get(id);
+      await awaitUnits(this.docker, container.Id);
       await this.directories.writeBalancer(id, balancer);
       await this.run(container.Id, ["python3", "/opt/lab/reload-balancer.py"]);
     });

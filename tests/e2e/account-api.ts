@@ -1,4 +1,5 @@
 import { ApiClient } from "../../lab/client";
+import { waitFor } from "../../lab/engine/wait";
 import type { World } from "./world";
 
 /** A VPC as the API has it. */
@@ -34,4 +35,33 @@ export async function vpcsInUse(world: World): Promise<readonly string[]> {
     "droplets?per_page=200",
   );
   return [...new Set(droplets.filter(({ name }) => own.has(name)).map(({ vpc_uuid: id }) => id))];
+}
+
+/** A load balancer as the API has it. */
+export interface Balancer {
+  readonly id: string;
+  readonly ip: string;
+  readonly status: string;
+}
+
+/** Makes a load balancer from port 80 to 8080, and waits until it is active. @throws With the lab's reason if it does not run. */
+export async function makeBalancer(world: World, settings: object): Promise<Balancer> {
+  const balancer = async (method: string, path: string, body?: object) =>
+    (await ask<{ load_balancer: Balancer }>(world, method, path, body)).load_balancer;
+  const { id } = await balancer("POST", "load_balancers", {
+    region: "fra1",
+    forwarding_rules: [
+      { entry_protocol: "http", entry_port: 80, target_protocol: "http", target_port: 8080 },
+    ],
+    ...settings,
+  });
+  return waitFor(
+    { what: "the load balancer to be active", timeoutMs: 20 * 60_000, intervalMs: 1000 },
+    async () => {
+      const now = await balancer("GET", `load_balancers/${id}`);
+      if (now.status === "errored")
+        throw new Error((await world.lab.log()).match(/load balancer .*/g)?.at(-1));
+      return now.status === "active" ? now : undefined;
+    },
+  );
 }

@@ -43,10 +43,13 @@ export async function failingDuring(
   change: () => Promise<unknown>,
 ): Promise<string[]> {
   const counts = Object.entries(urls).map(([name, url]) => ({ name, url, asked: 0, faults: [] as string[] }));
+  const started = Date.now();
   const pollers = counts.map(count =>
     poll(500, async () => {
       count.asked++;
-      await pageAt(count.url).catch((error: unknown) => count.faults.push(messageOf(error)));
+      await pageAt(count.url).catch((error: unknown) =>
+        count.faults.push(`after ${Math.round((Date.now() - started) / 1000)} s, ${messageOf(error)}`),
+      );
     }),
   );
   world.pollers.push(...pollers);
@@ -54,6 +57,8 @@ export async function failingDuring(
   await Promise.all(pollers.map(poller => poller.stop()));
   say(`     ${title}`);
   for (const { name, asked, faults } of counts)
-    say(`       ${name}: ${faults.length} of ${asked} failed${faults[0] ? ` (first: ${faults[0]})` : ""}`);
+    say(
+      `       ${name}: ${faults.length} of ${asked} failed${faults[0] ? ` (first ${faults[0]}; last ${faults.at(-1)})` : ""}`,
+    );
   return counts.filter(({ faults }) => faults.length > 0).map(({ name }) => name);
 }

@@ -1,15 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { ask } from "../account-api";
+import { ask, makeBalancer } from "../account-api";
 import { createDroplet, says } from "../plain-droplet";
 import { inside, removeDroplets } from "../prepared-droplet";
 import type { Scenario } from "../scenario";
-
-interface Balancer {
-  readonly id: string;
-  readonly ip: string;
-  readonly status: string;
-}
 
 const TAG = "balanced";
 
@@ -20,31 +14,22 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
     async run(world) {
       await world.destroy();
       await ask(world, "POST", "tags", { name: TAG });
-      const { load_balancer: made } = await ask<{ load_balancer: Balancer }>(
-        world,
-        "POST",
-        "load_balancers",
-        {
-          name: TAG,
-          region: "fra1",
-          tag: TAG,
-          forwarding_rules: [
-            { entry_protocol: "http", entry_port: 80, target_protocol: "http", target_port: 8080 },
-          ],
-          health_check: {
-            protocol: "http",
-            port: 8080,
-            path: "/",
-            check_interval_seconds: 3,
-            healthy_threshold: 2,
-          },
+      const { id, ip } = await makeBalancer(world, {
+        name: TAG,
+        tag: TAG,
+        health_check: {
+          protocol: "http",
+          port: 8080,
+          path: "/",
+          check_interval_seconds: 3,
+          healthy_threshold: 2,
         },
-      );
+      });
       // Nobody else reaches the droplets.
       const { firewall } = await ask<{ firewall: { id: string } }>(world, "POST", "firewalls", {
         name: TAG,
         tags: [TAG],
-        inbound_rules: [{ protocol: "tcp", ports: "8080", sources: { load_balancer_uids: [made.id] } }],
+        inbound_rules: [{ protocol: "tcp", ports: "8080", sources: { load_balancer_uids: [id] } }],
         outbound_rules: [{ protocol: "udp", ports: "53", destinations: { addresses: ["0.0.0.0/0"] } }],
       });
       for (const name of ["one", "two"]) {
@@ -55,16 +40,6 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
           says(world, name, `${serve}; echo $?`, "0"),
         );
       }
-      let ip = "";
-      await world.eventually(300, "the load balancer to be active", async () => {
-        const { load_balancer: now } = await ask<{ load_balancer: Balancer }>(
-          world,
-          "GET",
-          `load_balancers/${made.id}`,
-        );
-        assert.equal(now.status, "active");
-        ({ ip } = now);
-      });
       await world.eventually(60, "both droplets to be asked", async () =>
         assert.deepEqual(await answers(`http://${ip}/`), ["one", "two"]),
       );
@@ -89,7 +64,7 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
       await says(world, "two", "timeout 5 getent hosts registry-1.docker.io; echo $?", "2");
 
       await ask(world, "DELETE", "domains/example.org");
-      await ask(world, "DELETE", `load_balancers/${made.id}`);
+      await ask(world, "DELETE", `load_balancers/${id}`);
       await ask(world, "DELETE", `firewalls/${firewall.id}`);
       await removeDroplets(world, ["one", "two"]);
       await ask(world, "DELETE", `tags/${TAG}`);

@@ -9,7 +9,7 @@ import { parse } from "yaml";
 
 import { hasMesh } from "../../../lab/engine/mesh";
 import { fencesOf } from "../../../tools/markdown";
-import { ask } from "../account-api";
+import { ask, type Balancer, makeBalancer } from "../account-api";
 import { AppStack, newPassword } from "../app-stack";
 import { command, containersOf, inContainer } from "../data";
 import { provide, provideBusybox } from "../images/images";
@@ -76,8 +76,8 @@ const onEachNode = (world: World, port: number, title = "") =>
   );
 
 /** Makes the cluster, unless an earlier scenario has left it. */
-async function withCluster(world: World): Promise<void> {
-  if (!world.askedFor?.["app:stacks"]) await world.up(withSite(SITE));
+async function withCluster(world: World, services: object = SITE): Promise<void> {
+  if (!world.askedFor?.["app:stacks"]) await world.up(withSite(services));
 }
 
 function mesh(name: string, run: Scenario["run"]): Scenario {
@@ -241,14 +241,14 @@ async function echoOf(address: string, port: number): Promise<string> {
 
 async function changes(world: World): Promise<void> {
   provideBusybox(world);
-  await withCluster(world);
   const manual = fencesOf(textOf("docs/networking.md")).find(({ text }) => text.includes("in-service"));
   const { services } = parse(manual?.text ?? "") as { services: object };
-  const { id, address } = await balancer(world);
-  const config = (more: object) =>
-    withSite({ web: server(8080, 2, 2), ...services }, more, [{ ports: "8081", loadBalancers: [id] }]);
+  const site = { web: server(8080, 2, 2), ...services };
+  await withCluster(world, site);
+  const { id, ip } = await balancer(world);
+  const config = (more: object) => withSite(site, more, [{ ports: "8081", loadBalancers: [id] }]);
   await world.up(config({}));
-  const url = `http://${await address()}/`;
+  const url = `http://${ip}/`;
   await world.eventually(SLOW, "the load balancer to answer", () => pageAt(url));
 
   const change = async (title: string, more: object, mayFail: readonly string[]) => {
@@ -275,17 +275,10 @@ async function changes(world: World): Promise<void> {
 }
 
 /** Makes the load balancer that docs/networking.md describes. */
-async function balancer(world: World): Promise<{ id: string; address: () => Promise<string> }> {
-  interface Answer {
-    readonly load_balancer: { readonly id: string; readonly ip: string; readonly status: string };
-  }
-  const { load_balancer: made } = await ask<Answer>(world, "POST", "load_balancers", {
+function balancer(world: World): Promise<Balancer> {
+  return makeBalancer(world, {
     name: "mesh",
-    region: "fra1",
     tag: world.output("tag"),
-    forwarding_rules: [
-      { entry_protocol: "http", entry_port: 80, target_protocol: "http", target_port: 8080 },
-    ],
     health_check: {
       protocol: "tcp",
       port: 8081,
@@ -294,12 +287,4 @@ async function balancer(world: World): Promise<{ id: string; address: () => Prom
       unhealthy_threshold: 3,
     },
   });
-  const now = async () => (await ask<Answer>(world, "GET", `load_balancers/${made.id}`)).load_balancer;
-  const address = async () => {
-    await world.eventually(SLOW, "the load balancer to be active", async () =>
-      assert.equal((await now()).status, "active"),
-    );
-    return (await now()).ip;
-  };
-  return { id: made.id, address };
 }
