@@ -27,14 +27,15 @@ services:
     # Through a virtual address, idle connections would be cut after 15 minutes.
     deploy: { endpoint_mode: dnsrr }
 
-  # A dump at its start, and each night at 03:00 UTC. It keeps one for each day of the week.
+  # A dump at its start, and each night at 03:00 UTC. It keeps the last 14.
   dump:
     image: postgres:17
     entrypoint: [sh, -ec]
     command:
       - |
         while PGPASSWORD=$$(cat /run/secrets/password) pg_dump --host db --username postgres --format custom --file /dumps/partial; do
-          mv /dumps/partial /dumps/$$(date +%a).dump
+          mv /dumps/partial /dumps/$$(date -u +%FT%H%M%S).dump
+          rm -f $$(ls -r /dumps/*.dump | tail -n +15)
           sleep $$((86400 - ($$(date +%s) - 10800) % 86400))
         done
         exit 1

@@ -58,7 +58,10 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   await command("exec db psql --username postgres <rows.sql");
   await command("exec shop_db pg_dump --username postgres --format custom >shop.dump");
   assert.match(await command("exec db pg_restore --file - <shop.dump"), /^Swarm$/m);
-  assert.match(await command("exec dump sh -c 'pg_restore --file - /dumps/*.dump'"), /The Life of the Bee/);
+  const dumps = async () => (await command("exec dump ls /dumps")).match(/\S+\.dump/g) ?? [];
+  const [first] = await dumps();
+  await command(`exec dump cat /dumps/${first} >shop.dump`);
+  assert.match(await command("exec db pg_restore --file - <shop.dump"), /The Life of the Bee/);
   await assert.rejects(command("exec web false"), { exitCode: 1 });
 
   const edit = (change: string, file = "index.ts") =>
@@ -75,6 +78,13 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   failures.push(...(await failuresDuring(site, "a rolling update", () => edit(ofManagers))));
   const replaced = 's/count: 3,/& nodes: { 0: { revision: "r2" } },/';
   failures.push(...(await failuresDuring(site, "the replacement of a manager", () => edit(replaced))));
+  for (const [from, to] of [
+    [3, 5],
+    [5, 3],
+  ]) {
+    const scale = () => edit(`s/count: ${from},/count: ${to},/`);
+    failures.push(...(await failuresDuring(site, `from ${from} to ${to} managers`, scale)));
+  }
 
   const managers = (await project.outputs()).managers as OutputNode[];
   await edit("s/replicas: 2/replicas: 4/", "compose.yaml");
@@ -96,6 +106,10 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   await world.eventually(180, "the database to have its rows", async () =>
     assert.match(await pageOf(site), /Swarm/),
   );
+  await world.eventually(180, "a new dump beside the first", async () => {
+    const all = await dumps();
+    assert.ok(all.length > 1 && all[0] === first, all.join(", "));
+  });
   await project.follow("Remove it");
   assert.deepEqual(failures, []);
 }
