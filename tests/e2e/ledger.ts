@@ -41,14 +41,18 @@ export class Ledger {
 
   /** Waits for one more row, asserts that all are there, and returns their number. */
   public async check(): Promise<number> {
-    const before = this.acknowledged.length;
+    // A row that was on its way says nothing of the database as it is now.
+    const first = this.next;
     await this.world.eventually(180, "another row", () => {
-      assert.ok(this.emptyOn.size > 0 || this.acknowledged.length > before);
+      assert.ok(this.emptyOn.size > 0 || this.acknowledged.some(id => id >= first));
       return Promise.resolve();
     });
     assert.deepEqual([...this.emptyOn], [], "the database has started on an empty volume");
     const expected = [...this.acknowledged];
-    const there = new Set((await this.ask("SELECT id FROM rows")).split("\n").map(Number));
+    let there = new Set<number>();
+    await this.world.eventually(60, "the rows to be read", async () => {
+      there = new Set((await this.ask("SELECT id FROM rows")).split("\n").map(Number));
+    });
     assert.deepEqual(
       expected.filter(id => !there.has(id)),
       [],
