@@ -27,7 +27,7 @@ from shared.tasks import is_up, left_worse_off, run_with, runs_nothing, services
 
 # Holds the values of swarm.generation and swarm.reconcile at which this host's membership was last checked.
 MEMBERSHIP = os.environ.get("MEMBERSHIP", "/var/lib/digitalocean-swarm/membership")
-# Written if a node could not be spared. Nodes that wait for their turn at that time are not tried.
+# Written if a node could not be spared. Nodes that wait for their turn at that time are not drained.
 STAYS = f"{LOCK}.stays"
 
 
@@ -48,9 +48,9 @@ def main(
         wait_until(node, WAIT_SECONDS, "managers that are down to leave first", lambda: is_spare(node_id))
     # Nodes are drained and removed one at a time: if two replicas run on two leaving nodes, one always runs.
     with membership_lock(node):
-        if os.path.exists(STAYS) and os.path.getmtime(STAYS) > began:
-            stay(node, node_id, kept, "another node that was to leave before it could not be spared")
         lost = refuse_loss(node, node_id, kept, leaves_first == "true")
+        if not lost and os.path.exists(STAYS) and os.path.getmtime(STAYS) > began:
+            stay(node, node_id, kept, "another node that was to leave before it could not be spared")
         lost = lost or drain(node, node_id, drain_seconds, kept, leaves_first == "true")
         if lost:
             with open(STAYS, "w", encoding="utf-8"):

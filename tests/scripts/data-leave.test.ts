@@ -1,3 +1,5 @@
+import { utimesSync } from "node:fs";
+
 import { DATA, DISPOSABLE, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import type { FakeHost } from "./fake-host";
@@ -37,6 +39,14 @@ test.each<[string, ServiceState, string]>([
   expect([code, host.engine.node("web-0").Spec.Availability]).toEqual([1, "active"]);
   expect(host.engine.changes.join()).not.toContain("drain");
   expect(host.engine.specs.placesOf("db")).toContain("web-0");
+});
+
+test("a node names its data, also if another one had to stay before it", async () => {
+  const host = swarmWith().write("lock.stays", "");
+  const later = new Date(Date.now() + 3_600_000);
+  utimesSync(host.path("lock.stays"), later, later);
+  host.engine.specs.add("db", { mounts: ["rows"] });
+  expect((await leave(host)).stderr).toContain("stays in the swarm, as it has data");
 });
 
 test.each<[string, ServiceState]>([
