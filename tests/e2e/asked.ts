@@ -62,6 +62,13 @@ export async function asAsked(world: World): Promise<void> {
   await world.eventually(90, "the swarm to be what the program asked for", async () => {
     const seen = await members(world);
     assert.deepEqual(seen.map(line).sort(), asked.map(node => wanted(world, node)).sort());
+    // A manager that was removed can still count for the quorum. Only this list has it.
+    const voters = await world.onControl("docker info --format '{{len .Swarm.RemoteManagers}}'");
+    assert.equal(
+      Number(voters),
+      asked.filter(({ role }) => role === "manager").length,
+      "managers in the quorum",
+    );
     for (const { name, labels } of asked) {
       const { nodeId } = world.node(name);
       const has = seen.find(node => node.id === nodeId)?.labels ?? {};

@@ -70,6 +70,22 @@ describe("refusals", () => {
     );
   });
 
+  test("a demoted manager is not removed while it fetches a worker's certificate", async () => {
+    const host = new FakeHost().manager().node("gone", MANAGER);
+    const { engine } = host;
+    let steps = 0;
+    // Each look takes a second of the script's clock, so the node reports every 8 s.
+    engine.when(/^GET .*nodes\/gone/, times => {
+      const node = engine.nodes.get("gone");
+      if (node && !node.ManagerStatus && times % 8 === 0 && steps < 3) {
+        node.Version.Index++;
+        steps++;
+      }
+    });
+    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
+    expect([steps, engine.changes.at(-1)]).toEqual([3, "locked remove gone by force"]);
+  });
+
   test("nothing is removed while another change holds the lock", async () => {
     const host = await new FakeHost().manager().node("gone").heldLock();
     expect(await refused(host)).toMatch(/other membership changes have held/);

@@ -1,12 +1,19 @@
 """Removes nodes from the swarm. A manager is demoted first. The caller holds the membership lock."""
 
+import time
+
 from shared.engine import EngineError, ask
+from shared.listing import reachability
 from shared.progress import WAIT_SECONDS, fail, retry, wait_until
 from shared.swarm import change_node, find_node, is_manager, look_at_node, node_path
 
+# An engine tries to reach a manager again after 8 s at most.
+QUIET_SECONDS = 10
+
 
 def demote(who: str, node_id: str) -> None:
-    """Demotes a node. Returns when it is no longer a manager."""
+    """Demotes a node. Returns when it is no longer a manager, and has had the time to learn that."""
+    is_alive = reachability(find_node(who, node_id) or {}) == "reachable"
     try:
         change_node(who, node_id, lambda spec: {**spec, "Role": "worker"})
     except EngineError as error:
@@ -21,6 +28,24 @@ def demote(who: str, node_id: str) -> None:
     seconds = 2 * WAIT_SECONDS
     if not wait_until(who, seconds, "it to leave the managers", lambda: is_no_manager(node_id)):
         fail(who, f"is still a manager {seconds} s after it was demoted")
+    if is_alive:
+        await_certificate(who, node_id)
+
+
+def await_certificate(who: str, node_id: str) -> None:
+    """Waits while a demoted node fetches a worker's certificate. If it is removed before it has one, its
+    engine joins the managers again half a minute later. It then counts for the quorum for good, although
+    'docker node ls' does not list it. The API hides certificates, but each step changes the node's version."""
+    since: dict[int, float] = {}
+
+    def is_quiet() -> bool:
+        node = look_at_node(node_id)
+        if not node:
+            return True
+        first_seen = since.setdefault(node["Version"]["Index"], time.monotonic())
+        return time.monotonic() - first_seen >= QUIET_SECONDS
+
+    wait_until(who, WAIT_SECONDS + QUIET_SECONDS, "it to get the certificate of a worker", is_quiet)
 
 
 def is_no_manager(node_id: str) -> bool:
