@@ -29,6 +29,9 @@ export type Form =
 /**
  * The engine's socket is root on the swarm. Even its answers to these questions have every service's environment, so only the Traefik
  * of the same node gets them, through a volume. HAProxy outlives a Traefik that stops, which has to follow the tasks until its end.
+ *
+ * If the swarm loses its leader between two questions, Traefik takes the errors for services without tasks, and drops their routes. So
+ * HAProxy keeps an error back, and asks again each second. Traefik waits, and serves the routes that it has.
  */
 const filter = (graceSeconds: number): string => `global
   grace ${graceSeconds}s
@@ -42,6 +45,10 @@ defaults
 listen engine
   bind /questions/filter mode 600
   http-request deny unless { method GET HEAD } { path_reg ^(/v[0-9.]+)?/(_ping|version|services|tasks|networks|nodes/[a-z0-9]+)$ }
+  tcp-response inspect-delay 1s
+  tcp-response content accept if { status lt 500 } || WAIT_END
+  retry-on all-retryable-errors
+  retries 1000000
   server engine /var/run/docker.sock
 `;
 

@@ -7,6 +7,7 @@ import { containersOf } from "../data";
 import { failuresDuring, pageOf, provideProxy, PROXY } from "../https";
 import { awaitingOnStock, provide } from "../images/images";
 import { Outside } from "../outside";
+import { inside } from "../prepared-droplet";
 import { UserProject } from "../project";
 import type { Scenario } from "../scenario";
 import type { OutputNode, World } from "../world";
@@ -96,10 +97,24 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
     await world.lab.act(lost, "power_off");
     await sleep(AFTER_LOSS_MS);
   });
-  await world.eventually(120, "every request to be answered", async () => {
-    for (let i = 0; i < 12; i++) await pageOf(site);
-  });
-  await world.lab.act(lost, "power_on");
+  const isServed = () =>
+    world.eventually(120, "every request to be answered", async () => {
+      for (let i = 0; i < 12; i++) await pageOf(site);
+    });
+  await isServed();
+  const inSwarm = (line: string) => inside(world, managers[0]?.hostname ?? "", line);
+  assert.equal((await inSwarm("docker node ls")).code, 0, "two of three managers have no quorum");
+
+  // Without a leader, Traefik gets no answer in place of an error, and keeps its routes.
+  for (const { hostname } of managers.slice(1))
+    if (hostname !== lost) await world.lab.act(hostname, "power_off");
+  await world.eventually(120, "the swarm to have no leader", async () =>
+    assert.match((await inSwarm("docker node ls")).stderr, /does not have a leader/),
+  );
+  const filter = "/var/lib/docker/volumes/ingress_questions/_data/filter";
+  assert.match((await inSwarm(`curl -sS -m 30 --unix-socket ${filter} localhost/tasks`)).stderr, /timed out/);
+  await isServed();
+  for (const { hostname } of managers.slice(1)) await world.lab.act(hostname, "power_on");
   await world.eventually(180, "the cluster to be whole", () => command("status"));
 
   await project.follow("Replace the database's node");
