@@ -10,6 +10,8 @@ export interface EngineInfo {
     readonly LocalNodeState: string;
     readonly NodeID?: string;
     readonly ControlAvailable?: boolean;
+    /** The members of the managers' raft. */
+    readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
     readonly Error?: string;
     readonly Cluster?: { readonly ID: string; readonly RootRotationInProgress?: boolean } | null;
   };

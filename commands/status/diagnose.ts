@@ -54,6 +54,7 @@ export function diagnose(
     ...(swarm
       ? [
           ...mixedUp(cluster, swarm),
+          ...removedVoters(cluster, swarm, look),
           ...foreign(cluster, swarm),
           ...ofData(swarm),
           ...ofServices(swarm),
@@ -236,6 +237,21 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
       todo: `Run \`systemctl restart docker\` on ${name} while all other managers are reachable`,
     };
   });
+}
+
+/** Finds managers that were removed, and have joined the raft again. */
+function removedVoters({ nodes }: Cluster, swarm: SwarmView, { hosts }: Look): Finding[] {
+  const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
+  const leader = nodes.find(({ nodeId }) => nodeId === leaderId)?.name ?? "";
+  const host = hosts.get(leader);
+  const voters = host && "view" in host ? host.view.engine?.Swarm?.RemoteManagers : [];
+  return (voters ?? [])
+    .filter(({ NodeID }) => !swarm.nodes.some(({ ID }) => ID === NodeID))
+    .map(({ Addr }) => ({
+      about: "swarm",
+      what: `a manager that was removed, at ${Addr}, still counts for the quorum`,
+      todo: `Run \`systemctl restart docker\` on ${leader} while all other managers are reachable`,
+    }));
 }
 
 /** Finds nodes that are in the swarm, but not in the program. */

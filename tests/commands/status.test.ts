@@ -101,6 +101,31 @@ test.each([
     /`systemctl restart docker` on manager-2/,
   ],
   [
+    "a removed manager that has joined the raft again",
+    found(
+      {},
+      {
+        "manager-1": {
+          ...HOST,
+          engine: {
+            ServerVersion: "28.5.1",
+            Swarm: {
+              LocalNodeState: "active",
+              ControlAvailable: true,
+              RemoteManagers: ["id-of-manager-1", "removed"].map(NodeID => ({
+                NodeID,
+                Addr: `${NodeID}:2377`,
+              })),
+            },
+          },
+        },
+      },
+    ),
+    "swarm",
+    /removed, at removed:2377, still counts for the quorum/,
+    /`systemctl restart docker` on manager-1/,
+  ],
+  [
     "a disk that is nearly full",
     found({}, { "web-0": { ...HOST, disk: { total: 100, free: 4 } } }),
     "web-0",
