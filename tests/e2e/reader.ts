@@ -44,12 +44,9 @@ export class Reader {
     const dir = path.join(world.dir, "reader");
     await rm(dir, { recursive: true, force: true });
     await settle(dir, await ownAddress(world));
-    // The nodes have no engine, and the lab has Docker's repository at another address.
-    await appendFile(
-      path.join(dir, "clone/Pulumi.dev.yaml"),
-      `  digitalocean-swarm:dockerMirror: ${world.lab.dockerMirror}\n`,
-    );
     const reader = new Reader(world, dir, env);
+    // The nodes have no engine, and the lab has Docker's repository at another address.
+    await reader.configure("dockerMirror", world.lab.dockerMirror);
     try {
       await act(reader);
     } finally {
@@ -87,6 +84,12 @@ export class Reader {
       say(`       ${page}:${line}: ${Math.round((Date.now() - start) / 1000)} s`);
       await after?.(text);
     }
+  }
+
+  /** Adds a setting that only the lab needs to the clone's configuration. */
+  public configure(key: string, value: string): Promise<void> {
+    const line = `  digitalocean-swarm:${key}: ${JSON.stringify(value)}\n`;
+    return appendFile(path.join(this.clone, "Pulumi.dev.yaml"), line);
   }
 
   /** Saves a file in the clone. */

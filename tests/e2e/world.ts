@@ -211,7 +211,8 @@ export class World {
 
   /** Returns an error as text, followed by the errors and the last lines of the driver's log. */
   public explain(error: unknown): string {
-    const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    const cause = error instanceof Error && error.cause !== undefined ? `\n${messageOf(error.cause)}` : "";
+    const text = error instanceof Error ? (error.stack ?? error.message) + cause : String(error);
     const log = (error instanceof RunFailed ? error.log : this.log).split("\n");
     const errors = log.slice(0, -60).filter(line => /error/i.test(line));
     return [text, "--- errors of the last run ---", ...errors, "--- its end ---", ...log.slice(-60)].join(

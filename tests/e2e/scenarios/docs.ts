@@ -5,10 +5,9 @@ import * as path from "node:path";
 import { forThisKernel } from "../../../lab/engine/mesh";
 import { fencesOf } from "../../../tools/markdown";
 import { ask } from "../account-api";
-import { pageOf, provideProxy } from "../https";
-import { onEachDroplet, provide, provideBusybox } from "../images/images";
+import { pageOf, provideProxy, PROXY } from "../https";
+import { awaitingOnStock, onEachDroplet, provide, provideBusybox } from "../images/images";
 import { Outside } from "../outside";
-import { inside } from "../prepared-droplet";
 import { Reader } from "../reader";
 import type { Scenario } from "../scenario";
 import { pageAt } from "../traffic";
@@ -50,9 +49,9 @@ async function wayThrough(world: World): Promise<void> {
   await ask(world, "POST", "domains", { name: "example.org" });
   await Outside.with(world, outside => {
     const follow = async (reader: Reader) => {
-      onEachDroplet(world, async hostname =>
-        assert.equal((await inside(world, hostname, outside.trust)).code, 0),
-      );
+      // Droplets reach no public registry, so each waits until it is given the images.
+      const forWorkers = `case $(hostname) in *worker*)\n${awaitingOnStock(...PROXY, "postgres:17")};; esac\n`;
+      await reader.configure("cloudInit", awaitingOnStock(...PROXY) + forWorkers + outside.trust);
       await beginWithReadme(world, reader);
       const [server = ""] = outside.repository.split("/");
       // The password of this user is the lab's token, which the reader types wherever one is asked for.
