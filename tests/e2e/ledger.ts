@@ -49,10 +49,7 @@ export class Ledger {
     });
     assert.deepEqual([...this.emptyOn], [], "the database has started on an empty volume");
     const expected = [...this.acknowledged];
-    let there = new Set<number>();
-    await this.world.eventually(60, "the rows to be read", async () => {
-      there = new Set((await this.ask("SELECT id FROM rows")).split("\n").map(Number));
-    });
+    const there = new Set((await this.ask("SELECT id FROM rows")).split("\n").map(Number));
     assert.deepEqual(
       expected.filter(id => !there.has(id)),
       [],
