@@ -30,8 +30,8 @@ export type Form =
  * The engine's socket is root on the swarm. Even its answers to these questions have every service's environment, so only the Traefik
  * of the same node gets them, through a volume. HAProxy outlives a Traefik that stops, which has to follow the tasks until its end.
  *
- * If the swarm loses its leader between two questions, Traefik takes the errors for services without tasks, and drops their routes. So
- * HAProxy keeps an error back, and asks again each second. Traefik waits, and serves the routes that it has.
+ * If the swarm loses its leader between two questions, Traefik reads each error as "this service has no tasks", and drops its route. So
+ * HAProxy passes on no error of the engine, but asks again each second. Traefik waits, and serves the routes that it knows.
  */
 const filter = (graceSeconds: number): string => `global
   grace ${graceSeconds}s

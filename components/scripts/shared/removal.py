@@ -34,9 +34,9 @@ def demote(who: str, node_id: str) -> None:
 
 def await_certificate(who: str, node_id: str) -> None:
     """Waits while a demoted node fetches a worker's certificate. If it is removed before it has one, its
-    engine joins the managers again half a minute later. It then counts for the quorum for good, although
-    'docker node ls' does not list it. The API hides certificates, but each step changes the node's
-    version."""
+    engine joins the managers again half a minute later. It then counts for the quorum until the next
+    election, although 'docker node ls' does not list it. The API hides certificates, but each step of a
+    renewal changes the node's version. So this waits until the version no longer changes."""
     since: dict[int, float] = {}
 
     def is_quiet() -> bool:

@@ -105,7 +105,7 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   const inSwarm = (line: string) => inside(world, managers[0]?.hostname ?? "", line);
   assert.equal((await inSwarm("docker node ls")).code, 0, "two of three managers have no quorum");
 
-  // Without a leader, Traefik gets no answer in place of an error, and keeps its routes.
+  // Without a leader, the filter holds the engine's errors back, so Traefik keeps its routes.
   for (const { hostname } of managers.slice(1))
     if (hostname !== lost) await world.lab.act(hostname, "power_off");
   await world.eventually(120, "the swarm to have no leader", async () =>
