@@ -3,7 +3,7 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, SwarmView } from "../look/look";
 import { copiesOf, ofBlockVolumes, ofData } from "./data";
-import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, span } from "./facts";
+import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";
 import { ofServices, ofStacks } from "./services";
 
@@ -54,7 +54,7 @@ export function diagnose(
     ...(swarm
       ? [
           ...mixedUp(cluster, swarm),
-          ...removedVoters(cluster, swarm, look),
+          ...ofRemovedVoters(cluster, swarm, look),
           ...foreign(cluster, swarm),
           ...ofData(swarm),
           ...ofServices(swarm),
@@ -239,19 +239,12 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   });
 }
 
-/** Finds managers that were removed, and have joined the raft again. */
-function removedVoters({ nodes }: Cluster, swarm: SwarmView, { hosts }: Look): Finding[] {
-  const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
-  const leader = nodes.find(({ nodeId }) => nodeId === leaderId)?.name ?? "";
-  const host = hosts.get(leader);
-  const voters = host && "view" in host ? host.view.engine?.Swarm?.RemoteManagers : [];
-  return (voters ?? [])
-    .filter(({ NodeID }) => !swarm.nodes.some(({ ID }) => ID === NodeID))
-    .map(({ Addr }) => ({
-      about: "swarm",
-      what: `a manager that was removed, at ${Addr}, still counts for the quorum`,
-      todo: `Run \`systemctl restart docker\` on ${leader} while all other managers are reachable`,
-    }));
+function ofRemovedVoters(cluster: Cluster, swarm: SwarmView, look: Look): Finding[] {
+  return removedVoters(cluster, swarm, look).map(({ address, leader }) => ({
+    about: "swarm",
+    what: `a manager that was removed, at ${address}, still counts for the quorum`,
+    todo: `Run \`systemctl restart docker\` on ${leader} while all other managers are reachable. Its tasks restart, and with autolock it then needs \`digitalocean-swarm unlock\``,
+  }));
 }
 
 /** Finds nodes that are in the swarm, but not in the program. */

@@ -1,6 +1,7 @@
 /** Calculates figures about a swarm, and formats them. */
+import type { Cluster } from "../cluster";
 import type { EngineNode, EngineService, EngineTask } from "../look/engine-objects";
-import type { Share, SwarmView } from "../look/look";
+import type { Look, Share, SwarmView } from "../look/look";
 
 /** The managers' raft. The swarm can only be changed while more than half of the voters are reachable. */
 export interface Raft {
@@ -10,10 +11,27 @@ export interface Raft {
   readonly mayFail: number;
 }
 
-export function raftOf({ nodes }: SwarmView): Raft {
-  const voters = nodes.filter(({ ManagerStatus }) => ManagerStatus);
-  const reachable = voters.filter(({ ManagerStatus }) => ManagerStatus?.Reachability === "reachable").length;
-  return { voters: voters.length, reachable, mayFail: reachable - (Math.floor(voters.length / 2) + 1) };
+/** @param removed - The number of {@link removedVoters}. They count as unreachable, as their droplets are deleted. */
+export function raftOf({ nodes }: SwarmView, removed: number): Raft {
+  const managers = nodes.flatMap(({ ManagerStatus }) => ManagerStatus ?? []);
+  const voters = managers.length + removed;
+  const reachable = managers.filter(({ Reachability }) => Reachability === "reachable").length;
+  return { voters, reachable, mayFail: reachable - (Math.floor(voters / 2) + 1) };
+}
+
+/** Returns the managers that were removed, and have joined the raft again. `leader` is the node that lists them. */
+export function removedVoters(
+  { nodes }: Cluster,
+  swarm: SwarmView,
+  { hosts }: Look,
+): { address: string; leader: string }[] {
+  const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
+  const leader = nodes.find(({ nodeId }) => nodeId === leaderId)?.name ?? "";
+  const host = hosts.get(leader);
+  const voters = host && "view" in host ? host.view.engine?.Swarm?.RemoteManagers : [];
+  return (voters ?? [])
+    .filter(({ NodeID }) => !swarm.nodes.some(({ ID }) => ID === NodeID))
+    .map(({ Addr }) => ({ address: Addr, leader }));
 }
 
 /**

@@ -7,7 +7,17 @@ import { type Copy, dataTable } from "../volumes/list";
 import type { AccountLook } from "./account";
 import { copiesOf, fullnessOf } from "./data";
 import { diagnose } from "./diagnose";
-import { backupOf, percentUsed, type Raft, raftOf, span, stackOf, tasksRunning, tasksToRun } from "./facts";
+import {
+  backupOf,
+  percentUsed,
+  type Raft,
+  raftOf,
+  removedVoters,
+  span,
+  stackOf,
+  tasksRunning,
+  tasksToRun,
+} from "./facts";
 import type { Finding } from "./finding";
 import type { PortStatus } from "./ports";
 
@@ -86,7 +96,7 @@ export function reportOn(
     })),
     ...(swarm
       ? {
-          raft: raftOf(swarm),
+          raft: raftOf(swarm, removedVoters(cluster, swarm, look).length),
           backup: backupOf(swarm, "backup")?.toISOString(),
           snapshots: backupOf(swarm, "snapshots")?.toISOString(),
         }

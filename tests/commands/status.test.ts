@@ -22,6 +22,26 @@ const inSwarm = (state: string) => ({
   engine: { ServerVersion: "28.5.2", Swarm: { LocalNodeState: state } },
 });
 
+const WITH_REMOVED_VOTER = found(
+  {},
+  {
+    "manager-1": {
+      ...HOST,
+      engine: {
+        ServerVersion: "28.5.1",
+        Swarm: {
+          LocalNodeState: "active",
+          ControlAvailable: true,
+          RemoteManagers: ["id-of-manager-1", "removed"].map(NodeID => ({
+            NodeID,
+            Addr: `${NodeID}:2377`,
+          })),
+        },
+      },
+    },
+  },
+);
+
 test.each([
   [
     "an engine that hangs",
@@ -102,25 +122,7 @@ test.each([
   ],
   [
     "a removed manager that has joined the raft again",
-    found(
-      {},
-      {
-        "manager-1": {
-          ...HOST,
-          engine: {
-            ServerVersion: "28.5.1",
-            Swarm: {
-              LocalNodeState: "active",
-              ControlAvailable: true,
-              RemoteManagers: ["id-of-manager-1", "removed"].map(NodeID => ({
-                NodeID,
-                Addr: `${NodeID}:2377`,
-              })),
-            },
-          },
-        },
-      },
-    ),
+    WITH_REMOVED_VOTER,
     "swarm",
     /removed, at removed:2377, still counts for the quorum/,
     /`systemctl restart docker` on manager-1/,
@@ -232,11 +234,17 @@ test.each([
     }),
   );
   expect(
-    raftOf({ from: "", clusterId: "", services: [], tasks: [], ended: [], data: NO_DATA, nodes }),
+    raftOf({ from: "", clusterId: "", services: [], tasks: [], ended: [], data: NO_DATA, nodes }, 0),
   ).toMatchObject({
     voters,
     mayFail,
   });
+});
+
+test("a removed manager that still votes counts for the quorum in the report's first line", () => {
+  expect(textOf(reportOn(CLUSTER, WITH_REMOVED_VOTER, NOW), NOW)).toMatch(
+    /^3 managers and 2 workers\. 3 of 4 managers reach each other, none may fail\./,
+  );
 });
 
 test("the report shows the quorum, the backup, a line for each node, and sentences about what is wrong", () => {
