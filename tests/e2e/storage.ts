@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { access, mkdir, readdir, readFile } from "node:fs/promises";
+import { access, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { type IncomingMessage, request as ask, type ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import { createConnection } from "node:net";
@@ -52,11 +52,12 @@ export class Storage {
   ) {}
 
   /**
-   * Prepares a storage, whose files and certificate last as long as the lab.
+   * Prepares an empty storage. Its certificate lasts as long as the lab.
    * @throws Skipped if its server cannot be installed.
    */
   public static async ready(world: World): Promise<Storage> {
     const directory = path.join(world.dir, "storage");
+    await rm(path.join(directory, "data"), { recursive: true, force: true });
     await mkdir(path.join(directory, "data", BUCKET), { recursive: true });
     const host = new URL(world.lab.dockerMirror).hostname;
     const run = (...[file, ...args]: [string, ...string[]]) =>
