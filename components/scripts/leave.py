@@ -102,7 +102,7 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
         )
         return None
     if is_itself:
-        # The control address was moved by hand, or leads to one manager alone.
+        # The control endpoint was moved by hand, or leads to one manager alone.
         fail(
             node,
             "the control endpoint leads to this very node, which cannot remove itself. Let it lead to another"
