@@ -186,6 +186,7 @@ while True:
 async function application(world: World): Promise<void> {
   await provide(world, "postgres", "17", /worker/);
   await provide(world, "shop", "1");
+  provideBusybox(world);
   await withCluster(world);
   for (const node of world.nodes)
     await world.eventually(2 * SLOW, `${node.name} to have the images`, async () =>
@@ -214,19 +215,17 @@ async function application(world: World): Promise<void> {
       services: { ...services, postgres: slowly("postgres", { deploy: {} }), web: slowly("web"), echo },
     };
   };
-  assert.match(
-    (await app.up(file(1))).log,
-    /services.echo publishes 5001\/udp, which the cluster's firewall/,
-  );
+  // The next scenario replaces a worker, which the database's volume would keep in the swarm.
+  const deploy = (version: number) => app.up(file(version), { removeVolumes: true });
+  assert.match((await deploy(1)).log, /services.echo publishes 5001\/udp, which the cluster's firewall/);
   const urls = onEachNode(world, 80);
-  assert.deepEqual(await failingDuring(world, "a release with a migration", urls, () => app.up(file(2))), []);
+  assert.deepEqual(await failingDuring(world, "a release with a migration", urls, () => deploy(2)), []);
   for (const url of Object.values(urls)) assert.equal(await pageAt(url), "2 ('Swarm', 5)");
   for (const { publicAddress } of world.nodes) {
     assert.equal(await echoOf(publicAddress, 5000), "hello");
     await assert.rejects(echoOf(publicAddress, 5001), /abort/);
   }
   await app.destroy();
-  for (const node of world.nodes) await world.inside(node, "docker volume prune --all --force");
 }
 
 async function echoOf(address: string, port: number): Promise<string> {
