@@ -1,0 +1,204 @@
+/** One sequence of steps in a namespace of its own: deploys each edit, follows the advice of refusals, and asks the oracle. */
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { remedyFor } from "./advice";
+import { composeFile } from "./compose";
+import type { Edit, Situation } from "./edits";
+import { SERVICES, type StackFile, type StackKey, STACKS, START } from "./model";
+import type { Namespace } from "./namespace";
+import type { Observation, Report } from "./observation";
+import { Oracle } from "./oracle/oracle";
+import { Violation } from "./oracle/violation";
+import { type Outcome, readOutcome, type Reason } from "./outcome";
+import { HAND_MARKER, type Swarm, TIMEOUT_SECONDS } from "./swarm";
+
+const POLL_MS = 1000;
+/** How often one edit may be refused. Each remedy can bring another conflict to light. */
+const MOST_REFUSALS = 8;
+
+export class Sequence {
+  /** The output of the scripts and commands in the current step. */
+  public transcript = "";
+  private readonly oracle: Oracle;
+  /** The reports that the oracle has not checked yet. */
+  private readonly unchecked: Report[] = [];
+  private readonly reported = new Set<string>();
+  private readonly lastNodes = new Map<string, string>();
+
+  private constructor(
+    private readonly swarm: Swarm,
+    private readonly namespace: Namespace,
+  ) {
+    this.oracle = new Oracle(namespace, swarm.nodes);
+  }
+
+  public static async create(swarm: Swarm): Promise<Sequence> {
+    const sequence = new Sequence(swarm, await swarm.newNamespace());
+    await sequence.createVolume(swarm.manager, sequence.namespace.data("a", "db", "archive"));
+    return sequence;
+  }
+
+  public get situation(): Situation {
+    return { files: this.oracle.deployed, nodes: this.swarm.nodes, nodeOf: id => this.lastNodes.get(id) };
+  }
+
+  /** Returns the services whose last task has started on a node. */
+  public servicesOn(node: string): string[] {
+    const ids = STACKS.flatMap(stack => SERVICES.map(key => `${stack}.${key}`));
+    return ids.filter(id => this.lastNodes.get(id) === node);
+  }
+
+  /** Deploys the first file. */
+  public async start(): Promise<void> {
+    await this.apply({ text: "start", stack: "a", file: START });
+  }
+
+  /** Deploys an edit until it is green or taken back. Returns what happened, such as `refused, mark uploads external, green`. */
+  public async apply({ stack, file: edited }: Edit): Promise<string> {
+    this.transcript = "";
+    const events: string[] = [];
+    const followed = new Set<string>();
+    let file: StackFile | undefined = edited;
+    for (let refusals = 0; file; refusals++) {
+      const { status, reasons } = await this.deploy(stack, file);
+      events.push(status);
+      if (status === "green") return events.join(", ");
+      if (status === "failed") break;
+      const repeated = reasons.find(reason => followed.has(subjectOf(reason)));
+      if (repeated ?? refusals === MOST_REFUSALS)
+        throw new Violation(
+          "advice does not work",
+          `${events.join(", ")}: ${(repeated ?? reasons[0])?.line}`,
+        );
+      file = await this.follow(reasons, stack, file, (reason, text) => {
+        followed.add(subjectOf(reason));
+        events.push(text);
+      });
+    }
+    await this.takeBack(stack);
+    return [...events, "taken back"].join(", ");
+  }
+
+  public async checkNodeStep(): Promise<void> {
+    this.transcript = "";
+    const observation = await this.settle();
+    this.oracle.checkNodeStep(observation, this.unchecked.splice(0));
+  }
+
+  /** Removes the stacks. Their volumes stay until the end of the run. */
+  public remove(): Promise<void> {
+    return this.swarm.removeStacks(this.namespace.name);
+  }
+
+  /** Follows the advice of a refusal. Returns the file to deploy next; nothing if a reason has no remedy. */
+  private async follow(
+    reasons: readonly Reason[],
+    stack: StackKey,
+    refused: StackFile,
+    onFollowed: (reason: Reason, text: string) => void,
+  ): Promise<StackFile | undefined> {
+    const context = { namespace: this.namespace, stack, deployed: this.oracle.deployed[stack] };
+    if (!reasons.every(reason => remedyFor(reason, { ...context, file: refused }))) return undefined;
+    let file = refused;
+    for (const reason of reasons) {
+      const remedy = remedyFor(reason, { ...context, file });
+      if (!remedy) continue;
+      onFollowed(reason, remedy.text);
+      if ("file" in remedy) file = remedy.file;
+      else if ("create" in remedy) await this.createVolume(this.swarm.manager, remedy.create);
+      else {
+        await this.move(remedy.move, remedy.hostname);
+        // A move takes other volumes along, so the remaining advice may be out of date.
+        break;
+      }
+    }
+    return file;
+  }
+
+  private async takeBack(stack: StackKey): Promise<void> {
+    const file = this.oracle.deployed[stack];
+    if (!file) return;
+    const { status } = await this.deploy(stack, file);
+    if (status !== "green")
+      throw new Violation("taking back does not work", `the previous file is ${status}`);
+  }
+
+  private async deploy(stack: StackKey, file: StackFile): Promise<Outcome> {
+    const before = await this.observe();
+    const result = await this.swarm.deploy(
+      this.namespace.stack(stack),
+      composeFile(this.namespace, stack, file),
+    );
+    this.transcript += `$ deploy-stack.py ${this.namespace.stack(stack)}\n${result.stderr}exit status ${result.code}\n`;
+    const outcome = readOutcome(result);
+    // A green deployment has promised that its servers run already.
+    const after = outcome.status === "failed" ? await this.settle() : await this.observeReported();
+    const files = { ...this.oracle.deployed, [stack]: file };
+    this.oracle.checkDeployment({ stack, files, outcome, before, after, reports: this.unchecked.splice(0) });
+    return outcome;
+  }
+
+  private async createVolume(node: string, name: string): Promise<void> {
+    await this.swarm.createVolume(node, name);
+    this.oracle.markers.addByHand(name, node, HAND_MARKER);
+  }
+
+  private async move(name: string, hostname: string): Promise<void> {
+    const { failed, output } = await this.swarm.move(name, hostname);
+    this.transcript += `$ digitalocean-swarm volumes move ${name} ${hostname}\n${output}\n`;
+    if (failed) throw new Violation("advice does not work", `volumes move ${name} ${hostname} has failed`);
+    const observation = await this.settle(true);
+    this.oracle.checkMove(name, this.swarm.nodeNamed(hostname), observation, this.unchecked.splice(0));
+  }
+
+  private async observe(): Promise<Observation> {
+    const { observation, reports } = await this.swarm.observe(this.namespace);
+    this.unchecked.push(...reports);
+    for (const { service, task, node } of reports.sort((x, y) => x.began - y.began)) {
+      this.reported.add(task);
+      this.lastNodes.set(service, node);
+    }
+    return observation;
+  }
+
+  private observeReported(): Promise<Observation> {
+    return this.waitFor("running tasks to report", ({ running }) =>
+      running.filter(({ task }) => !this.reported.has(task)).map(({ service }) => service),
+    );
+  }
+
+  /** Waits until each task that the swarm wants runs, or waits for a node that it may lack. */
+  private settle(mayAllBePending = false): Promise<Observation> {
+    return this.waitFor("tasks to run", observation =>
+      observation.desired
+        .filter(({ swarmName, task, state }) =>
+          state === "pending"
+            ? !mayAllBePending && !this.oracle.mayBePending(swarmName, observation)
+            : state !== "running" ||
+              !this.reported.has(task) ||
+              !observation.running.some(view => view.task === task),
+        )
+        .map(({ swarmName, state }) => `${swarmName} (${state})`),
+    );
+  }
+
+  private async waitFor(what: string, lacking: (observation: Observation) => string[]): Promise<Observation> {
+    const deadline = Date.now() + TIMEOUT_SECONDS * 1000;
+    for (;;) {
+      const observation = await this.observe();
+      const missing = lacking(observation);
+      if (missing.length === 0) return observation;
+      if (Date.now() > deadline)
+        throw new Violation(
+          "server does not run",
+          `waited ${TIMEOUT_SECONDS} s for ${what}: ${missing.join(", ")}`,
+        );
+      await sleep(POLL_MS);
+    }
+  }
+}
+
+/** Returns what a reason is about, without its wording. */
+function subjectOf(reason: Reason): string {
+  return JSON.stringify({ ...reason, line: undefined });
+}
