@@ -62,7 +62,9 @@ async function main(): Promise<void> {
     for (const world of worlds) {
       const { commit } = options;
       const program = await (commit ? loadCommit(commit, path.join(world.dir, "commit")) : loadProgram());
-      await world.up({ managers: managers(1), workers: workers(2) });
+      await world.up({ managers: managers(1), workers: workers(2) }).catch((error: unknown) => {
+        throw new Error(`the cluster did not form:\n${world.explain(error)}`);
+      });
       const test = options.replay === undefined ? runRandom : runReplay;
       const hasPassed = await Swarm.with(world, program, swarm => test(swarm, options), options.keep);
       process.exitCode = hasPassed ? 0 : 1;

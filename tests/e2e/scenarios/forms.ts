@@ -4,6 +4,7 @@ import { startingApp } from "../example-app";
 import type { Scenario } from "../scenario";
 import { findSecrets } from "../secrets";
 import { wellFormed } from "../swarm";
+import { RANDOM_EDITS } from "./edits";
 
 /** Scenarios of a cluster's life, from the first `up` to `destroy`. */
 export const FORMS: readonly Scenario[] = [
@@ -61,6 +62,7 @@ export const FORMS: readonly Scenario[] = [
       await world.unchanged();
     },
   },
+  RANDOM_EDITS,
   {
     name: "destroy: nothing is left behind",
     core: true,

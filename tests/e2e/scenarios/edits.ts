@@ -1,0 +1,23 @@
+import * as assert from "node:assert/strict";
+
+import { loadProgram } from "../../edits/program";
+import { describeFinding } from "../../edits/replay";
+import { runSeeds } from "../../edits/seeds";
+import { Swarm } from "../../edits/swarm";
+import type { Scenario } from "../scenario";
+
+const SEEDS = [1, 2, 3];
+const STEPS = 3;
+
+/** A short run of `npm run edits`. It uses the default cluster, and leaves nothing on it. */
+export const RANDOM_EDITS: Scenario = {
+  name: "random edits of a compose file: servers run, and each task sees its data",
+  async run(world) {
+    await world.up();
+    const { findings, outcomes } = await Swarm.with(world, await loadProgram(), swarm =>
+      runSeeds(swarm, { seeds: SEEDS, steps: STEPS, goOn: false, log: world.report }),
+    );
+    assert.equal(findings.map(finding => describeFinding(finding)).join("\n\n"), "");
+    assert.equal(outcomes.length, SEEDS.length * STEPS);
+  },
+};
