@@ -4,6 +4,8 @@ import { isStackScoped, type NamedMount, type Namespace, type Workload } from ".
 
 /** The folder on each node with the workload's script and the pipe for its reports. */
 export const NODE_FOLDER = "/run/edits";
+/** The overlay network of all stacks. Setting up one for each stack on each node would cost more than the tasks do. */
+export const NETWORK = "network-of-edits";
 const NODE_LABEL = "node.labels.digitalocean-swarm.node";
 const UNMOUNT_LABEL = "digitalocean-swarm.unmount";
 /** Passes within a second, and then costs no processor time. */
@@ -26,6 +28,7 @@ export function composeFile(namespace: Namespace, stack: StackKey, file: StackFi
         },
       ]),
     ),
+    networks: { default: { name: NETWORK, external: true } },
     volumes: Object.fromEntries(volumes.map(mount => [mount.source, volume(mount)])),
   };
 }
@@ -67,6 +70,7 @@ function deploy(namespace: Namespace, workload: Workload): object {
   const unmount = workload.unmount.map(source => namespace.data(stack, key, source)).join(",");
   return {
     replicas,
+    endpoint_mode: workload.port === "ingress" ? "vip" : "dnsrr",
     labels: unmount ? { [UNMOUNT_LABEL]: unmount } : undefined,
     // A task that exits keeps the default of 5 s: on a busy machine its exit may be noticed after more than a second.
     update_config: fault || key === ONE_OFF ? undefined : { monitor: "1s", parallelism: 0 },

@@ -18,6 +18,7 @@ interface Options {
   readonly seed: number;
   readonly seeds: number;
   readonly steps: number;
+  readonly parallel: number;
   readonly replay?: string;
   readonly commit?: string;
   readonly goOn?: boolean;
@@ -42,6 +43,7 @@ async function main(): Promise<void> {
     .option("--seed <number>", "the first seed", wholeNumber(0), 1)
     .option("--seeds <count>", "how many seeds to run side by side", wholeNumber(1), 1)
     .option("--steps <count>", "how many steps for each seed", wholeNumber(1), 50)
+    .option("--parallel <count>", "how many seeds deploy at a time", wholeNumber(1), 7)
     .option("--replay <steps>", "run these steps, separated by semicolons, in place of random ones")
     .option(
       "--commit <commit>",
@@ -83,10 +85,10 @@ async function runReplay(swarm: Swarm, { replay: steps = "", commit, keep }: Opt
 }
 
 async function runRandom(swarm: Swarm, options: Options): Promise<boolean> {
-  const { steps, goOn = false, shrinkMinutes, commit } = options;
+  const { steps, parallel, goOn = false, shrinkMinutes, commit } = options;
   const seeds = Array.from({ length: options.seeds }, (_, i) => options.seed + i);
   const started = Date.now();
-  const result = await runSeeds(swarm, { seeds, steps, goOn, log: say });
+  const result = await runSeeds(swarm, { seeds, steps, parallel, goOn, log: say });
   say(`\n${summary(result, (Date.now() - started) / 60_000)}`);
   const byLength = result.findings.toSorted((x, y) => x.steps.length - y.steps.length);
   const kinds = [...new Set(byLength.map(({ violation }) => violation.kind))];

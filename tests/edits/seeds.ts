@@ -1,4 +1,6 @@
 /** Runs several seeds side by side on one swarm. They wait for each other only at node steps, which they share. */
+import * as assert from "node:assert/strict";
+
 import { Violation } from "./oracle/violation";
 import { chooseEdit, type Draw, draws, type NodeStep, nodeSteps, nodeStepText } from "./plan";
 import type { Finding } from "./replay";
@@ -12,6 +14,8 @@ export interface SeedOptions {
   readonly steps: number;
   /** After a violation, whether its seed starts again from the first file. Otherwise all seeds stop. */
   readonly goOn: boolean;
+  /** How many seeds deploy at a time. Each deployment polls the manager, so more are not always faster. */
+  readonly parallel: number;
   readonly log: (line: string) => void;
 }
 
@@ -26,15 +30,26 @@ export async function runSeeds(swarm: Swarm, options: SeedOptions): Promise<Resu
   const result: Result = { findings: [], outcomes: [] };
   const runs = seeds.map(seed => new SeedRun(swarm, seed, options, result));
   let next = 0;
+  const editUpTo = async (end: number) => {
+    const queue = next < end ? runs.map(run => ({ run, index: next })) : [];
+    const work = async () => {
+      for (let turn = queue.shift(); turn && !isOver(options, result); turn = queue.shift()) {
+        const { run, index } = turn;
+        await run.edit(index);
+        if (index + 1 < end) queue.push({ run, index: index + 1 });
+      }
+    };
+    await Promise.all(Array.from({ length: options.parallel }, work));
+  };
   for (const [index, step] of nodeSteps(seeds[0] ?? 0, steps, swarm.nodes, swarm.workers)) {
-    await Promise.all(runs.map(run => run.edit(next, index)));
+    await editUpTo(index);
     if (isOver(options, result)) break;
     const residents = runs.map(run => run.servicesOn(step.node));
     await swarm.perform(step);
     await Promise.all(runs.map((run, i) => run.checkNodeStep(index, step, residents[i] ?? [])));
     next = index + 1;
   }
-  await Promise.all(runs.map(run => run.edit(next, steps)));
+  await editUpTo(steps);
   return result;
 }
 
@@ -61,17 +76,14 @@ class SeedRun {
     return this.sequence?.servicesOn(node) ?? [];
   }
 
-  /** Makes the edits from one index up to another. */
-  public async edit(from: number, to: number): Promise<void> {
-    for (const [offset, draw] of this.draws.slice(from, to).entries()) {
-      if (isOver(this.options, this.result)) return;
-      await this.attempt(from + offset, async () => {
-        const sequence = this.sequence ?? (await this.start());
-        const edit = chooseEdit(sequence.situation, draw);
-        this.taken.push(edit.text);
-        return sequence.apply(edit);
-      });
-    }
+  public async edit(index: number): Promise<void> {
+    const draw = this.draws[index] ?? assert.fail(`there is no step ${index + 1}`);
+    await this.attempt(index, async () => {
+      const sequence = this.sequence ?? (await this.start());
+      const edit = chooseEdit(sequence.situation, draw);
+      this.taken.push(edit.text);
+      return sequence.apply(edit);
+    });
   }
 
   public async checkNodeStep(index: number, step: NodeStep, residents: readonly string[]): Promise<void> {

@@ -8,6 +8,7 @@ import { withCleanup } from "../../lab/with-lab";
 import { cli } from "../e2e/commands";
 import { say } from "../e2e/make-world";
 import type { OutputNode, World } from "../e2e/world";
+import { NETWORK } from "./compose";
 import { SERVICES, STACKS } from "./model";
 import { Namespace, PATHS, PREFIX } from "./namespace";
 import { hex, type Observation, type Report, type View } from "./observation";
@@ -19,6 +20,8 @@ import type { Program } from "./program";
 export const TIMEOUT_SECONDS = 180;
 /** The marker in a volume that was made by hand. */
 export const HAND_MARKER = "by-hand";
+/** Larger than Docker's default, so that many seeds fit. */
+const SUBNET = "10.250.0.0/16";
 const SCRIPTS = `${PREFIX}-scripts.tar`;
 
 interface NodeAnswer {
@@ -65,6 +68,7 @@ export class Swarm {
         probes.set(name, await Probe.start(name, { ...world.target(publicAddress), hostKey: undefined }));
       const swarm = new Swarm(world, program, probes);
       await swarm.control.must(`base64 -d >${SCRIPTS}`, program.scripts.toString("base64"));
+      await swarm.control.must(`docker network create --driver overlay --subnet ${SUBNET} ${NETWORK}`);
       return await withCleanup(
         () => act(swarm),
         () => (keep ? Promise.resolve() : swarm.clear()),
@@ -164,17 +168,17 @@ export class Swarm {
     );
   }
 
-  /** Removes the services and networks whose names begin with a prefix. */
+  /** Removes the services whose names begin with a prefix. */
   public async removeStacks(prefix: string): Promise<void> {
-    for (const kind of ["service", "network"])
-      await this.eventually(`each ${kind} of ${prefix} to be removed`, () =>
-        this.control.must(`docker ${kind} ls --quiet --filter name=${prefix} | xargs -r docker ${kind} rm`),
-      );
+    await this.control.must(`docker service ls --quiet --filter name=${prefix} | xargs -r docker service rm`);
   }
 
   private async clear(): Promise<void> {
     await this.removeStacks(PREFIX);
     await this.perform({ action: "activate", node: "" });
+    await this.eventually("the network to be removed", () =>
+      this.control.must(`docker network rm ${NETWORK}`),
+    );
     await this.control.must(`rm -rf ${SCRIPTS} swarm-stacks/${PREFIX}*`);
     const { labels } = await this.control.request<SwarmAnswer>("swarm", [[]]);
     for (const { name, nodeId } of this.world.nodes) {

@@ -15,7 +15,7 @@ export const RANDOM_EDITS: Scenario = {
   async run(world) {
     await world.up();
     const { findings, outcomes } = await Swarm.with(world, await loadProgram(), swarm =>
-      runSeeds(swarm, { seeds: SEEDS, steps: STEPS, goOn: false, log: world.report }),
+      runSeeds(swarm, { seeds: SEEDS, steps: STEPS, parallel: SEEDS.length, goOn: false, log: world.report }),
     );
     assert.equal(findings.map(finding => describeFinding(finding)).join("\n\n"), "");
     assert.equal(outcomes.length, SEEDS.length * STEPS);
