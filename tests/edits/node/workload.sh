@@ -10,7 +10,7 @@ trap 'exit 0' TERM
 
 # The nodes of a lab share one kernel, so their uptimes can be compared.
 read -r began _ </proc/uptime
-mounts=
+views=
 for mount in $MOUNTS; do
   target=${mount%%:*}
   seen=
@@ -18,10 +18,10 @@ for mount in $MOUNTS; do
     if [ -e "$file" ]; then seen=$seen${file##*/},; fi
   done
   case $mount in *:rw) : >"$target/$marker" ;; esac
-  mounts="$mounts $mount:$seen"
+  views="$views $mount:$seen"
 done
 read -r ended _ </proc/uptime
-echo "$NAMESPACE $SERVICE $VERSION $role $marker $began $ended$mounts" 1<>/edits/reports
+echo "$NAMESPACE $SERVICE $VERSION $role $marker $began $ended$views" 1<>/edits/reports
 
 case $role:$FAULT in
 server:crash | step:step) exit 1 ;;
