@@ -1,4 +1,6 @@
 /** The public API of the package. `index.ts` adds what only earlier programs use. */
+import "./common/runner";
+
 export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
 export { type Fault, InvalidArgsError, UserError } from "./common/faults";

@@ -4,6 +4,7 @@
  * its arguments are resources.
  */
 import "./stack-traces";
+import "./common/runner";
 
 import { serveAsPlugin } from "./common/run";
 

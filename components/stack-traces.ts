@@ -2,11 +2,8 @@
  * Leaves out stack traces that nobody sees. Pulumi's SDK takes one for each of its promises, and shows them only if
  * `PULUMI_DEBUG_PROMISE_LEAKS` is set. Looking up their lines in source maps would take most of a large cluster's time. All other
  * errors keep their traces. This changes the whole process, so only this package's own program and its plugin import it.
- *
- * In those, a file that seems to lie in `node_modules` itself gets a folder: Pulumi's source maps name such files, and
- * Node.js 20.20 fills gigabytes when it colours their lines for the CLI.
  */
-const IN_NO_PACKAGE = /(\/node_modules\/(?:@[^/]+\/)?)([^/\s]+:\d+:\d+)/g;
+
 /** Index of the frame that creates a resource, after those of the SDK and of the constructors. */
 const CREATOR = 5;
 const { prepareStackTrace: mapped } = Error as {
@@ -14,7 +11,7 @@ const { prepareStackTrace: mapped } = Error as {
 };
 if (mapped && !process.env.PULUMI_DEBUG_PROMISE_LEAKS) {
   Error.prepareStackTrace = (error, frames) =>
-    frames[0]?.getFunctionName() === "debuggablePromise" ? "" : withFolders(mapped(error, toKeep(frames)));
+    frames[0]?.getFunctionName() === "debuggablePromise" ? "" : mapped(error, toKeep(frames));
 }
 
 /** Cuts the trace of this package's resources after the line that creates them. Pulumi would keep all of it in the state. */
@@ -22,8 +19,4 @@ function toKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
   const isOurs =
     frames[0]?.getFunctionName() === "callsites" && frames[CREATOR]?.getFileName()?.startsWith(__dirname);
   return isOurs ? frames.slice(0, CREATOR + 1) : frames;
-}
-
-function withFolders(trace: unknown): unknown {
-  return typeof trace === "string" ? trace.replace(IN_NO_PACKAGE, "$1.../$2") : trace;
 }

@@ -97,7 +97,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const found = cleared.then(all => all.found);
     const last = found.then(all => all.last);
     const { subject, region, software, swarm: swarmSettings } = settings;
-    warnOfArguments(settings, this);
+    // A warning about a cluster that the guards refuse would hold back all later messages.
+    this.urn.apply(() => warnOfArguments(settings, this));
 
     const ssh = loginKey(name, args.ssh, child);
     const network = new Network(

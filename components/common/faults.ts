@@ -15,8 +15,6 @@ export class UserError extends pulumi.RunError {
     // If it is thrown in an `apply`, it passes through every resource that waits for the value, and each would put its
     // own name in front of the message.
     Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
-    // Nobody sees the stack trace. If source maps shorten a path in it, Node.js 20.20 fills gigabytes to colour it.
-    this.stack = message;
   }
 }
 

@@ -2,6 +2,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { needed } from "../account/account";
 import { raise } from "../common/faults";
 import { zonesOfRecords } from "../last-state/records";
 
@@ -40,7 +41,7 @@ export async function zoneOf(records: Records): Promise<string> {
   }
   // Without the state, the ingress's own records look like those of others.
   if (added.length === 0 || !own) return zone;
-  const { records: there } = await digitalocean.getRecords({ domain: zone }, { parent });
+  const { records: there } = await needed(digitalocean.getRecords({ domain: zone }, { parent }));
   const taken = added.filter(name =>
     there.some(one => one.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(one.type)),
   );
@@ -54,7 +55,7 @@ export async function zoneOf(records: Records): Promise<string> {
 }
 
 async function findZone(domain: string, parent: pulumi.Resource): Promise<string | undefined> {
-  const { domains } = await digitalocean.getDomains({}, { parent });
+  const { domains } = await needed(digitalocean.getDomains({}, { parent }));
   const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
   return zones.sort((one, other) => other.length - one.length)[0];
 }

@@ -8,6 +8,15 @@ export function childrenOf(pid: number): number[] {
     .map(Number);
 }
 
+/** Returns a process and all processes below it, at any depth. */
+export function descendantsOf(pid: number): number[] {
+  try {
+    return [pid, ...childrenOf(pid).flatMap(descendantsOf)];
+  } catch (error) {
+    return ended(error);
+  }
+}
+
 /**
  * Finds the processes that have a name and run in a directory. It looks at the process `pid` and at all processes below
  * it, at any depth.
@@ -33,7 +42,7 @@ export function end(pid: number): void {
 }
 
 /** Ignores the errors that mean that a process has already exited, and rethrows all others. */
-function ended(error: unknown): [] {
+export function ended(error: unknown): [] {
   const { code = "" } = error as NodeJS.ErrnoException;
   if (!["ENOENT", "ESRCH"].includes(code)) throw error;
   return [];

@@ -24,7 +24,10 @@ require.extensions[".ts"] = (module, file) => {
 
 const LEFT_OUT = {
   "@pulumi/pulumi/runtime/closure/codePaths": {},
-  "@pulumi/pulumi/runtime/closure/v8Hooks": { isInitializedAsync: async () => {} },
+  "@pulumi/pulumi/runtime/closure/v8Hooks": {
+    isInitializedAsync: async () => {},
+    getSessionAsync: async () => ({ post() {} }),
+  },
   "source-map-support/register": {},
 };
 const paths = [path.dirname(require.resolve("@pulumi/pulumi"))];

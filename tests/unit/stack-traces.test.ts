@@ -28,15 +28,6 @@ test("any other error has its trace", async () => {
   expect(await stackIn("console.log(new Error().stack)")).toContain("\n    at ");
 });
 
-test("an error in an Output's function can be coloured: no file of its trace lies directly in node_modules", async () => {
-  const stack = await stackIn(
-    'process.on("unhandledRejection", error => { console.log(error.stack); process.exit(0) });' +
-      'require("@pulumi/pulumi").output(1).apply(() => { throw new Error("said") })',
-  );
-  expect(stack).toMatch(/^Error: said\n[^]*\/node_modules\/@pulumi\//);
-  expect(stack).not.toMatch(/\/node_modules\/(@[^/]+\/)?[^/]+:\d+:\d+/);
-});
-
 test("a resource's position in the source is found", async () => {
   const line =
     'console.log(require("@pulumi/pulumi").Resource.callsites().some(({ file = "" }) => file.includes("resource")))';
@@ -53,7 +44,7 @@ test("the state gets one stack frame for this package's resources, and the whole
   expect(theirs).toBeGreaterThan(1);
 });
 
-test("the package leaves the stack traces of its user's program alone", async () => {
+test("the package leaves the stack traces alone in a process that Pulumi has not started", async () => {
   const program = `require("@pulumi/pulumi"); const own = Error.prepareStackTrace; require("./components"); console.log(own === Error.prepareStackTrace)`;
   const args = ["--require", "ts-node/register/transpile-only", "--eval", program];
   expect((await execa(process.execPath, args, { cwd: path.resolve(__dirname, "../..") })).stdout).toBe(
