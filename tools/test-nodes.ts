@@ -1,7 +1,7 @@
 /**
- * `npm run test:nodes` tests the component's graph with newer versions of Node.js. Each has the newest SDK of Pulumi at
+ * `npm run test:nodes` tests the component's graph and its errors with newer versions of Node.js. Each has the newest SDK of Pulumi at
  * the time when the version was set here. Both are installed as npm packages into `.nodes/`. If there is no such
- * package for this machine, the command says so.
+ * package for this machine, the command says so. Its arguments go to `npm run e2e`: `--lab NAME`.
  */
 import "../lab/broken-pipe";
 
@@ -9,6 +9,8 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import execa from "execa";
+
+import { hasPulumiCli } from "../lab/drivers/cli";
 
 const ROOT = path.resolve(__dirname, "..");
 /** The versions to test. `node_modules` has the last SDK that runs on Node.js 20, so newer ones are tested here. */
@@ -31,6 +33,7 @@ const TESTS = [
   "two-clusters",
   "when-commands-run",
 ].map(name => `tests/unit/${name}.test.ts`);
+const ERRORS = "tests/errors/runner.test.ts";
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 
 async function main(): Promise<void> {
@@ -45,11 +48,15 @@ async function main(): Promise<void> {
     const binary = path.join(dir, "node_modules", `node-${platform}`, "bin/node");
     const { stdout: version } = await execa(binary, ["--version"]);
     say(`Node.js ${version}, @pulumi/pulumi ${sdk}`);
-    await execa(binary, [require.resolve("jest/bin/jest"), ...TESTS], {
-      cwd: ROOT,
-      env: { PULUMI_SDK: path.join(dir, "node_modules/@pulumi/pulumi") },
-      stdio: "inherit",
-    });
+    const env = {
+      PULUMI_SDK: path.join(dir, "node_modules/@pulumi/pulumi"),
+      PATH: `${path.dirname(binary)}${path.delimiter}${process.env.PATH}`,
+    };
+    const npmRun = (script: string, ...args: string[]) =>
+      execa("npm", ["run", "--silent", script, "--", ...args], { cwd: ROOT, env, stdio: "inherit" });
+    await npmRun("test:unit", ...TESTS, ERRORS);
+    if (await hasPulumiCli()) await npmRun("e2e", "--grep", "errors: each", ...process.argv.slice(2));
+    else say("There is no Pulumi CLI on PATH: the scenario of errors was left out.");
   }
 }
 

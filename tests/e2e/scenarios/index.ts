@@ -12,6 +12,7 @@ import { DESTROY } from "./destroy";
 import { SURVIVED } from "./disasters";
 import { DOCS } from "./docs";
 import { ENGINES } from "./engines";
+import { ERRORS } from "./errors";
 import { EXAMPLES } from "./examples";
 import { FAULTS } from "./faults";
 import { FIRST_HOUR } from "./first-hour";
@@ -75,6 +76,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(LEDGERS, 1),
   MESH,
   ...inParts([FIRST_SHOP, ...FIRST_HOUR], 1),
+  ERRORS,
   CHANGES,
   WORSE_OFF,
   FAULTS,

@@ -1,0 +1,56 @@
+/** Runs a command that may hang or fill the memory, and measures what it uses. */
+import { readFileSync } from "node:fs";
+
+import execa from "execa";
+
+import { descendantsOf, end, ended } from "../../lab/drivers/processes";
+
+const SAMPLE_MS = 100;
+/** The unit of the times in /proc/PID/stat. */
+const TICKS_PER_SECOND = 100;
+
+/** The result of a command, and what it has used together with all processes below it. */
+export interface Measured {
+  /** It is missing if the command was killed. */
+  readonly exitCode?: number;
+  readonly log: string;
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+  /** The peak of the memory that the processes had written to at one time. Mapped files do not count. */
+  readonly megabytes: number;
+}
+
+/** Runs a command. It kills all of its processes when they exceed a limit. */
+export async function measured(
+  [file = "", ...args]: readonly string[],
+  options: execa.Options,
+  limits: Pick<Measured, "seconds" | "megabytes">,
+): Promise<Measured> {
+  const started = performance.now();
+  const elapsed = () => (performance.now() - started) / 1000;
+  const child = execa(file, args, { ...options, all: true, reject: false, stdin: "ignore" });
+  const cpu = new Map<number, number>();
+  let megabytes = 0;
+  const timer = setInterval(() => {
+    const all = child.pid === undefined ? [] : descendantsOf(child.pid).flatMap(usageOf);
+    for (const { pid, cpuSeconds } of all) cpu.set(pid, cpuSeconds);
+    megabytes = Math.max(megabytes, sum(all.map(usage => usage.megabytes)));
+    if (megabytes > limits.megabytes || elapsed() > limits.seconds) for (const { pid } of all) end(pid);
+  }, SAMPLE_MS);
+  const { exitCode, all: log = "" } = await child.finally(() => clearInterval(timer));
+  return { exitCode, log, seconds: elapsed(), cpuSeconds: sum([...cpu.values()]), megabytes };
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+/** Returns what a process has used, unless it has exited: https://man7.org/linux/man-pages/man5/proc_pid_stat.5.html */
+function usageOf(pid: number): { pid: number; cpuSeconds: number; megabytes: number }[] {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    const [user = 0, system = 0] = stat.slice(stat.lastIndexOf(")")).split(" ").slice(12, 14).map(Number);
+    const [, kilobytes = 0] = /^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
+    return [{ pid, cpuSeconds: (user + system) / TICKS_PER_SECOND, megabytes: Number(kilobytes) / 1024 }];
+  } catch (error) {
+    return ended(error);
+  }
+}
