@@ -15,6 +15,8 @@ export class UserError extends pulumi.RunError {
     // If it is thrown in an `apply`, it passes through every resource that waits for the value, and each would put its
     // own name in front of the message.
     Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
+    // Once the program's own code has returned, Pulumi's runner prints `stack` in place of the message.
+    this.stack = message;
   }
 }
 

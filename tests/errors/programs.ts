@@ -18,6 +18,7 @@ const PROGRAMS = {
   guard: () => cluster(REFUSED),
   guardAfterWarning: () => cluster({ ...REFUSED, firewall: { sshFrom: ["0.0.0.0/0"] } }),
   guardAfterOwnWarning: () => pulumi.log.warn("the program's own warning", cluster(REFUSED)),
+  guardAfterProgram: () => process.once("beforeExit", () => cluster(REFUSED)),
   ownErrorInApply: () =>
     new SwarmStack("shop", { cluster: cluster().access, compose: pulumi.output(1).apply(fail) }),
   ownErrorInPromise: () => cluster({ region: Promise.resolve().then(fail) }),

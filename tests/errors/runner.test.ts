@@ -52,6 +52,7 @@ test.each<[Program, string]>([
   ["guard", "no droplets of the size s-no-such-size"],
   ["guardAfterWarning", "no droplets of the size s-no-such-size"],
   ["guardAfterOwnWarning", "no droplets of the size s-no-such-size"],
+  ["guardAfterProgram", "no droplets of the size s-no-such-size"],
   ["failedLookup", "403 no scope for domains"],
 ])("a refusal is printed once, without a trace: %s", async (program, message) => {
   const { exitCode, all = "" } = await runLibrary(program);
