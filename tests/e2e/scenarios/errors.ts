@@ -198,7 +198,8 @@ class Trials {
       !run.exitCode && `exits with ${run.exitCode}`,
       times !== 1 && `prints its message ${times} times`,
       /^\s+at .*:\d+/m.test(diagnostics) && "prints a stack trace",
-      (run.cpuSeconds > MOST_CPU_SECONDS * world.labs || run.megabytes > MOST_MEGABYTES) && `takes ${figures([run])}`,
+      (run.cpuSeconds > MOST_CPU_SECONDS * world.labs || run.megabytes > MOST_MEGABYTES) &&
+        `takes ${figures([run])}`,
     ].filter(Boolean);
     if (problems.length > 0) this.problems.push(`${title}: ${problems.join(", ")}\n${diagnostics}`);
   }
