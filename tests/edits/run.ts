@@ -19,7 +19,7 @@ interface Options {
   readonly seeds: number;
   readonly steps: number;
   readonly parallel: number;
-  readonly replay?: string;
+  readonly replay?: readonly string[];
   readonly commit?: string;
   readonly goOn?: boolean;
   readonly shrinkMinutes: number;
@@ -44,7 +44,10 @@ async function main(): Promise<void> {
     .option("--seeds <count>", "how many seeds to run side by side", wholeNumber(1), 1)
     .option("--steps <count>", "how many steps for each seed", wholeNumber(1), 50)
     .option("--parallel <count>", "how many seeds deploy at a time", wholeNumber(1), 7)
-    .option("--replay <steps>", "run these steps, separated by semicolons, in place of random ones")
+    .option(
+      "--replay <sequence...>",
+      "run these sequences in place of random ones; semicolons separate steps",
+    )
     .option(
       "--commit <commit>",
       "test the reader, scripts and commands of this commit, in place of the working tree",
@@ -74,14 +77,18 @@ async function main(): Promise<void> {
   });
 }
 
-async function runReplay(swarm: Swarm, { replay: steps = "", commit, keep }: Options): Promise<boolean> {
-  const texts = steps
-    .split(";")
-    .map(text => text.trim())
-    .filter(Boolean);
-  const finding = await replay(swarm, texts, { log: say, keep });
-  say(finding ? describeFinding(finding, commit) : "No violation.");
-  return !finding;
+async function runReplay(swarm: Swarm, { replay: sequences = [], commit, keep }: Options): Promise<boolean> {
+  let hasPassed = true;
+  for (const sequence of sequences) {
+    const texts = sequence
+      .split(";")
+      .map(text => text.trim())
+      .filter(Boolean);
+    const finding = await replay(swarm, texts, { log: say, keep });
+    say(`${finding ? describeFinding(finding, commit) : "No violation."}\n`);
+    hasPassed &&= !finding;
+  }
+  return hasPassed;
 }
 
 async function runRandom(swarm: Swarm, options: Options): Promise<boolean> {
