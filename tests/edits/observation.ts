@@ -27,7 +27,12 @@ export interface Observation {
   /** The servers that have a process now, and that the swarm is not stopping. */
   readonly running: readonly View[];
   /** The tasks that the swarm wants to run, in whatever state they are. */
-  readonly desired: readonly { readonly swarmName: string; readonly task: string; readonly state: string }[];
+  readonly desired: readonly {
+    readonly swarmName: string;
+    readonly task: string;
+    readonly state: string;
+    readonly error: string;
+  }[];
   readonly specs: Readonly<Record<string, unknown>>;
   readonly volumes: readonly { readonly node: string; readonly name: string }[];
   /** The node labels that name something of the namespace. */

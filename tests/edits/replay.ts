@@ -122,10 +122,15 @@ export function describeFinding({ violation, steps, transcript }: Finding, commi
   return [
     violation.message,
     ...steps.map((text, i) => `  ${i + 1}. ${text}`),
-    ...transcript
-      .split("\n")
-      .filter(Boolean)
-      .map(line => `    | ${line}`),
+    ...quoted(transcript),
     `  npm run edits -- ${flags.join(" ")}`,
   ].join("\n");
+}
+
+/** Returns the lines of a transcript, indented. */
+export function quoted(transcript: string): string[] {
+  return transcript
+    .split("\n")
+    .filter(Boolean)
+    .map(line => `    | ${line}`);
 }

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { Violation } from "./oracle/violation";
 import { chooseEdit, type Draw, draws, type NodeStep, nodeSteps, nodeStepText } from "./plan";
-import type { Finding } from "./replay";
+import { type Finding, quoted } from "./replay";
 import { Sequence } from "./sequence";
 import type { Swarm } from "./swarm";
 
@@ -104,8 +104,10 @@ class SeedRun {
 
   private async attempt(index: number, act: () => Promise<string>): Promise<void> {
     const started = Date.now();
+    let transcript: string | undefined;
     const outcome = await act().catch(async (error: unknown) => {
       if (!(error instanceof Violation)) throw error;
+      transcript = this.sequence?.transcript;
       return this.noteViolation(index, error);
     });
     this.result.outcomes.push(outcome);
@@ -113,6 +115,7 @@ class SeedRun {
     const text = typeof last === "string" ? last : nodeStepText(last.step);
     const seconds = ((Date.now() - started) / 1000).toFixed(0);
     this.options.log(`seed ${this.seed} step ${index + 1}: ${text} -> ${outcome} (${seconds} s)`);
+    if (transcript) this.options.log(quoted(transcript).join("\n"));
   }
 
   private async noteViolation(index: number, violation: Violation): Promise<string> {

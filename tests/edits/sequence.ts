@@ -178,7 +178,7 @@ export class Sequence {
               !this.reported.has(task) ||
               !observation.running.some(view => view.task === task),
         )
-        .map(({ swarmName, state }) => `${swarmName} (${state})`),
+        .map(({ swarmName, state, error }) => `${swarmName} is ${state}${error && ` (${error})`}`),
     );
   }
 

@@ -118,6 +118,7 @@ def inspect_swarm(stacks):
                 "swarmName": names[task["ServiceID"]],
                 "task": task["ID"][:MARKER_LENGTH],
                 "state": task["Status"]["State"],
+                "error": task["Status"].get("Err", ""),
             }
             for task in tasks
             if task["ServiceID"] in names
