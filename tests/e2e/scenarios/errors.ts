@@ -133,23 +133,25 @@ async function programsIn(folder: string, env: Readonly<Record<string, string>>)
   const manifest = { ...template, name: "mine", dependencies: { "@pulumi/pulumi": version } };
   await install(await pack(folder), installed, manifest);
   await cp(path.join(ROOT, "template/tsconfig.json"), path.join(installed, "tsconfig.json"));
-  const library = (name: string, main: string, imports: string): Program => {
+  const library = (name: string, main: string, imports: string, exports = ""): Program => {
     const runtime = { name: "nodejs", options: { typescript: main.endsWith(".ts") } };
     const files = (wanted: Wanted) => ({
       ...project({ runtime, main }),
-      [main]: imports + statements(wanted),
+      [main]: [imports, statements(wanted), exports].join("\n"),
     });
     return { name, dir: installed, asking: wanted => ({ files: files(wanted) }) };
   };
   const classes = "{ SwarmCluster, SwarmIngress, SwarmStack }";
+  // Pulumi's runner has one error handler for a program whose outputs are pending, and one for a program that has returned.
+  const outputs = "module.exports = { clusterId: cluster.clusterId, managers: cluster.managers };";
 
   await writeFile(path.join(yaml, "Pulumi.yaml"), project({ runtime: "yaml" })["Pulumi.yaml"]);
   await execa("pulumi", ["package", "add", ROOT], { cwd: yaml, env, stdin: "ignore" });
   const added = await readYaml(yaml, "Pulumi.yaml");
   return [
     { name: "the clone", dir: clone, asking: wanted => ({ files: cloned, config: inProject(wanted) }) },
-    library("TypeScript", "index.ts", `import ${classes} from "digitalocean-swarm";\n`),
-    library("JavaScript", "program.js", `const ${classes} = require("digitalocean-swarm");\n`),
+    library("TypeScript", "index.ts", `import ${classes} from "digitalocean-swarm";`),
+    library("JavaScript", "program.js", `const ${classes} = require("digitalocean-swarm");`, outputs),
     {
       name: "YAML",
       dir: yaml,
