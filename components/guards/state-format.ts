@@ -4,8 +4,8 @@ import { UserError } from "../common/faults";
 import { lastFormat } from "../last-state/cluster";
 
 /**
- * The format of the stack's state that this version leaves: 1 in 6a7ebbe, 2 in 05cfbd2, 3 in 730d06d. Raise it with a change that an
- * older version would undo or damage.
+ * The format of the stack's state that this version leaves: 1 in 6a7ebbe, 2 in 05cfbd2, 3 in 730d06d, 4 in fc6bd78. Raise it
+ * with a change that an older version would undo or damage.
  */
 export const STATE_FORMAT = 4;
 

@@ -76,10 +76,14 @@ export class World {
   }
 
   /** Runs `up` on this stack with another version of the program. */
-  public async upgrade(program: string, changes: Readonly<Record<string, unknown>>): Promise<UpResult> {
+  public async upgrade(
+    program: string,
+    changes: Readonly<Record<string, unknown>>,
+    options: UpOptions = {},
+  ): Promise<UpResult> {
     const driver = await chooseDriver(this.dir, "lab", this.driver.kind, program);
     const config = this.config(changes);
-    this.last = await this.keepLog(driver.up(config, { onOutput: this.report }));
+    this.last = await this.keepLog(driver.up(config, { onOutput: this.report, ...options }));
     this.askedFor = config;
     return this.last;
   }
@@ -131,8 +135,11 @@ export class World {
   }
 
   /** Asserts that one more `up` has nothing to do. */
-  public async unchanged(changes: Readonly<Record<string, unknown>> = {}): Promise<void> {
-    const { changes: counts, log } = await this.up(changes);
+  public async unchanged(
+    changes: Readonly<Record<string, unknown>> = {},
+    options: UpOptions = {},
+  ): Promise<void> {
+    const { changes: counts, log } = await this.up(changes, options);
     assert.deepEqual(
       { ...counts, same: 0 },
       { create: 0, update: 0, replace: 0, delete: 0, same: 0 },

@@ -4,57 +4,52 @@
  */
 import "../../lab/broken-pipe";
 
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import * as assert from "node:assert/strict";
+import { mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import { Command } from "commander";
 
-import { labConfig, RunFailed } from "../../lab/drivers";
-import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
-import type { Lab } from "../../lab/lab";
-import { withCleanup, withLab } from "../../lab/with-lab";
-import { inProject } from "../e2e/with-stacks";
-import { KEPT_STACK, KEPT_STATES, toKeep } from "./kept-state";
-import { clustersOf, programFor, releasedProgram } from "./released-program";
-
-const say = (line: string) => void process.stderr.write(`${line}\n`);
-const OPERATOR = "198.18.0.0/15";
+import { RunFailed } from "../../lab/drivers";
+import { CliDriver } from "../../lab/drivers/cli";
+import { say, withWorlds } from "../e2e/make-world";
+import type { World } from "../e2e/world";
+import { KEPT_STATES, toKeep } from "./kept-state";
+import { clustersOf } from "./released-clusters";
+import { programFor, releasedProgram } from "./released-program";
 
 async function main(): Promise<void> {
   const command = new Command("keep-state")
     .argument("<commit>")
+    .argument("[clusters...]", "the names of the clusters; default: all")
     .option("--lab <name>", "the lab to make the clusters on, which is removed", "keep-state")
     .parse();
-  const [commit = ""] = command.args;
+  const [commit = "", ...names] = command.args;
   // The state must be readable without this user's passphrase.
   delete process.env.PULUMI_CONFIG_PASSPHRASE;
-  const dir = await mkdtemp(path.join(tmpdir(), "keep-state-"));
-  const keep = async (lab: Lab) => {
-    // A region's first VPC becomes its default one, which is never deleted.
-    await lab.seed();
-    releasedProgram(commit, path.join(dir, "program"));
-    const base = await labConfig(lab.endpoint);
-    await mkdir(KEPT_STATES, { recursive: true });
-    for (const [name, edits] of Object.entries(clustersOf(commit, OPERATOR))) {
-      const main = programFor(edits[0], path.join(dir, "program"));
-      const driver = new CliDriver(path.join(dir, name), KEPT_STACK, { ...CLUSTER, main });
-      let config = base;
-      for (const edit of edits) {
-        config = { ...base, ...inProject(edit) };
-        await driver.up(config, { onOutput: text => void process.stderr.write(text) });
-      }
+  await mkdir(KEPT_STATES, { recursive: true });
+  const { lab } = command.opts<{ lab: string }>();
+  await withWorlds(lab, 1, { driver: "cli", verbose: true }, async ([world = assert.fail()]) => {
+    await keep(world, commit, names).finally(() => world.tidy());
+  });
+}
+
+async function keep(world: World, commit: string, names: readonly string[]): Promise<void> {
+  const dir = path.join(world.dir, "released");
+  releasedProgram(commit, dir);
+  const clusters = clustersOf(commit);
+  for (const name of names.length > 0 ? names : Object.keys(clusters)) {
+    const cluster = clusters[name] ?? assert.fail(`${commit} has no cluster "${name}"`);
+    await cluster(world, async ({ configs, env }) => {
+      for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
+      assert.ok(world.driver instanceof CliDriver);
+      const kept = { config: world.config(configs.at(-1)), state: await world.driver.exportState() };
       const file = path.join(KEPT_STATES, `${commit}-${name.replaceAll(/\W+/g, "-")}.json.gz`);
-      await writeFile(file, toKeep({ config, state: await driver.exportState() }));
+      await writeFile(file, toKeep(kept));
       say(`The state is kept in ${path.relative(process.cwd(), file)}`);
-      await driver.destroy();
-    }
-  };
-  await withCleanup(
-    () => withLab(command.opts<{ lab: string }>().lab, say, keep),
-    () => rm(dir, { recursive: true, force: true }),
-    say,
-  );
+      await world.destroy();
+    });
+  }
 }
 
 main().catch((error: unknown) => {

@@ -19,7 +19,7 @@ const RUNS_AGAIN = MANAGERS.flatMap(node => [`${node}-backup`, `${node}-docker-a
 /** The Commands that change only in the state. Each runs when its node is removed. */
 const RUNS_LATER = [
   ...[...NODES, "db-0"].map(node => `${node}-leave`),
-  ...["shop-stack-remove-shop", "shop-stack-scripts"],
+  ...["shop", "ingress"].flatMap(stack => [`${stack}-stack-remove-${stack}`, `${stack}-stack-scripts`]),
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
 ];
 /** The Command that may be replaced, which only reads. No pool is reconciled, because one of its nodes may be off. */
@@ -98,6 +98,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
+/** The keys of a deployment's input that its version does not cover. */
+const NO_TRIGGERS = ["release", "plain", "filled"];
+/** The contents of a stack's configs, or their versions. No kept stack has secrets. */
+interface ByKind {
+  readonly configs: Readonly<Record<string, string>>;
+}
+
 /** Returns a state as text, in which what is derived from a secret fits the secret's stand-in. */
 function fitted(kept: KeptState): string {
   const all = (kept.state.deployment as { resources: Resource[] }).resources;
@@ -106,9 +113,15 @@ function fitted(kept: KeptState): string {
   let text = JSON.stringify(kept);
   if (unlockKey) text = text.replaceAll(new RegExp(`${plain(unlockKey)}\\b`, "g"), "SWMKEY-$&");
   for (const { inputs = {} } of all.filter(({ urn }) => urn.endsWith("-stack-deploy"))) {
-    const [version = ""] = String((inputs.triggers as unknown[]).at(-1)).split(" ");
-    const hmac = createHmac("sha256", plain(sshPrivateKey)).update(JSON.stringify(plain(inputs.stdin)));
-    text = text.replaceAll(version, hmac.digest("hex").slice(0, version.length));
+    const fit = (version: string, value: unknown) => {
+      const hmac = createHmac("sha256", plain(sshPrivateKey)).update(JSON.stringify(value));
+      text = text.replaceAll(version, hmac.digest("hex").slice(0, version.length));
+    };
+    const [, { versions }, attempt] = inputs.triggers as [unknown, { versions: ByKind }, string];
+    const sent = JSON.parse(plain(inputs.stdin)) as { contents: ByKind };
+    const asked = Object.entries(sent).filter(([key]) => !NO_TRIGGERS.includes(key));
+    fit(attempt.replace(/ .*/, ""), JSON.stringify(Object.fromEntries(asked)));
+    for (const [name, version] of Object.entries(versions.configs)) fit(version, sent.contents.configs[name]);
   }
   return text;
 }
@@ -146,7 +159,8 @@ const cli = spawnSync("pulumi", ["version"]).status === 0;
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
     expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
     expect([...RUNS_AGAIN, ...RUNS_LATER]).toEqual(expect.arrayContaining(update));
-    const lasting = /^(Droplet|Volume|Firewall|ReservedIp\w*) |^bootstrap$|-join$|-stack-deploy$/;
+    const lasting =
+      /^(Droplet|Volume|Firewall|ReservedIp\w*|LoadBalancer|Certificate|DnsRecord) |^bootstrap$|-join$|-stack-deploy$/;
     const names = resources.map(({ urn }) => nameOf(urn)).filter(name => lasting.test(name));
     expect(names).toEqual(expect.arrayContaining(["bootstrap", "Droplet worker-1", "worker-1-join"]));
     expect(same).toEqual(expect.arrayContaining(names));

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { managers, workers } from "../e2e/scenarios/configs";
@@ -8,9 +8,10 @@ import { stacks, WITH_STACKS } from "../e2e/with-stacks";
 const ROOT = path.join(__dirname, "../..");
 
 /** The commits that count as released: their programs, configurations and stacks must keep working. */
-export const RELEASED = ["6a7ebbe", "05cfbd2", "730d06d"] as const;
+export const RELEASED = ["6a7ebbe", "05cfbd2", "730d06d", "fc6bd78"] as const;
 
-const BY_DEFAULT = { managers: managers(3), workers: workers(2) };
+/** The folder that a stack is built from, relative to the program's folder. */
+export const BUILD_CONTEXT = "tests/upgrade/app";
 
 /** Returns a service that notes each of its starts in a file of its data. */
 const diarist = (volume: string, more: object = {}) => ({
@@ -23,8 +24,12 @@ const diarist = (volume: string, more: object = {}) => ({
 const ends = { command: ["sh", "-c", "echo ran >>/data/diary"] };
 const onDb = { placement: { constraints: ["node.labels.digitalocean-swarm.node == db-0"] } };
 
-/** A cluster with a stack that has a named volume, a path on a block volume, a job and a service that ends. */
-export const WITH_DATA = {
+/**
+ * Returns a cluster with a stack that has a named volume, a path on a block volume, a job and a service that ends.
+ *
+ * @param more - More arguments of the stack.
+ */
+export const withData = (more: object = {}) => ({
   managers: managers(1),
   workers: { ...workers(2), db: { count: 1, volumes: { data: { size: 1 } } } },
   ...stacks({
@@ -38,32 +43,10 @@ export const WITH_DATA = {
         },
         volumes: { rows: null, jobs: null, once: null },
       },
+      ...more,
     },
   }),
-};
-
-/**
- * Returns the clusters that upgrades from a released commit are tested with, by name. Each is a list of configurations, one for
- * each `up`.
- *
- * @param operator - The CIDR range of the machine that runs `up`.
- */
-export function clustersOf(
-  commit: string,
-  operator: string,
-): Readonly<Record<string, readonly Readonly<Record<string, unknown>>[]>> {
-  const firewall = { sshFrom: [operator], dockerApiFrom: [operator], publish: ["80/tcp"] };
-  const rotated = { autolock: true, unlockKeyRotation: 1, caRotation: 1, workerTokenRotation: 1 };
-  const small = { managers: managers(1), workers: workers(2), controlEndpoint: "firstManager" };
-  return {
-    default: [BY_DEFAULT],
-    // With the Docker API, autolock, and everything rotated.
-    secured: [{ autolock: true }, rotated].map(swarm => ({ ...BY_DEFAULT, firewall, swarm })),
-    // 05cfbd2 had no such key.
-    ...(commit === "05cfbd2" ? {} : { "first manager's": [small] }),
-    ...(commit === "730d06d" ? { data: [WITH_DATA] } : {}),
-  };
-}
+});
 
 /** Returns whether git has a released commit: a shallow clone has none. */
 export function hasReleased(commit: string): boolean {
@@ -86,7 +69,12 @@ export function releasedProgram(commit: string, dir: string): string {
   });
   if (status !== 0) throw new Error(`git did not give the program of ${commit}: ${stderr}`);
   symlinkSync(path.join(ROOT, "node_modules"), path.join(dir, "node_modules"));
-  cpSync(WITH_STACKS, programFor(WITH_DATA, dir));
+  cpSync(WITH_STACKS, programFor(withData(), dir));
+  cpSync(path.join(ROOT, BUILD_CONTEXT), path.join(dir, BUILD_CONTEXT), { recursive: true });
+  // Without this, a released program that fails on Node.js 20 fills the machine's memory. It changes no resource.
+  const runner = `import ${JSON.stringify(path.join(ROOT, "components/common/runner"))};\n`;
+  for (const entry of [programFor({}, dir), programFor(withData(), dir)])
+    writeFileSync(entry, runner + readFileSync(entry, "utf8"));
   return programFor({}, dir);
 }
 

@@ -4,23 +4,17 @@ import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import { withEditedScripts } from "../../upgrade/edited-scripts";
-import {
-  clustersOf,
-  hasReleased,
-  programFor,
-  RELEASED,
-  releasedProgram,
-  WITH_DATA,
-} from "../../upgrade/released-program";
+import { clustersOf, type Recipe } from "../../upgrade/released-clusters";
+import { hasReleased, programFor, RELEASED, releasedProgram, withData } from "../../upgrade/released-program";
 import { hasFile, moveAsAdvised, withStacks, write } from "../data";
 import { must } from "../faults/fault";
 import { powerOff } from "../faults/host";
 import { say } from "../make-world";
 import { type Scenario, Skipped } from "../scenario";
 import { secured } from "../security/cluster";
-import { operatorAddress } from "../security/hosts";
 import { underLoad } from "../service";
 import type { World } from "../world";
+import { BASE } from "./configs";
 
 const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";
 
@@ -34,54 +28,93 @@ async function engines(world: World): Promise<Record<string, string>> {
   return Object.fromEntries(await Promise.all(pids));
 }
 
+/** Returns the lines that services have written into their data: one for each start, and for each migration. */
+async function diaries(world: World): Promise<string[]> {
+  const read = "find /var/lib/docker/volumes /mnt -name diary -exec grep -H '' {} +";
+  const all = await Promise.all(world.nodes.map(node => world.inside(node, read)));
+  return all.flatMap(({ stdout }) => stdout.match(/.+/g) ?? []).sort();
+}
+
 /** Returns the facts that an upgrade must not change. */
-async function identity(world: World): Promise<object> {
+async function identity(world: World) {
   const { clusterId, controlEndpoint, workerToken, managerToken, unlockKey, dockerApi } = world.outputs;
   const secrets = JSON.stringify([workerToken, managerToken, unlockKey, dockerApi]);
+  // A job that runs again has a new task, too.
+  const tasks = await world.onControl(
+    "docker service ls --quiet --filter label=com.docker.stack.namespace | xargs -r docker service ps --format '{{.Name}} {{.ID}} {{.DesiredState}}'",
+  );
   return {
     ...{ clusterId, controlEndpoint, secrets: createHash("sha256").update(secrets).digest("hex") },
     droplets: (await world.lab.droplets()).map(({ id, hostname }) => `${id} ${hostname}`).sort(),
     nodes: world.nodes.map(({ name, nodeId, publicAddress }) => `${name} ${nodeId} ${publicAddress}`),
     engines: await engines(world),
-    // A job that runs again has a new task, too.
-    tasks: await world.onControl(
-      "docker service ls --quiet --filter name=shop | xargs -r docker service ps --quiet | sort",
-    ),
+    tasks: [...(tasks.match(/.+/g) ?? [])].sort(),
+    diaries: await diaries(world),
   };
 }
 
+/** Asserts that the current scripts can deploy the stacks without a restart or a migration. Only a job runs in each deployment. */
+async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<void> {
+  if (!redeploy) return;
+  const withoutJob = async () => {
+    const { tasks, diaries: lines, ...others } = await identity(world);
+    return { ...others, lines: [...tasks, ...lines].filter(line => !line.includes("shop_job")) };
+  };
+  const before = await withoutJob();
+  for (const kind of [/^shop_\S+ \w+ Running$/, /diary:/])
+    assert.ok(
+      before.lines.some(line => kind.test(line)),
+      `nothing to compare matches ${String(kind)}`,
+    );
+  const { config, replace = [] } = redeploy;
+  const { steps } = await world.up(config, { env, replace });
+  for (const name of ["shop-stack-deploy", ...replace])
+    assert.ok(
+      steps.some(({ op, urn }) => op === "create-replacement" && urn.endsWith(`::${name}`)),
+      `${name} has not run`,
+    );
+  assert.deepEqual(await withoutJob(), before);
+}
+
+/** Makes a cluster with the program of a released commit, takes it over with the current one, and destroys it. */
+async function takeOver(world: World, commit: string, recipe: Recipe): Promise<void> {
+  const { configs, env, check } = recipe;
+  const dir = path.join(world.dir, "released");
+  try {
+    releasedProgram(commit, dir);
+    for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
+    const load = await underLoad(world);
+    const found = await identity(world);
+    say(`     ${commit}, before: ${JSON.stringify(found)}`);
+    const config = configs.at(-1);
+    await world.use(programFor(config));
+    await world.up(config, { env });
+    assert.deepEqual(await identity(world), found);
+    for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
+    await world.unchanged(config, { env });
+    await deployAgain(world, recipe);
+    await check?.();
+    await load.check();
+    await world.destroy();
+  } finally {
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
 const TAKEOVERS = RELEASED.flatMap(commit =>
-  Object.keys(clustersOf(commit, "")).map((cluster): Scenario => ({
-    name: `upgrade: the ${cluster} cluster of ${commit} is taken over as it is, while its service answers`,
+  Object.entries(clustersOf(commit)).map(([name, cluster]): Scenario => ({
+    name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
     async run(world) {
       if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
       await world.destroy();
       const before = await world.lab.leftovers();
-      const dir = path.join(world.dir, "released");
-      releasedProgram(commit, dir);
-      const configs = clustersOf(commit, `${await operatorAddress(world.lab)}/32`)[cluster] ?? [];
-      try {
-        for (const config of configs) await world.upgrade(programFor(config, dir), config);
-        const load = await underLoad(world);
-        const found = await identity(world);
-        say(`     ${commit}, ${cluster}, before: ${JSON.stringify(found)}`);
-        const config = configs.at(-1);
-        await world.use(programFor(config));
-        await world.up(config);
-        const after = await identity(world);
-        say(`     ${commit}, ${cluster}, after: ${JSON.stringify(after)}`);
-        assert.deepEqual(after, found);
-        for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
-        await world.unchanged(config);
-        await load.check();
-        await world.destroy();
-        assert.deepEqual(await world.lab.leftovers(), before);
-      } finally {
-        await rm(dir, { recursive: true, force: true });
-      }
+      await cluster(world, recipe => takeOver(world, commit, recipe));
+      assert.deepEqual(await world.lab.leftovers(), before);
     },
   })),
 );
+
+const WITH_DATA = withData();
 
 /** An upgrade touches no running node: scripts that run again check first, and find nothing to do. */
 export const UPGRADE: readonly Scenario[] = [
@@ -141,7 +174,7 @@ export const UPGRADE: readonly Scenario[] = [
       if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
       await world.destroy();
       const [released, edited] = [path.join(world.dir, "released"), path.join(world.dir, "edited")];
-      const config = clustersOf(commit, `${await operatorAddress(world.lab)}/32`).default?.at(-1) ?? {};
+      const config = BASE;
       try {
         await world.upgrade(releasedProgram(commit, released), config);
         const heal = await powerOff(world, world.node("worker-1"));

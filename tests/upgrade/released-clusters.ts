@@ -1,0 +1,125 @@
+/** The clusters that upgrades from released commits are tested with. */
+import * as assert from "node:assert/strict";
+
+import execa from "execa";
+
+import { ask } from "../e2e/account-api";
+import { pageOf, provideProxy, PROXY } from "../e2e/https";
+import { awaiting } from "../e2e/images/images";
+import { Outside } from "../e2e/outside";
+import { BASE, managers, workers } from "../e2e/scenarios/configs";
+import { operatorAddress } from "../e2e/security/hosts";
+import type { World } from "../e2e/world";
+import { BUILD_CONTEXT, withData } from "./released-program";
+
+type Config = Readonly<Record<string, unknown>>;
+
+/** How to make a cluster. */
+export interface Recipe {
+  /** The configurations, one for each `up`. */
+  readonly configs: readonly Config[];
+  /** The environment variables of each `up`. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** How to deploy its stacks again without a change of their services: a configuration, and the Commands to replace. */
+  readonly redeploy?: { readonly config: Config; readonly replace?: readonly string[] };
+  /** Asserts what only this cluster promises, after an upgrade. */
+  readonly check?: () => Promise<void>;
+}
+
+/** Calls `use` while the lab has all that the cluster needs. `use` must destroy the cluster. */
+export type Cluster = (world: World, use: (recipe: Recipe) => Promise<void>) => Promise<void>;
+
+const DOMAIN = "example.org";
+const OTHER_TIMEOUT = { timeoutSeconds: 700 };
+
+/** With the Docker API, autolock, and everything rotated. */
+const secured: Cluster = async (world, use) => {
+  const operator = [`${await operatorAddress(world.lab)}/32`];
+  const firewall = { sshFrom: operator, dockerApiFrom: operator, publish: ["80/tcp"] };
+  const rotated = { autolock: true, unlockKeyRotation: 1, caRotation: 1, workerTokenRotation: 1 };
+  await use({ configs: [{ autolock: true }, rotated].map(swarm => ({ ...BASE, firewall, swarm })) });
+};
+
+/** Returns a command that asks `db` for a file. `db` notes each request in its diary. */
+const visit = (file: string) => ["sh", "-c", `until wget -q -O - db:8000/${file}; do sleep 1; done`];
+
+/** An application that is built, with a migration, a step before its start, and a route. */
+const SHOP = {
+  services: {
+    db: {
+      image: "lab/workload:1",
+      init: true,
+      command: [
+        "sh",
+        "-c",
+        "touch /tmp/migration /tmp/step; exec httpd -f -vv -p 8000 -h /tmp 2>>/data/diary",
+      ],
+      volumes: ["rows:/data"],
+      deploy: { endpoint_mode: "dnsrr" },
+    },
+    migrate: { build: BUILD_CONTEXT, command: visit("migration"), depends_on: ["db"] },
+    web: {
+      build: BUILD_CONTEXT,
+      init: true,
+      "x-ports": [`shop.${DOMAIN}:8000/https`],
+      pre_start: [{ command: visit("step") }],
+      healthcheck: { test: "wget -q -O - 127.0.0.1:8000", interval: "2s", retries: 60 },
+      depends_on: { migrate: { condition: "service_completed_successfully" } },
+    },
+  },
+  volumes: { rows: null },
+};
+
+/** With an ingress behind a load balancer, and a stack that is built. */
+const withIngress: Cluster = async (world, use) => {
+  await provideProxy(world);
+  await Outside.with(world, async outside => {
+    await ask(world, "POST", "domains", { name: DOMAIN });
+    const shop = {
+      compose: JSON.stringify(SHOP),
+      build: { repository: outside.repository },
+      dockerConfig: outside.dockerConfig(),
+    };
+    const config = (more: object = {}) => ({
+      managers: managers(1),
+      workers: workers(2),
+      cloudInit: awaiting(...PROXY) + outside.trust,
+      ingress: { domain: DOMAIN },
+      stacks: { shop: { ...shop, ...more } },
+    });
+    await use({
+      configs: [config()],
+      env: outside.env,
+      // The ingress has no `timeoutSeconds`.
+      redeploy: { config: config(OTHER_TIMEOUT), replace: ["ingress-stack-deploy"] },
+      async check() {
+        const builds = (await outside.calls()).filter(call => call === "buildx build");
+        assert.equal(builds.length, 1, "only the released program builds the image");
+        const address = world.output("ingressAddress");
+        const certificate = `openssl s_client -connect ${address}:443 </dev/null | openssl x509`;
+        const { stdout: ca } = await execa("sh", ["-c", certificate]);
+        const site = { name: `shop.${DOMAIN}`, address, ca };
+        await world.eventually(60, "the shop's page", async () => assert.match(await pageOf(site), /built/));
+      },
+    });
+    await ask(world, "DELETE", `domains/${DOMAIN}`);
+  });
+};
+
+/** Returns the clusters of a released commit, by name. */
+export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
+  const plain =
+    (recipe: Recipe): Cluster =>
+    (_world, use) =>
+      use(recipe);
+  const small = { managers: managers(1), workers: workers(2), controlEndpoint: "firstManager" };
+  const data = plain({ configs: [withData()], redeploy: { config: withData(OTHER_TIMEOUT) } });
+  return {
+    default: plain({ configs: [BASE] }),
+    secured,
+    // 05cfbd2 had no such key.
+    ...(commit === "05cfbd2" ? {} : { "first manager's": plain({ configs: [small] }) }),
+    ...(["6a7ebbe", "05cfbd2"].includes(commit) ? {} : { data }),
+    ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit) ? {} : { ingress: withIngress }),
+  };
+}
