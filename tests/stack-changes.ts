@@ -195,6 +195,8 @@ export const CHANGES: readonly Change[] = [
     name: "a volume passes to another service",
     from: file({ a: owner, b: {} }, rows),
     to: file({ a: {}, b: owner }, rows),
+    refused: /services.a: has data in \w+_rows .* add the label `digitalocean-swarm.unmount: \w+_rows`/,
+    wayOn: [file({ a: { deploy: { labels: { "digitalocean-swarm.unmount": "rows" } } }, b: owner }, rows)],
   },
   {
     name: "a service that is not pruned keeps its volume",

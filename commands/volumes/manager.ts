@@ -99,7 +99,7 @@ function modules(): string {
       files[prefix + file] = readFileSync(path.join(folder, file));
   };
   add(path.join(__dirname, "scripts"), "");
-  for (const name of ["data", "shared", "stack"]) {
+  for (const name of ["data", "shared"]) {
     add(path.join(shared, name), `${name}/`);
     files[`${name}/__init__.py`] = new Uint8Array();
   }

@@ -64,7 +64,7 @@ const FLAGS = [
   "--serversTransport.forwardingTimeouts.dialTimeout=2s",
   "--global.checkNewVersion=false",
 ];
-/** scripts/stack/routes.py tells by `Via` that a route has matched. */
+/** scripts/deploy/verify/routes.py tells by `Via` that a route has matched. */
 const MIDDLEWARES = {
   retry: { retry: { attempts: 3 } },
   via: { headers: { customResponseHeaders: { Via: "1.1 traefik" } } },

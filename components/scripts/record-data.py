@@ -122,7 +122,7 @@ def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str
         if disk["found"] and labels_of(node["Spec"]).get(labels.REPORTED_LABEL) != asked:
             survey.label(node, labels.REPORTED_LABEL, asked)
             for name in disk["found"]:
-                if name not in records_of(node) and not survey.is_disposable(name):
+                if name not in records_of(node) and not survey.needs_no_record(name):
                     finders[name].append(node)
     for name, nodes in finders.items():
         missed = {mark for other, mark in survey.missed() if other == name}

@@ -13,6 +13,9 @@ import type { StackContext } from "./context";
 import { loginsIn } from "./logins";
 import { importOf, type Plan } from "./plan";
 
+/** The most that waits such as `stop_grace_period` add to `timeoutSeconds`: scripts/deploy/plan/order.py. */
+const MOST_EXTRA_SECONDS = 3600;
+
 /** Returns a short text that changes with a value, and tells nothing about it to those who lack the key for SSH. */
 type VersionOf = (value: unknown) => string;
 
@@ -69,10 +72,11 @@ export function deploy(
     `${stem}-stack-deploy`,
     {
       connection,
-      // A deployment and its rollback, after those of an `up` that was interrupted.
       create: context.history.then(({ removed }) => {
         const names = [name, ...removed.map(one => one.name)].join(" ");
-        return `cd ${folderOf(name)} &&\ntar -xmf ${ARCHIVE} &&\ntimeout ${4 * seconds + 600} python3 -ES deploy-stack.py ${names}`;
+        // A deployment and its rollback, after those of an `up` that was interrupted.
+        const limit = 4 * (seconds + MOST_EXTRA_SECONDS) + 600;
+        return `cd ${folderOf(name)} &&\ntar -xmf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
       // One secret hides all of stdin, so `pulumi preview --diff` shows the changes here.

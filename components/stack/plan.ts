@@ -34,11 +34,11 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     redeploy: args.build ? (args.redeploy ?? "") : "",
   });
   const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
-    const asked = { ...given, builds: repository !== undefined };
+    const last = await history;
+    const asked = { ...given, builds: repository !== undefined, folders: last.folders };
     const secrets = secret.flatMap(key => asked.variables[key] ?? []);
     const real = readCompose({ ...asked, secrets });
     raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {})]);
-    const last = await history;
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw withoutState(
         `whether the stack ${name} is another one under a new name, and would start on empty volumes`,

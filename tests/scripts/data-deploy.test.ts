@@ -1,7 +1,6 @@
-import { OWNER } from "../stack-input";
 import { DATA, DISPOSABLE, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
-import { deploy, stackDeploy } from "./fake-stacks";
+import { deploy } from "./fake-stacks";
 
 const service = (volumes: string[], deploy: object = {}) => ({ image: "image", volumes, deploy });
 const on = (node: string) => ({ placement: { constraints: [`node.hostname==host-${node}`] } });
@@ -45,29 +44,25 @@ test("services that share volumes get one node, also those that only read", asyn
   );
 });
 
-test("services whose constraints keep them apart have a copy each, with a warning", async () => {
+test("services that share a volume are refused if their constraints keep them apart, but may each have a path", async () => {
   const host = swarmWith();
-  const apart = file({ a: service(["rows:/a"], on("web-0")), b: service(["rows:/a"], on("web-1")) });
-  expect((await deploy(host, apart)).stderr).toContain(
-    "warning: shop_b does not share the shop_rows on web-0",
-  );
-  expect(await deploy(host, apart)).toMatchObject({ code: 0 });
-  expect(records(host)).toEqual(["web-0 shop_rows=here", "web-1 shop_rows=web-1"]);
+  const apart = (source: string) =>
+    file({ a: service([`${source}:/a`], on("web-0")), b: service([`${source}:/a`], on("web-1")) });
+  expect((await deploy(host, apart("rows"))).stderr).toContain("no node meets the constraints of all");
+  expect(await deploy(host, apart("/srv"))).toMatchObject({ code: 0 });
+  expect(await deploy(host, apart("/srv"))).toMatchObject({ code: 0 });
+  expect(records(host)).toEqual(["web-0 /srv=here", "web-1 /srv=web-1"]);
 });
 
 test("a running service is pinned where it runs, without a restart; one with a new path once it runs", async () => {
   const host = swarmWith();
   const { specs } = host.engine;
-  const db = { image: "image", volumes: [{ type: "volume", source: "rows" }] };
-  const unpinned = { ...db, deploy: { labels: { "digitalocean-swarm.owner": OWNER } } };
   const { Spec } = host.engine.node("web-0");
   Spec.Availability = "pause";
-  stackDeploy(
-    host.engine,
-    ["shop"],
-    JSON.stringify({ ...file({ db: unpinned }, { rows: {} }), networks: {} }),
-  );
-  expect(specs.placesOf("shop_db")).toEqual(["web-1"]);
+  await deploy(host, PLAIN);
+  // As a version without pins has left it.
+  Reflect.deleteProperty(host.engine.node("web-1").Spec.Labels ?? {}, ROWS);
+  specs.constraintsOf("shop_db")?.splice(0);
   Spec.Availability = "active";
   await deploy(host, file({ db: service(["rows:/data"]), files: service(["/srv:/data"]) }));
   expect(specs.tasks.map(({ ServiceID, NodeID }) => `${ServiceID} ${NodeID}`)).toEqual([
@@ -154,7 +149,10 @@ test("a stack beside another one gets its own volume", async () => {
 });
 
 test.each<[object, RegExp]>([
-  [file({ db: service(["rows:/data"], { replicas: 2 }) }), /warning: services.db has several replicas/],
+  [
+    file({ db: service(["rows:/data"], { replicas: 2, placement: { max_replicas_per_node: 1 } }) }),
+    /warning: services.db is not pinned to shop_rows, because it asks to be spread/,
+  ],
   [file({ db: service(["/data"]) }), /warning: services.db has a volume without a name at \/data/],
   [file({ db: service(["rows:/data", "/cache"], { labels: DISPOSABLE }) }), /^(?![^]*warning)/],
   [file({ db: service(["rows:/data"]) }, { rows: { labels: DISPOSABLE } }), /^(?![^]*warning)/],

@@ -1,6 +1,5 @@
 import { refuse } from "./engine-objects";
 import type { FakeEngine } from "./fake-engine";
-import { stackDeploy } from "./fake-stacks";
 
 /** A call that the fake does not implement. */
 export class UnknownCall extends Error {}
@@ -9,8 +8,6 @@ export class UnknownCall extends Error {}
 export function docker(engine: FakeEngine, args: readonly string[], input: string): string {
   const line = args.join(" ");
   if (line === "version --format {{.Server.Version}}") return `${engine.version}\n`;
-  if (line === "--version") return `Docker version ${engine.version}\n`;
-  if (/^(--config \S+ )?stack deploy/.test(line)) return stackDeploy(engine, args, input);
   if (line.startsWith("service logs")) return "its last words\n";
   if (line.startsWith("volume ls")) return lines(engine.volumes.map(one => one.split(" ")[0] ?? ""));
   if (line.startsWith("volume inspect")) return lines(engine.volumes);

@@ -143,13 +143,13 @@ export class FakeEngine {
     if (url.pathname === "/_docker") return this.docker(body);
     const what = `${request.method ?? ""} ${url.pathname}`;
     const login = request.headers["x-registry-auth"];
-    if (login)
+    if (login && what.startsWith("GET"))
       this.objects.logins.push(JSON.parse(Buffer.from(String(login), "base64url").toString()) as object);
     const ruled = this.ruled(what);
     if (ruled) return ruled;
     if (this.down) return CUT;
     try {
-      return this.route(what, url.searchParams, body);
+      return this.route(what, url.searchParams, body, login !== undefined);
     } catch (error) {
       if (error instanceof Refusal) return error;
       throw error;
@@ -170,11 +170,12 @@ export class FakeEngine {
     }
   }
 
-  private route(what: string, query: URLSearchParams, body: string): unknown {
+  private route(what: string, query: URLSearchParams, body: string, hasLogin: boolean): unknown {
     const [method = "", path = ""] = what.split(" ");
     if (path === "/_ping") return "OK";
     if (path === "/info") return this.info();
     if (path === "/volumes") return { Volumes: this.volumes.map(() => ({ Mountpoint: "" })) };
+    if (path.startsWith("/volumes/")) throw refuse("no such volume", 404);
     if (this.objects.has(path)) return this.objects.route(method, path, body);
     if (what === "POST /swarm/join") return this.join(body);
     if (what === "POST /swarm/init") return this.goOn(body);
@@ -190,7 +191,7 @@ export class FakeEngine {
     if (what === "GET /services") return [...this.listServices(query), ...this.specs.list(query)];
     if (what === "GET /tasks")
       return this.specs.all.size > 0 ? this.specs.listTasks(query) : this.listTasks(query);
-    if (top === "services") return this.specs.route(method, id ?? "", query, body);
+    if (top === "services") return this.specs.route(method, id ?? "", query, body, hasLogin);
     const node = top === "nodes" ? this.nodes.get(decodeURIComponent(id ?? "")) : undefined;
     if (top === "nodes" && !node) throw refuse(`node ${id ?? ""} not found`, 404);
     if (node && method === "GET") return node;

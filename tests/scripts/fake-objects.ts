@@ -11,7 +11,9 @@ export class FakeObjects {
   public readonly secrets: Record<string, object> = {};
   /** The digest of each image that a registry has, or the registry's refusal. */
   public readonly registry: Record<string, string | Error> = {};
-  /** The logins that requests have carried. */
+  /** The paths of the VOLUME instructions of each image that has some. */
+  public readonly imageVolumes: Record<string, readonly string[]> = {};
+  /** The logins that lookups have carried. */
   public readonly logins: object[] = [];
   public images: object[] = [];
   /** The IDs of the images that containers use. */
@@ -29,6 +31,7 @@ export class FakeObjects {
     const name = rest.join("/");
     if (kind === "distribution") return this.lookUp(name.replace(/\/json$/, ""));
     if (kind === "containers") return this.inUse.map(ImageID => ({ ImageID }));
+    if (kind === "images" && name.endsWith("/json")) return this.inspectImage(name.replace(/[:@/].*/, ""));
     if (method === "GET") return kind === "images" ? this.images : Object.values(this[kind as Kind]);
     if (method === "DELETE") {
       this.changed(`remove ${kind} ${name}`);
@@ -36,8 +39,15 @@ export class FakeObjects {
       return undefined;
     }
     const Spec = JSON.parse(body) as { Name: string };
-    this[kind as Kind][Spec.Name] = { ID: Spec.Name, Spec };
-    return {};
+    const network = { IPAM: { Config: [{ Subnet: "10.0.1.0/24" }] }, ...Spec, Id: Spec.Name, Scope: "swarm" };
+    this[kind as Kind][Spec.Name] = kind === "networks" ? network : { ID: Spec.Name, Spec };
+    return { ID: Spec.Name };
+  }
+
+  private inspectImage(repository: string): object {
+    return {
+      Config: { Volumes: Object.fromEntries((this.imageVolumes[repository] ?? []).map(path => [path, {}])) },
+    };
   }
 
   private lookUp(image: string): object {

@@ -10,7 +10,13 @@ export interface ServiceSpec {
   Labels: Labels;
   Mode: Record<string, object>;
   TaskTemplate: {
-    ContainerSpec: { Image: string; Mounts?: object[]; Args?: unknown; Env?: Labels; Healthcheck?: object };
+    ContainerSpec: {
+      Image: string;
+      Mounts?: object[];
+      Args?: string[];
+      Env?: string[];
+      Healthcheck?: object;
+    };
     Placement: { Constraints: string[]; Platforms?: object[] };
     RestartPolicy?: { Condition: string };
     Networks?: object[];
@@ -24,7 +30,7 @@ interface Service {
   Version: { Index: number };
   Spec: ServiceSpec;
   UpdateStatus?: { State: string };
-  JobStatus?: { JobIteration: number };
+  JobStatus?: { JobIteration: { Index: number } };
 }
 interface Task {
   readonly ID: string;
@@ -32,7 +38,7 @@ interface Task {
   readonly CreatedAt: string;
   readonly Slot: number;
   readonly Spec: ServiceSpec["TaskTemplate"];
-  readonly JobIteration?: number;
+  readonly JobIteration?: { Index: number };
   /** How many times the tasks were listed since it was made. */
   age: number;
   NodeID?: string;
@@ -68,9 +74,10 @@ export class FakeServices {
 
   /** Decides the fate of a task. By default a command that is the name of a fate has it, and `true` ends. */
   public fateOf = ({ ContainerSpec: { Args } }: ServiceSpec["TaskTemplate"]): Fate =>
-    Args === "true"
+    Args?.join(" ") === "true"
       ? "ends"
-      : ((["fails", "rejected", "unhealthy", "no room"] as const).find(one => one === Args) ?? "runs");
+      : ((["fails", "rejected", "unhealthy", "no room"] as const).find(one => one === Args?.join(" ")) ??
+        "runs");
   /** The starts and ends of containers: `shop_web starts`. */
   public readonly events: string[] = [];
   private made = 0;
@@ -85,7 +92,9 @@ export class FakeServices {
     { mounts = [], constraints = [], labels, mode, stack, ports = [], on }: ServiceState = {},
   ): void {
     const Mounts = mounts.map(one =>
-      typeof one === "string" ? { Type: one.startsWith("/") ? "bind" : "volume", Source: one } : one,
+      typeof one === "string"
+        ? { Type: one.startsWith("/") ? "bind" : "volume", Source: one, Target: "/data" }
+        : one,
     );
     const service = this.put({
       Name: name,
@@ -106,7 +115,7 @@ export class FakeServices {
     const before = this.all.get(Spec.Name);
     const service = before ?? { ID: Spec.Name, Version: { Index: 0 }, Spec };
     const isJob = Object.keys(Spec.Mode).join().endsWith("Job");
-    if (isJob) service.JobStatus = { JobIteration: service.Version.Index };
+    if (isJob) service.JobStatus = { JobIteration: { Index: service.Version.Index } };
     const isUpdate = before && !isJob && essenceOf(Spec.TaskTemplate) !== essenceOf(before.Spec.TaskTemplate);
     service.UpdateStatus = isUpdate ? { State: "completed" } : undefined;
     service.Spec = Spec;
@@ -149,7 +158,21 @@ export class FakeServices {
   }
 
   /** Answers a request about one service. */
-  public route(method: string, name: string, query: URLSearchParams, body: string): unknown {
+  public route(
+    method: string,
+    name: string,
+    query: URLSearchParams,
+    body: string,
+    hasLogin: boolean,
+  ): unknown {
+    if (name === "create") {
+      const { ID } = this.put({
+        Name: "unnamed",
+        ...(JSON.parse(body) as Partial<ServiceSpec>),
+      } as ServiceSpec);
+      this.changed(`create ${ID}`);
+      return { ID };
+    }
     const service = this.all.get(name);
     if (!service) throw refuse(`service ${name} not found`, 404);
     if (method === "GET") return service;
@@ -157,7 +180,7 @@ export class FakeServices {
     else if (Number(query.get("version")) === service.Version.Index)
       this.put(JSON.parse(body) as ServiceSpec);
     else throw OUT_OF_SEQUENCE;
-    this.changed(`${method === "DELETE" ? "remove" : "update"} ${name}`);
+    this.changed(`${method === "DELETE" ? "remove" : "update"} ${name}${hasLogin ? " with login" : ""}`);
     return undefined;
   }
 
@@ -219,7 +242,10 @@ export class FakeServices {
         }
       : fate === "rejected"
         ? { State: "rejected", Err: "No such image" }
-        : { State: fate === "unhealthy" ? "starting" : "running", ContainerStatus: { ContainerID: ID } };
+        : {
+            State: fate === "unhealthy" || (fate === "ends" && hasCheck(Spec)) ? "starting" : "running",
+            ContainerStatus: { ContainerID: ID },
+          };
     if (Status.ContainerStatus) this.events.push(`${ServiceID} starts`);
     const CreatedAt = `${new Date().toISOString().slice(0, 19)}.${ID.slice(-4)}Z`;
     const DesiredState = Status.State === "rejected" ? "shutdown" : "running";
@@ -240,7 +266,7 @@ export class FakeServices {
   /** Lets a task meet its fate. As in a swarm, any early end pauses the update that has made the task. */
   private advance(task: Task): void {
     const [service, fate] = [this.all.get(task.ServiceID), this.fateOf(task.Spec)];
-    if (++task.age < 2 || !service || task.Status.State !== "running") return;
+    if (++task.age < 2 || !service || !["starting", "running"].includes(task.Status.State)) return;
     if (fate !== "ends" && fate !== "fails") return;
     stop(task, fate === "ends" ? "complete" : "failed");
     if (fate === "fails") task.Status.Err = "task: non-zero exit (3)";
@@ -251,11 +277,14 @@ export class FakeServices {
   }
 }
 
-const essenceOf = (spec: ServiceSpec["TaskTemplate"]) => JSON.stringify({ ...spec, Placement: null });
+const hasCheck = ({ TaskTemplate }: ServiceSpec) =>
+  JSON.stringify(TaskTemplate.ContainerSpec.Healthcheck ?? {}).includes("CMD");
+const essenceOf = (spec: ServiceSpec["TaskTemplate"]) =>
+  JSON.stringify({ ...spec, Placement: null, ForceUpdate: spec.ForceUpdate ?? 0 });
 
-/** Returns whether a task that has ended is due to be replaced. The delay after a failure is two looks. */
+/** Returns whether a task that has ended is due to be replaced. The delay after an exit is two looks. */
 function restarts({ Spec, JobStatus }: Service, { Status: { State }, age }: Task): boolean {
-  if (State === "failed" && age < 4) return false;
+  if (["failed", "complete"].includes(State) && age < 4) return false;
   const condition = JobStatus ? "on-failure" : (Spec.TaskTemplate.RestartPolicy?.Condition ?? "any");
   return State === "shutdown" || condition === "any" || (condition === "on-failure" && State !== "complete");
 }

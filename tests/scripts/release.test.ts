@@ -16,6 +16,10 @@ const shop = (V: number, migrate = "true", web = "runs") => ({
   },
 });
 
+/** Returns the value of `V` in a service's spec. */
+const variableOf = ({ engine }: FakeHost, key: string) =>
+  engine.specs.all.get(`shop_${key}`)?.Spec.TaskTemplate.ContainerSpec.Env?.[0]?.slice("V=".length);
+
 /** Deploys one file, and then returns what came of the next one. */
 async function second(
   first: object,
@@ -29,14 +33,14 @@ async function second(
   const { specs, changes } = host.engine;
   specs.events.length = changes.length = 0;
   const outcome = await deploy(host, next, "shop", more);
-  const versionOf = (key: string) => specs.all.get(`shop_${key}`)?.Spec.TaskTemplate.ContainerSpec.Env?.V;
+  const versionOf = (key: string) => variableOf(host, key);
   return {
     ...outcome,
     host,
     specs,
     versionOf,
     events: specs.events.map(one => one.slice("shop_".length)),
-    deployed: changes.filter(one => one.startsWith("deploy")),
+    updates: changes.filter(change => change.startsWith("update shop_")),
   };
 }
 
@@ -56,12 +60,12 @@ describe("stages", () => {
     });
   });
 
-  test("those in which nothing changes are one call of Docker, and nothing is waited for", async () => {
+  test("if nothing changes, nothing is waited for", async () => {
     const chain = Object.fromEntries(
       Array.from({ length: 9 }, (_, i) => [`s${i}`, service(1, i > 0 ? { depends_on: [`s${i - 1}`] } : {})]),
     );
-    const { deployed, stderr } = await second({ services: chain }, { services: chain });
-    expect([deployed.length, stderr]).toEqual([1, ""]);
+    const { events, stderr } = await second({ services: chain }, { services: chain });
+    expect([events, stderr]).toEqual([[], "stack shop: plan: no task changes\n"]);
   });
 
   test("a service whose health check does not succeed holds up those that wait for it, and no others", async () => {
@@ -85,10 +89,9 @@ describe("stages", () => {
       c: service(1),
     };
     const host = swarmWith();
-    expect((await deploy(host, { services })).stderr).toContain(
-      "warning: the `depends_on` of a, b form a cycle",
-    );
-    expect(host.engine.changes.filter(one => one.startsWith("deploy"))).toEqual(["deploy c", "deploy a b"]);
+    const { stderr } = await deploy(host, { services });
+    expect(stderr).toContain("warning: the `depends_on` of a, b form a cycle");
+    expect(stderr.match(/deploys .*/g)).toEqual(["deploys shop_c", "deploys shop_a, shop_b"]);
   });
 
   test.each<[string, number, string, number, string[]]>([
@@ -111,7 +114,7 @@ describe("stages", () => {
   });
 });
 
-describe("what is meant to end", () => {
+describe("a one-off", () => {
   test.each([{ restart: "on-failure" }, { restart: "no" }, { deploy: { mode: "replicated-job" } }])(
     "is judged by its exit status: %j",
     async more => {
@@ -169,8 +172,7 @@ describe("whose failure it is", () => {
   test.each([
     ["rejected", "shop_api cannot be started: No such image"],
     ["no room", "shop_api finds no node: no suitable node (insufficient resources on 2 nodes)"],
-    ["fails", "shop_api has ended 5 times: task: non-zero exit (3)"],
-    ["true", "shop_api has ended 5 times: its command ends"],
+    ["fails", "shop_api has exited 5 times: task: non-zero exit (3)"],
   ])("a task whose fate is %s is not waited out", async (command, reason) => {
     const { stderr } = await deploy(swarmWith(), { services: { api: service(1, { command }) } }, "shop", {
       seconds: 600,
@@ -194,7 +196,7 @@ describe("whose failure it is", () => {
 
   test.each([
     [1, 0, /warning: shop_feed is unchanged, and fails as it did before/, "2"],
-    [2, 1, /shop_feed has ended 5 times[^]*The stack was rolled back/, "1"],
+    [2, 1, /shop_feed has exited 5 times[^]*The stack was rolled back/, "1"],
   ])("a service that was failing before, and gets version %i", async (V, code, said, api) => {
     const file = (feed: number, own: number) => ({
       services: {
@@ -240,12 +242,12 @@ describe("whose failure it is", () => {
     await deploy(host, file(1));
     const patient = { seconds: 1e9 };
     const first = deploy(host, file(2, "unhealthy"), "shop", patient);
-    await new Promise(resolve => host.engine.when(/^docker stack deploy/, resolve));
+    await new Promise(resolve => host.engine.when(/^POST .services.shop_api.update/, resolve));
     expect((await deploy(host, file(3, "fails"), "shop", patient)).stderr).toMatch(
       /takes over[^]*The stack was rolled back/,
     );
     expect((await first).stderr).toContain("a later deployment of this stack has taken over");
-    expect(host.engine.specs.all.get("shop_api")?.Spec.TaskTemplate.ContainerSpec.Env?.V).toBe("1");
+    expect(variableOf(host, "api")).toBe("1");
   });
 });
 
@@ -283,7 +285,7 @@ test.each([
 ])("the value %s reaches the swarm as %s", async (written, given) => {
   const host = swarmWith();
   await deploy(host, { services: { api: { image: "image", environment: { V: written } } } });
-  expect(host.engine.specs.all.get("shop_api")?.Spec.TaskTemplate.ContainerSpec.Env?.V).toBe(given);
+  expect(variableOf(host, "api")).toBe(given);
 });
 
 test.each<[string, object, object, object, number]>([
@@ -345,10 +347,13 @@ describe("an image", () => {
   });
 
   test("gets a new login only where that restarts nothing", async () => {
-    expect((await second(file(), file())).deployed).toEqual(["deploy api", "deploy once without login"]);
+    expect((await second(file(), file())).updates).toEqual([
+      "update shop_api with login",
+      "update shop_once",
+    ]);
     const ofEarlierVersion = await second(file(), file(), {}, ({ engine: { specs } }) => {
       for (const task of specs.tasks) task.Spec.Placement.Platforms = [{ OS: "linux" }];
     });
-    expect(ofEarlierVersion.deployed).toEqual(["deploy api once without login"]);
+    expect(ofEarlierVersion.updates).toEqual(["update shop_api", "update shop_once"]);
   });
 });

@@ -8,14 +8,13 @@ from contextlib import contextmanager, suppress
 from typing import NoReturn
 
 from data.labels import HELD, HERE, key_of, mark_of
-from data.mounts import data_of, may_have_data, mounted_by, replicas_of
+from data.mounts import data_of, is_job, may_have_data, mounted_by, replicas_of
 from data.pins import change_service, pin_services
 from data.survey import Survey, title_of
 from shared.engine import Json
 from shared.listing import hostname_of, is_ready
 from shared.progress import fail
 from shared.tasks import ALIVE, tasks_of, waiting
-from stack.objects import is_job
 
 # What messages begin with.
 COMMAND = "volumes"
@@ -78,7 +77,9 @@ class Hold:
         self.service_names = sorted(one["Spec"]["Name"] for one in self.services)
         # Those that are to run afterwards. Others have ended, or are failing.
         self.due = [
-            one for one in self.services if not is_job(one) and (survey.is_running(one) or lacks_a_node(one))
+            one
+            for one in self.services
+            if not is_job(one["Spec"]) and (survey.is_running(one) or lacks_a_node(one))
         ]
         # Whether the data stays on this node.
         self.stays = True

@@ -7,8 +7,10 @@ next droplet at first, so its service is pinned by the node's name.
 """
 
 import re
+from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
 
+from data.mounts import is_path
 from shared.engine import Json
 from shared.placement import constraints_of
 from shared.swarm import NAME_LABEL, labels_of
@@ -30,6 +32,8 @@ PINNED_LABEL = f"{PREFIX}pinned-to"
 
 # The mark of the first copy. Others have the name of their node.
 HERE = "here"
+# The mark of a tmpfs volume that services share. It keeps them on one node, and is no data.
+MEMORY = "in-memory"
 # Stands before the mark while the data is being copied. No pin fits, so its services stop.
 HELD = "held:"
 # In place of a mark: the copy is not complete yet, or a newer one is on another node.
@@ -57,8 +61,23 @@ def records_of(node: Json) -> dict[str, str]:
 
 def mark_of(node: Json, name: str) -> Optional[str]:
     """Returns the mark of a node's copy; None if it has no copy that a service may use."""
-    value = labels_of(node["Spec"]).get(key_of(name))
-    return None if value is None or value in (INCOMING, MOVED) else value.removeprefix(HELD)
+    return mark_in(labels_of(node["Spec"]).get(key_of(name)))
+
+
+def mark_in(record: Optional[str]) -> Optional[str]:
+    return None if record is None or record in (INCOMING, MOVED) else record.removeprefix(HELD)
+
+
+def free_mark(choices: Sequence[str], taken: Collection[Optional[str]]) -> str:
+    """Returns the first mark that is neither empty nor taken, or else the last one."""
+    return next((mark for mark in choices if mark and mark not in taken), choices[-1])
+
+
+def lasts(lasting: Iterable[str], name: str) -> bool:
+    """Returns whether a volume or path outlives the droplet of a node with this LASTING_LABEL."""
+    if not is_path(name):
+        return ALL_VOLUMES in lasting
+    return any(f"{name}/".startswith(f"{folder}/") for folder in lasting)
 
 
 def pin_to_mark(name: str, mark: str) -> str:

@@ -32,6 +32,14 @@ def disposable_of(spec: Json) -> set[str]:
     return names_of([one for one in mounts_of(spec) if not one.get("ReadOnly")]) - data_of(spec)
 
 
+def marked_disposable(spec: Json) -> set[str]:
+    """Returns what a service writes to that a label marks as disposable. A global service speaks only for
+    the volumes that have the label themselves: its other mounts may be another service's data."""
+    if not is_global(spec):
+        return disposable_of(spec)
+    return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
+
+
 def mounted_by(spec: Json) -> set[str]:
     """Returns all local volumes and paths of a service, also those that it only reads."""
     return names_of(mounts_of(spec))
@@ -44,6 +52,10 @@ def may_have_data(spec: Json) -> bool:
 
 def is_global(spec: Json) -> bool:
     return any(mode.startswith("Global") for mode in spec["Mode"])
+
+
+def is_job(spec: Json) -> bool:
+    return any(mode.endswith("Job") for mode in spec["Mode"])
 
 
 def replicas_of(spec: Json) -> int:
@@ -62,6 +74,12 @@ def mounts_of(spec: Json) -> list[Json]:
 
 def is_cache(mount: Json) -> bool:
     return is_disposable(mount.get("VolumeOptions") or {})
+
+
+def is_in_memory(mount: Json) -> bool:
+    """Returns whether a mount is a named tmpfs volume, which the containers of one node share."""
+    driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
+    return (driver.get("Name") or "local") == "local" and (driver.get("Options") or {}).get("type") == "tmpfs"
 
 
 def is_disposable(labelled: Json) -> bool:

@@ -4,20 +4,20 @@ from collections.abc import Callable, Iterable
 from typing import Optional
 
 from data import labels
-from data.labels import is_pinned, key_of, mark_of, pin_to_mark, pin_to_node, records_of
-from data.mounts import DISPOSABLE_LABEL, data_of, is_path, may_have_data, mounted_by, replicas_of
+from data.labels import is_pinned, key_of, mark_of, pin_to_mark, pin_to_node, pins_of, records_of
+from data.mounts import DISPOSABLE_LABEL, data_of, is_job, is_path, may_have_data, mounted_by, replicas_of
 from data.survey import Survey, runs, title_of
 from shared.engine import Json, ask
 from shared.listing import is_ready
 from shared.placement import constraints_of, meets
 from shared.progress import fail, retry, say
+from shared.service_labels import OWNER_LABEL
 from shared.swarm import is_manager, labels_of, name_of
-from stack.objects import OWNER_LABEL, is_job, label
 
 
 def is_of_a_stack(service: Json) -> bool:
     """Returns whether a SwarmStack has deployed a service."""
-    return bool(label(service, OWNER_LABEL))
+    return bool(labels_of(service["Spec"]).get(OWNER_LABEL))
 
 
 def pin_services(survey: Survey, chosen: Callable[[Json], bool] = is_of_a_stack) -> None:
@@ -29,7 +29,7 @@ def pin_services(survey: Survey, chosen: Callable[[Json], bool] = is_of_a_stack)
         if not (mounted_by(spec) and may_have_data(spec) and chosen(service)):
             continue
         home = survey.home_of(service)
-        if home and replicas_of(spec) <= 1 and not is_job(service):
+        if home and replicas_of(spec) <= 1 and not is_job(spec):
             change_service(survey, service, lambda now: pinned(survey, now, home))
 
 
@@ -103,11 +103,11 @@ def announce_drains(survey: Survey, node_ids: Optional[set[str]] = None) -> None
     """Says what the drains of these nodes mean for services with data."""
     for service in with_data(survey, node_ids):
         spec, home = service["Spec"], survey.home_of(service)
-        names = ", ".join(sorted(data_of(spec)))
-        if replicas_of(spec) > 1:
+        names = ", ".join(sorted(data_of(spec) | pins_of(spec).keys()))
+        if replicas_of(spec) > 1 and not is_pinned(spec):
             say(
                 survey.who,
-                f"warning: {spec['Name']} has several replicas, and cannot be pinned: one that a drain"
+                f"warning: {spec['Name']} has several replicas, and is not pinned: one that a drain"
                 f" moves finds another {names} there, which may be empty",
             )
         elif home:
@@ -119,25 +119,32 @@ def announce_drains(survey: Survey, node_ids: Optional[set[str]] = None) -> None
 
 
 def with_data(survey: Survey, node_ids: Optional[set[str]]) -> list[Json]:
-    """Returns the services with data that run on these nodes."""
+    """Returns the services that run on these nodes, and have data or are pinned to that of others."""
 
     def runs_there(service: Json) -> bool:
         return any(
             runs(task) and (node_ids is None or task["NodeID"] in node_ids) for task in survey.tasks(service)
         )
 
-    return [one for one in survey.services if data_of(one["Spec"]) and not is_job(one) and runs_there(one)]
+    def has_data(spec: Json) -> bool:
+        return bool(data_of(spec) or is_pinned(spec)) and not is_job(spec)
+
+    return [service for service in survey.services if has_data(service["Spec"]) and runs_there(service)]
 
 
 def best_of(survey: Survey, nodes: Iterable[Json]) -> Optional[Json]:
-    """Chooses the node for new data: one that stays, whose volumes last, a worker, with little data."""
+    """Chooses the node for new data: of those with the best rank, the one with the least data."""
+    return min(
+        filter(takes_tasks, nodes),
+        key=lambda node: (rank_of(survey, node), len(records_of(node)), title_of(node)),
+        default=None,
+    )
 
-    def rank(node: Json) -> tuple[bool, bool, bool, int, str]:
-        is_retiring = labels.RETIRING_LABEL in labels_of(node["Spec"])
-        lasts = labels.ALL_VOLUMES in survey.lasting(node)
-        return is_retiring, not lasts, is_manager(node), len(records_of(node)), title_of(node)
 
-    return min(filter(takes_tasks, nodes), key=rank, default=None)
+def rank_of(survey: Survey, node: Json) -> tuple[bool, ...]:
+    """Ranks a node for new data. The lowest value is best: one that stays, whose volumes last, a worker."""
+    is_retiring = labels.RETIRING_LABEL in labels_of(node["Spec"])
+    return is_retiring, labels.ALL_VOLUMES not in survey.lasting(node), is_manager(node)
 
 
 def takes_tasks(node: Json) -> bool:
@@ -152,13 +159,14 @@ def nodes_for(survey: Survey, waiting: list[Json]) -> list[Json]:
 
 
 def start_anew(survey: Survey) -> None:
-    """Gives a node to the services whose data is gone, if deleteData names it."""
+    """Gives a node to the services whose volume is gone, if deleteData names it or it is a tmpfs volume."""
     for (name, mark), waiting in survey.missed().items():
-        if name not in survey.may_be_deleted:
+        if mark != labels.MEMORY and name not in survey.may_be_deleted:
             continue
         node = best_of(survey, (one for one in nodes_for(survey, waiting) if name not in records_of(one)))
         if node:
             survey.label(node, key_of(name), mark)
+        if node and mark != labels.MEMORY:
             say(
                 survey.who,
                 f"warning: {name} was given up by deleteData, and begins empty on {title_of(node)}",

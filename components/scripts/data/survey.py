@@ -7,7 +7,7 @@ from typing import Optional
 
 from data import labels
 from data.labels import HERE, INCOMING, MOVED, is_pinned, key_of, mark_of, pinned_to, pins_of, records_of
-from data.mounts import data_of, disposable_of, is_path, mounted_by, replicas_of
+from data.mounts import data_of, disposable_of, marked_disposable, mounted_by, replicas_of
 from shared.engine import Json, ask
 from shared.listing import hostname_of
 from shared.progress import retry
@@ -112,11 +112,15 @@ class Survey:
         return ["/mnt"] if name_of(node) and labels.KNOWN_LABEL not in self.swarm_labels else []
 
     def lasts(self, node: Json, name: str) -> bool:
-        if not is_path(name):
-            return labels.ALL_VOLUMES in self.lasting(node)
-        return any(f"{name}/".startswith(f"{folder}/") for folder in self.lasting(node))
+        return labels.lasts(self.lasting(node), name)
 
     def is_disposable(self, name: str) -> bool:
+        """Returns whether a label says that a volume or path may be lost, and no service keeps data there."""
+        specs = (service["Spec"] for service in self.services)
+        return not self.writers(name) and any(name in marked_disposable(spec) for spec in specs)
+
+    def needs_no_record(self, name: str) -> bool:
+        """Returns whether only global services, or disposable mounts, write to a volume or path."""
         return not self.writers(name) and any(name in disposable_of(one["Spec"]) for one in self.services)
 
     def at_stake(self, node: Json) -> list[str]:
@@ -127,7 +131,7 @@ class Survey:
                 # The old copy is needed until a service has shown that the new one is good.
                 writers = self.writers(name)
                 return not self.holders(name) or (bool(writers) and not any(map(self.is_running, writers)))
-            return value != INCOMING and not self.is_disposable(name)
+            return value not in (INCOMING, labels.MEMORY) and not self.is_disposable(name)
 
         records = sorted(records_of(node).items())
         return [name for name, value in records if counts(name, value) and not self.lasts(node, name)]
@@ -140,7 +144,7 @@ class Survey:
         taken = {mark_of(one, name) for one in self.nodes}
         taken |= {pins_of(one["Spec"]).get(name) for one in self.services}
         marks = [HERE if is_first else "", name_of(node), hostname_of(node), node["ID"]]
-        self.label(node, key_of(name), next((one for one in marks if one and one not in taken), node["ID"]))
+        self.label(node, key_of(name), labels.free_mark(marks, taken))
 
     def label(self, node: Json, key: str, value: Optional[str]) -> None:
         """Sets a label of a node. None removes it."""

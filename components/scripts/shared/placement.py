@@ -1,7 +1,7 @@
 """Decides which nodes meet a service's constraints, as the swarm's scheduler does."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from shared.engine import Json
 from shared.swarm import labels_of
@@ -28,7 +28,7 @@ def facts_of(node: Json) -> dict[str, str]:
     }
 
 
-def fits(facts: dict[str, str], constraint: str) -> bool:
+def fits(facts: Mapping[str, str], constraint: str) -> bool:
     """Returns whether a node meets a constraint. Those that are not known here are left to the swarm."""
     found = re.fullmatch(r"\s*(\S+?)\s*([=!])=\s*(.*?)\s*", constraint)
     if not found or not (found[1] in facts or found[1].startswith(("node.labels.", "engine.labels."))):

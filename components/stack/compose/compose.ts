@@ -1,4 +1,4 @@
-/** Turns compose files as teams have them into the one file that `docker stack deploy` takes. */
+/** Turns compose files as teams have them into one file that has only what a swarm can run. */
 import type { Fault } from "../../common/faults";
 import { Faults } from "./faults";
 import { gapsIn } from "./gaps";
@@ -10,9 +10,10 @@ import { type ComposeFile, FILE } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
 import { checkService } from "./translate/checks";
 import { type Kind, readContents, withName } from "./translate/contents";
+import { awaitedIn, checkLifecycle } from "./translate/lifecycle";
 import { type Folder, LocalMounts } from "./translate/local-mounts";
 import type { Reading } from "./translate/reading";
-import { awaitedIn, type Release, releaseOf } from "./translate/release";
+import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
@@ -30,6 +31,8 @@ export interface Sources {
   readonly builds?: boolean;
   /** Whether the values of `.env` and each `env_file` are hidden. @default false */
   readonly hides?: boolean;
+  /** The keys of the volumes that the last deployment has made of folders. @default none */
+  readonly folders?: readonly string[];
 }
 
 /** A stack as a manager gets it. It is sound only if it has no faults. */
@@ -91,6 +94,8 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
     note(beside, "is not read, unless you name it in `overrides`");
 
   const tree = files.load(sources.files, project, lookUp);
+  // Services whose profile is off are not checked.
+  const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
   if (isTree(tree.services))
     tree.services = faults.services = inProfiles(tree.services, sources.profiles, reading);
   const file = checked(tree, reading);
@@ -103,6 +108,7 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
   // A short value would be found in any file.
   const secrets = (sources.secrets ?? []).filter(value => value.length >= 6);
   const local = new LocalMounts(file, contents, secrets, reading);
+  local.keepVolumes(Object.values(allServices), sources.folders ?? []);
   const routes = new Routes(reading);
   const builds = sources.builds ? buildsOf(file, reading) : {};
   const awaited = awaitedIn(file);
@@ -115,7 +121,8 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
           : "is missing; name one, or give the service a `build`",
       );
     checkService(name, service, file, reading);
-    return translate(name, routes.of(name, local.of(name, service)), awaited.has(name), reading);
+    checkLifecycle(name, service, awaited, reading);
+    return translate(name, routes.of(name, local.of(name, service)), awaited.completed.has(name), reading);
   });
   const folders = Object.fromEntries(local.folders);
   const forSwarm = {
@@ -137,7 +144,7 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
     hidden: disk.values.map(([, value]) => value),
     plain: plainValues(disk.values),
     passwords: passwordsIn(disk.values),
-    release: releaseOf(file),
+    release: releaseOf(file, awaited),
     builds,
     folders,
     notes: [...notes],

@@ -42,7 +42,7 @@ export function answerIn(stdout: string, what: Answer, command: string): string 
 }
 
 /**
- * Shows the warnings of a Command's script as Pulumi's own. In a terminal, a script's progress is gone with its next line.
+ * Shows the plan and the warnings of a Command's script as Pulumi's own messages. In a terminal, a script's progress is gone with its next line.
  *
  * @param last - Its triggers in the last state. Warnings are only for the `up` in which it runs.
  */
@@ -51,6 +51,8 @@ export function relayWarnings(command: remote.Command, last: Promise<readonly st
   const said: pulumi.Output<string | undefined> = command.stderr;
   pulumi.all([said, command.triggers]).apply(async ([stderr = "", triggers]) => {
     if (isDeepStrictEqual(await last, triggers)) return;
+    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: (plan: .+)$/gm))
+      void pulumi.log.info(text, command);
     for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: warning: (.+)$/gm))
       void pulumi.log.warn(text, command);
   });

@@ -103,7 +103,7 @@ export const RELEASE_FAILURES: readonly Scenario[] = [
 
     // A service that has never been healthy is no such bystander.
     for (const attempt of [1, 2])
-      assert.match(await app.upFails(file(attempt), { rollback: false }), /shop_feed has ended 5 times/);
+      assert.match(await app.upFails(file(attempt), { rollback: false }), /shop_feed has exited 5 times/);
     await app.destroy();
   }),
   withApp("a proxy without `depends_on` may end until its upstream of a later stage is there", async app => {

@@ -6,7 +6,7 @@ export -p >>"$FAKE/environments"
 answer=$(
   {
     printf '%s\0' "$@"
-    [[ ! $* =~ ^(swarm unlock|network rm ingress|(--config [^ ]+ )?stack deploy .*)$ ]] || cat
+    [[ ! $* =~ ^(swarm unlock|network rm ingress)$ ]] || cat
   } | "$FAKE/bin/real-curl" --silent --write-out '\n%{http_code}' --unix-socket "$DOCKER_SOCKET" --data-binary @- http://fake/_docker
 )
 status=${answer##*$'\n'}

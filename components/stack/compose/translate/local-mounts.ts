@@ -35,12 +35,16 @@ export interface Folder {
 
 /** Returns whether a mount names a path of this machine. layer.ts has given it "./" or "~". */
 const isLocal = ({ type, source = "" }: Mount): boolean => type === "bind" && /^[.~]/.test(source);
+const localMountsOf = (services: readonly Service[]): Mount[] =>
+  services.flatMap(({ volumes = [] }) => volumes.filter(isLocal));
+/** Returns the path of a local mount as the user would write it. */
+const shownPath = ({ source = "" }: Mount): string => source.replace(/^\.\/(?=\.\.(\/|$))/, "");
 
 /** The local mounts of one stack. */
 export class LocalMounts {
   /** The folders that services write to, by the keys of their volumes. */
   public readonly folders = new Map<string, Folder>();
-  private readonly written = new Set<string>();
+  private readonly written: Set<string>;
   private readonly sent = new Map<string, Omit<Sent, "target">>();
 
   /** @param contents - Gets the files that travel. @param secrets - Values by which a file is known to be secret. */
@@ -50,8 +54,25 @@ export class LocalMounts {
     private readonly secrets: readonly string[],
     private readonly reading: Reading,
   ) {
-    for (const mount of Object.values(file.services ?? {}).flatMap(({ volumes = [] }) => volumes))
-      if (isLocal(mount) && !mount.read_only) this.written.add(this.placeOf(mount));
+    this.written = this.writtenBy(Object.values(file.services ?? {}));
+  }
+
+  /**
+   * Keeps a folder that is now only read from being uploaded in place of its volume. It stays a volume if it has no files here,
+   * and was a volume or has a writer whose profile is off. If it has files, both must be true.
+   *
+   * @param all - The services of all profiles.
+   * @param former - The keys of the volumes that the last deployment has made of folders.
+   */
+  public keepVolumes(all: readonly Service[], former: readonly string[]): void {
+    const writtenByAny = this.writtenBy(all);
+    for (const mount of localMountsOf(Object.values(this.file.services ?? {}))) {
+      const place = this.placeOf(mount);
+      const signs = [writtenByAny.has(place), former.includes(keyOf(shownPath(mount)))];
+      if (this.written.has(place) || !signs.includes(true)) continue;
+      if (statsOf(place)?.isDirectory() !== false && (!signs.includes(false) || !hasFiles(place)))
+        this.written.add(place);
+    }
   }
 
   /** Returns a service whose mounts are all such that a node can have them. */
@@ -86,14 +107,19 @@ export class LocalMounts {
     return { ...service, volumes, configs: all("configs"), secrets: all("secrets") };
   }
 
+  private writtenBy(services: readonly Service[]): Set<string> {
+    const writable = localMountsOf(services).filter(mount => !mount.read_only);
+    return new Set(writable.map(mount => this.placeOf(mount)));
+  }
+
   private placeOf({ source = "" }: Mount): string {
     return path.resolve(within(this.reading.project, source));
   }
 
   private translate(mount: Mount, at: string): [Mount[], Sent[]] {
-    const { source = "", target = "", read_only } = mount;
+    const { target = "", read_only } = mount;
     const place = this.placeOf(mount);
-    const shown = source.replace(/^\.\/(?=\.\.(\/|$))/, "");
+    const shown = shownPath(mount);
     const refuse = (reason: string): [[], []] => (this.reading.complain(at, `${shown} ${reason}`), [[], []]);
     const note = (text: string) => this.reading.note(at.replace(/\[\d+\]$/, ""), `${shown} ${text}`);
     const stats = statsOf(place);

@@ -1,8 +1,9 @@
 /** The keys of a compose file that say how its services are released, and that no service in a swarm has. */
 import type { ComposeFile } from "../table";
 import { mapValues, own } from "../tree";
+import { type Awaited, hasRestartPolicy, type Lifecycle, lifecycleOf } from "./lifecycle";
 
-/** How a service is released, as deploy-stack.py takes it. */
+/** How a service is released, as scripts/deploy/model/request.py takes it. */
 export interface Release {
   /** The condition for each service that it waits for. */
   readonly depends_on: Readonly<Record<string, string>>;
@@ -10,13 +11,16 @@ export interface Release {
   readonly once: boolean;
   /** Whether each deployment looks its tag up again. */
   readonly always_pull: boolean;
+  /** Missing if the file does not say. */
+  readonly lifecycle?: Lifecycle;
+  readonly has_restart_policy: boolean;
 }
 
 /** Returns how each service is released. */
-export function releaseOf(file: ComposeFile): Record<string, Release> {
+export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, Release> {
   const services = file.services ?? {};
-  const awaited = awaitedIn(file);
-  return mapValues(services, ({ depends_on, links = [], deploy, pull_policy, restart }, name) => {
+  return mapValues(services, (service, name) => {
+    const { depends_on, links = [], deploy, pull_policy, restart } = service;
     const linked: typeof depends_on = Object.fromEntries(links.map(link => [link.replace(/:.*/, ""), {}]));
     const needs = Object.entries({ ...linked, ...depends_on })
       .filter(([other]) => own(services, other))
@@ -24,16 +28,10 @@ export function releaseOf(file: ComposeFile): Record<string, Release> {
     const isAllReady = needs.length > 0 && needs.every(([, condition]) => condition !== "service_started");
     return {
       depends_on: Object.fromEntries(needs),
-      once: awaited.has(name) && isAllReady && restart === undefined && !deploy?.restart_policy,
+      once: awaited.completed.has(name) && isAllReady && restart === undefined && !deploy?.restart_policy,
       always_pull: pull_policy === "always",
+      lifecycle: lifecycleOf(name, service, awaited),
+      has_restart_policy: hasRestartPolicy(service),
     };
   });
-}
-
-/** Returns the services whose end another one waits for. */
-export function awaitedIn({ services = {} }: ComposeFile): Set<string> {
-  const needs = Object.values(services).flatMap(({ depends_on = {} }) => Object.entries(depends_on));
-  return new Set(
-    needs.filter(([, one]) => one.condition === "service_completed_successfully").map(([name]) => name),
-  );
 }

@@ -1,0 +1,178 @@
+"""Changes the objects of a stack through the Engine API."""
+
+import subprocess
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from typing import Optional
+
+from deploy.console import Console
+from deploy.inspect.logins import auth_header
+from deploy.inspect.swarm import list_of_stack
+from deploy.model.request import CONTENT_KINDS, ContentKind, Request
+from deploy.model.service import Task
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Network
+from deploy.plan.operations import Action, Content, ServicePlan
+from shared.engine import EngineError, Json, ask
+from shared.progress import retry, wait_until
+from shared.service_labels import CONTENT_KEY_LABEL
+from shared.swarm import labels_of
+
+LOG_LINES, LOG_SECONDS = 10, 10
+# How long a network may still be in use after its last task has stopped.
+NETWORK_SECONDS = 20
+BAD_REQUEST, NOT_FOUND = 400, 404
+
+
+class StackClient:
+    def __init__(self, request: Request, console: Console) -> None:
+        self.request = request
+        self.console = console
+        self.who = console.who
+        self.content_ids: dict[ContentKind, dict[str, str]] = {kind: {} for kind in CONTENT_KINDS}
+
+    def call(
+        self, method: str, path: str, body: Optional[Json] = None, headers: Optional[Json] = None
+    ) -> Json:
+        return retry(self.who, lambda: ask(method, path, body, headers)) or {}
+
+    def deploy(self, service: ServicePlan) -> None:
+        """Sends a complete spec. An update keeps the service's count of forced updates."""
+        spec = self.with_content_ids(service.spec)
+        login = auth_header(spec.template.image, self.request.registries) if service.gets_login else None
+
+        def with_force_count(current: ServiceSpec) -> ServiceSpec:
+            count = current.template.body.get("ForceUpdate", 0) + service.is_forced
+            return spec.with_template(spec.template.changed(ForceUpdate=count))
+
+        try:
+            if service.action is Action.CREATE:
+                self.call("POST", "/services/create", spec.body, login)
+            else:
+                self.update(spec.name, with_force_count, login)
+        except EngineError as error:
+            raise EngineError(error.status, f"Docker refused the stack: {spec.name}: {error}") from error
+
+    def update(
+        self, name: str, change: Callable[[ServiceSpec], ServiceSpec], login: Optional[Json] = None
+    ) -> None:
+        """Without a login, the service keeps the one that it has. An update also resumes a paused one."""
+
+        def attempt() -> None:
+            current = ask("GET", f"/services/{name}")
+            body = change(ServiceSpec(current["Spec"])).body
+            ask("POST", f"/services/{current['ID']}/update", body, login, version=current["Version"]["Index"])
+
+        retry(self.who, attempt)
+
+    def restore(self, spec: ServiceSpec) -> None:
+        """Gives a service an earlier spec. If that is its previous one, the swarm's own rollback does it,
+        which follows `rollback_config` and restores the registry login."""
+
+        def attempt() -> None:
+            current = ask("GET", f"/services/{spec.name}")
+            if current["Spec"] != spec.body:
+                rollback = "previous" if current.get("PreviousSpec") == spec.body else "none"
+                version = current["Version"]["Index"]
+                ask(
+                    "POST", f"/services/{current['ID']}/update", spec.body, version=version, rollback=rollback
+                )
+
+        retry(self.who, attempt)
+
+    def remove(self, name: str) -> None:
+        self.console.say(f"removes {name}")
+        self.call("DELETE", f"/services/{name}")
+
+    def create_contents(
+        self, contents: Iterable[Content], external: Mapping[ContentKind, Mapping[str, str]]
+    ) -> None:
+        """Creates the configs and secrets that the swarm lacks. external: the IDs of the others."""
+        for kind in CONTENT_KINDS:
+            own = list_of_stack(self.who, kind, self.request.name)
+            self.content_ids[kind] = {
+                **external[kind],
+                **{found["Spec"]["Name"]: found["ID"] for found in own},
+            }
+        for content in contents:
+            if content.name not in self.content_ids[content.kind]:
+                created = self.call("POST", f"/{content.kind}/create", {**content.body, "Name": content.name})
+                self.content_ids[content.kind][content.name] = created["ID"]
+
+    def with_content_ids(self, spec: ServiceSpec) -> ServiceSpec:
+        template = spec.template
+        for kind, word in zip(CONTENT_KINDS, ("Config", "Secret")):
+            references = [
+                {f"{word}ID": self.content_ids[kind].get(reference[f"{word}Name"]), **reference}
+                for reference in template.container.get(f"{word}s") or []
+            ]
+            if references:
+                template = template.with_container(**{f"{word}s": references})
+        return spec.with_template(template)
+
+    def remove_unused_contents(self) -> None:
+        """The swarm refuses to remove the versions that a service uses."""
+        for kind in CONTENT_KINDS:
+            for version in list_of_stack(self.who, kind, self.request.name):
+                try:
+                    if CONTENT_KEY_LABEL in labels_of(version["Spec"]):
+                        self.call("DELETE", f"/{kind}/{version['ID']}")
+                except EngineError as error:
+                    if error.status != BAD_REQUEST:
+                        raise
+
+    def create_network(self, network: Network) -> None:
+        body = {
+            "Name": network.name,
+            "CheckDuplicate": True,
+            "Driver": network.driver,
+            "Options": network.options,
+            "Labels": network.labels,
+            "Internal": network.is_internal,
+            "Attachable": network.is_attachable,
+        }
+        if network.subnets or network.ipam_driver != "default":
+            body["IPAM"] = {
+                "Driver": network.ipam_driver,
+                "Config": [{"Subnet": cidr} for cidr in network.subnets],
+            }
+        try:
+            self.call("POST", "/networks/create", body)
+        except EngineError as error:
+            raise EngineError(error.status, f"Docker refused the stack: {network.name}: {error}") from error
+
+    def remove_networks(self, networks: Iterable[Network]) -> None:
+        for network in networks:
+            what = f"the network {network.name} to be free"
+            if wait_until(self.who, NETWORK_SECONDS, what, partial(remove_network, network)):
+                self.console.say(f"removed the network {network.name}")
+
+
+def remove_network(network: Network) -> bool:
+    """The engine refuses while a task or a container has it."""
+    try:
+        ask("DELETE", f"/networks/{network.id}")
+    except EngineError as error:
+        if error.status != NOT_FOUND:
+            raise
+    return True
+
+
+def log_tail(task: Task) -> list[str]:
+    if not task.has_container:
+        return []
+    command = [
+        "timeout",
+        str(LOG_SECONDS),
+        "docker",
+        "service",
+        "logs",
+        "--raw",
+        "--tail",
+        str(LOG_LINES),
+        task.id,
+    ]
+    result = subprocess.run(
+        command, input="", capture_output=True, encoding="utf-8", errors="replace", check=False
+    )
+    return (result.stdout + result.stderr).splitlines()

@@ -1,0 +1,179 @@
+"""Decides whether a service that is not healthy yet has failed for good, and whose failure that is."""
+
+import time
+from collections import Counter
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Optional
+
+from deploy.apply.monitor import Health, Monitor
+from deploy.model.service import Lifecycle, Service, State, Task, UpdateState
+from deploy.model.swarm import Availability, Node
+from shared.tasks import MOST_REJECTIONS, NO_NODE_SECONDS
+
+MOST_EXITS = 5
+# How long a service without a health check may still be starting after it counts as healthy.
+WARM_UP_SECONDS = 15
+
+
+class Reason(Enum):
+    # A one-off that gets no second try.
+    ONE_OFF_FAILED = auto()
+    UPDATE_FAILED = auto()
+    REJECTED = auto()
+    CRASH_LOOP = auto()
+    NOT_RESTARTED = auto()
+    NO_NODE = auto()
+    TIMEOUT = auto()
+    # The time is over, and a one-off is left running.
+    STILL_RUNNING = auto()
+    REMOVED = auto()
+
+
+@dataclass(frozen=True)
+class Failure:
+    service: str
+    reason: Reason
+
+
+class Blame(Enum):
+    """A task may exit because it needs another service, such as a database that restarts."""
+
+    OWN = auto()
+    # Another service was restarting. The exit does not fail an update, but counts towards a crash loop.
+    DOUBTFUL = auto()
+    # Another service was still starting, or had not been deployed. The exit does not count.
+    EXCUSED = auto()
+
+
+class FailureDetector:
+    def __init__(self, monitor: Monitor, seconds: float) -> None:
+        self.monitor = monitor
+        self.deadline = time.monotonic() + seconds
+        # By the ID of a task that has exited.
+        self.blame: dict[str, Blame] = {}
+        # When each task was first seen without a node, with nothing under way that could free one.
+        self.stuck_since: dict[str, float] = {}
+
+    @property
+    def is_late(self) -> bool:
+        return time.monotonic() >= self.deadline
+
+    def failures(self, pending: Sequence[str], early: Collection[str] = ()) -> list[Failure]:
+        """pending: the services that are not healthy. early: those of them that may need a later stage."""
+        removed = [name for name in pending if self.monitor.health(name) is Health.REMOVED]
+        if removed:
+            return [Failure(name, Reason.REMOVED) for name in removed]
+        self.assign_blame(pending, early)
+        self.note_stuck_tasks(pending, early)
+        failures = []
+        for name in pending:
+            # If only others hold up the next stage, the timeout is theirs.
+            is_late = self.is_late and (name not in early or len(early) == len(pending))
+            reason = self.reason(name) or (self.timeout(name) if is_late else None)
+            if reason:
+                failures.append(Failure(name, reason))
+        return failures
+
+    def timeout(self, name: str) -> Reason:
+        is_one_off = self.monitor.watched[name].lifecycle is Lifecycle.ONE_OFF
+        return Reason.STILL_RUNNING if is_one_off and self.monitor.is_active(name) else Reason.TIMEOUT
+
+    def assign_blame(self, pending: Sequence[str], early: Collection[str]) -> None:
+        watched = self.monitor.watched
+        starting = {name for name in pending if not watched[name].exits}
+        for name in (name for name in pending if watched[name].exits):
+            if name in early or starting:
+                self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
+            blame = Blame.DOUBTFUL if self.is_another_restarting(name, pending) else Blame.OWN
+            for task_id in watched[name].exits:
+                self.blame.setdefault(task_id, blame)
+
+    def is_another_restarting(self, name: str, pending: Collection[str]) -> bool:
+        def may_not_serve(other: str) -> bool:
+            watched = self.monitor.watched[other]
+            since = watched.healthy_since
+            is_cold = since is not None and time.monotonic() - since < WARM_UP_SECONDS
+            is_unchecked = not watched.spec.template.has_health_check
+            return other in pending or (
+                is_cold and is_unchecked and self.monitor.health(other) is Health.HEALTHY
+            )
+
+        changed = (
+            other for other, watched in self.monitor.watched.items() if watched.plan.action.changes_tasks
+        )
+        return any(may_not_serve(other) for other in changed if other != name)
+
+    def note_stuck_tasks(self, pending: Sequence[str], early: Collection[str]) -> None:
+        services = [self.monitor.services[name] for name in pending]
+        stuck = {
+            service.name: [task for task in service.replicas if task.has_no_node] for service in services
+        }
+        # Another service's update may free memory or a port.
+        is_moving = bool(self.monitor.stopping(self.monitor.tasks())) or any(
+            service.update is UpdateState.UPDATING for service in services if not stuck[service.name]
+        )
+        for service in services:
+            for task in stuck[service.name]:
+                may_return = any(not node.is_ready for node in self.nodes_for(service))
+                if is_moving or may_return or service.name in early or task.id not in self.stuck_since:
+                    self.stuck_since[task.id] = time.monotonic()
+
+    def nodes_for(self, service: Service) -> Sequence[Node]:
+        fitting = self.monitor.swarm.fitting(service.spec.template.constraints)
+        return [node for node in fitting if node.availability is Availability.ACTIVE]
+
+    def reason(self, name: str) -> Optional[Reason]:
+        """Returns why a service has failed for good; None if it may still become healthy."""
+        service, watched = self.monitor.services[name], self.monitor.watched[name]
+        exits = self.monitor.unexpected_exits(name)
+        if watched.plan.runs_once and any(task.state is State.FAILED for task in exits):
+            return Reason.ONE_OFF_FAILED
+        is_halted = service.update.is_paused or service.spec != watched.spec
+        is_own = any(self.blame[task.id] is Blame.OWN for task in exits)
+        if is_halted and is_own and watched.lifecycle is not Lifecycle.ONE_OFF:
+            return Reason.UPDATE_FAILED
+        if self.is_rejected(service, exits):
+            return Reason.REJECTED
+        if most_of_one_replica([task for task in exits if self.counts(task)]) >= MOST_EXITS:
+            return Reason.CRASH_LOOP
+        if self.is_given_up(service, exits):
+            return Reason.NOT_RESTARTED
+        return Reason.NO_NODE if any(map(self.is_stuck, service.replicas)) else None
+
+    def counts(self, task: Task) -> bool:
+        return self.blame[task.id] is not Blame.EXCUSED and not task.lacks_a_path
+
+    def is_given_up(self, service: Service, exits: Sequence[Task]) -> bool:
+        """A task that a drain has shut down is not among the exits, and may not be restarted either."""
+        stopped = [task for task in service.stopped_replicas if service.is_current(task)]
+        return any(task in exits or task.state is State.SHUTDOWN for task in stopped)
+
+    def is_stuck(self, task: Task) -> bool:
+        return task.has_no_node and time.monotonic() - self.stuck_since[task.id] >= NO_NODE_SECONDS
+
+    def is_rejected(self, service: Service, exits: Sequence[Task]) -> bool:
+        """Returns whether nodes reject a service's tasks again and again. The swarm may still be looking for
+        the node that has a path, and it tries one node five times before it prefers another."""
+        rejected = [task for task in exits if task.state is State.REJECTED]
+        if most_of_one_replica(rejected) < MOST_REJECTIONS:
+            return False
+        untried = {node.id for node in self.nodes_for(service)} - {task.node_id for task in rejected}
+        return not (untried and all(task.lacks_a_path for task in rejected))
+
+    def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:
+        """Returns whether the swarm has paused or rolled back an update for an exit that was not the
+        service's own fault, and the cause is gone."""
+        service, watched = self.monitor.services[name], self.monitor.watched[name]
+        is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED
+        if not is_rolled_back and not service.update.is_paused:
+            return False
+        new = [task for task in service.replicas if service.spec == watched.spec and service.is_current(task)]
+        if new:
+            return all(self.monitor.is_steady(service, task, watched.lifecycle) for task in new)
+        return name not in early and not self.is_another_restarting(name, pending)
+
+
+def most_of_one_replica(tasks: Sequence[Task]) -> int:
+    return max(Counter(task.replica for task in tasks).values(), default=0)

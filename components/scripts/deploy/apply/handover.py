@@ -1,0 +1,72 @@
+"""Makes services release their ports and volumes before other tasks get them. An old and a new task never
+write to the same volume or path at once, unless the file asks for `start-first`."""
+
+from collections.abc import Mapping, Sequence
+from typing import Optional
+
+from deploy.apply.client import StackClient
+from deploy.apply.monitor import Monitor
+from deploy.model.service import Lifecycle, Service
+from deploy.model.spec import Mode, Scale, ServiceSpec
+from shared.engine import EngineError
+from shared.progress import wait_until
+
+# The swarm starts a new task after a minute, even if the old one has not stopped:
+# https://github.com/moby/swarmkit/blob/v2.0.0/manager/orchestrator/restart/restart.go
+SWARM_WAITS_SECONDS = 55
+
+
+def release_for(
+    client: StackClient,
+    monitor: Monitor,
+    takers: Sequence[ServiceSpec],
+    final: Mapping[str, ServiceSpec],
+    seconds: float,
+) -> None:
+    """takers: the specs that are about to get new tasks. final: the spec that each service has in the end;
+    one that is removed has none."""
+    ports = frozenset(port.name for spec in takers for port in spec.ports)
+    data = frozenset(name for spec in takers for name in spec.data)
+    replaced = {spec.name: spec for spec in takers}
+    passing: dict[str, frozenset[str]] = {}
+    for name, service in monitor.services.items():
+        kept = final.get(name)
+        lost_ports = (ports & port_names(service.spec)) - port_names(kept)
+        # A service that marks its mounts as disposable shares them on purpose.
+        passing[name] = data - (kept.mounted if kept else frozenset()) - service.spec.disposable
+        if name in replaced and outlasts_update(service, replaced[name]):
+            passing[name] |= service.spec.data & replaced[name].data
+        lost_data = service.spec.data & written_by(monitor, name) & passing[name]
+        if service.lifecycle is not Lifecycle.ONE_OFF and (lost_ports or lost_data):
+            client.console.say(f"takes {', '.join(sorted(lost_ports | lost_data))} from {name}")
+            client.update(
+                name,
+                lambda spec: (spec.stopped(Scale.STOPPED) if lost_data else spec).without_ports(lost_ports),
+            )
+
+    def is_released() -> bool:
+        return not any(written_by(monitor, name) & names for name, names in passing.items())
+
+    def poll() -> bool:
+        monitor.poll()
+        return is_released()
+
+    if not is_released() and not wait_until(client.who, seconds, "old tasks to release their volumes", poll):
+        raise EngineError(0, f"A task that writes to {', '.join(sorted(data))} has not stopped.")
+
+
+def outlasts_update(service: Service, successor: ServiceSpec) -> bool:
+    """Returns whether the swarm might start a new task while the old one is still stopping."""
+    spec = service.spec
+    is_replaced = spec.mode is Mode.REPLICATED and spec.template.container != successor.template.container
+    return is_replaced and spec.template.stop_seconds > SWARM_WAITS_SECONDS and not successor.starts_first
+
+
+def written_by(monitor: Monitor, name: str) -> frozenset[str]:
+    """Returns what the running containers of a service write to. They may be of an older spec."""
+    tasks = monitor.swarm.active_tasks(monitor.services[name]) if name in monitor.services else []
+    return frozenset(written for task in tasks for written in task.template.written)
+
+
+def port_names(spec: Optional[ServiceSpec]) -> frozenset[str]:
+    return frozenset(port.name for port in spec.ports) if spec else frozenset()

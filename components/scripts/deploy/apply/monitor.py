@@ -1,0 +1,177 @@
+"""Follows the tasks of a stack, from before a change until its services are healthy."""
+
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from typing import Optional
+
+from deploy.inspect.swarm import poll_stack
+from deploy.model.service import Lifecycle, Service, State, Task, UpdateState
+from deploy.model.spec import ServiceSpec
+from deploy.plan.operations import Action, ServicePlan
+from shared.tasks import STEADY_SECONDS
+
+POLL_SECONDS = 0.2
+# How long the swarm has to begin an update that changes no container, such as that of a port.
+BEGIN_SECONDS = 2
+SINCE_BEFORE = float("-inf")
+
+
+class Health(Enum):
+    # Not all replicas of its version run yet.
+    STARTING = auto()
+    # They run, so its dependents may start. But they are too young to count, or old tasks are still stopping.
+    STARTED = auto()
+    HEALTHY = auto()
+    # All its replicas have exited with 0, as they may.
+    COMPLETED = auto()
+    # Somebody has removed it.
+    REMOVED = auto()
+
+    @property
+    def is_started(self) -> bool:
+        return self not in (Health.STARTING, Health.REMOVED)
+
+    @property
+    def is_final(self) -> bool:
+        return self in (Health.HEALTHY, Health.COMPLETED)
+
+
+@dataclass
+class Watched:
+    """A service that has been sent to the swarm."""
+
+    plan: ServicePlan
+    # The spec as the swarm has stored it.
+    spec: ServiceSpec
+    # What its tasks have shown of it, if the plan did not know.
+    lifecycle: Lifecycle
+    # Before this time its old tasks may look like new ones.
+    not_before: float
+    healthy_since: Optional[float] = None
+    # Its tasks that have exited during the deployment. The swarm keeps only the last few.
+    exits: dict[str, Task] = field(default_factory=dict)
+
+
+class Monitor:
+    """Create it before the change, so that it can tell new tasks from old ones."""
+
+    def __init__(self, who: str, stack: str) -> None:
+        self.who = who
+        self.stack = stack
+        self.watched: dict[str, Watched] = {}
+        # When each task was first seen to run.
+        self.running_since: dict[str, float] = {}
+        # The nodes, by ID, on which a container has mounted each volume or path.
+        self.mounted: set[tuple[str, str]] = set()
+        self.swarm, self.orphans = poll_stack(who, stack)
+        self.earlier_exits = {task.id for task in self.tasks() if task.has_exited}
+        for service in self.services.values():
+            if not service.is_failing(service.lifecycle, self.swarm.now):
+                self.running_since.update(
+                    {task.id: SINCE_BEFORE for task in service.tasks if task.is_running}
+                )
+        self.note()
+
+    @property
+    def services(self) -> Mapping[str, Service]:
+        return self.swarm.services
+
+    def tasks(self) -> Sequence[Task]:
+        return [*self.orphans, *(task for service in self.services.values() for task in service.tasks)]
+
+    def poll(self) -> None:
+        self.swarm, self.orphans = poll_stack(self.who, self.stack)
+        self.note()
+
+    def pause_and_poll(self) -> None:
+        time.sleep(POLL_SECONDS)
+        self.poll()
+
+    def note(self) -> None:
+        for task in self.tasks():
+            if task.state is State.RUNNING:
+                self.running_since.setdefault(task.id, time.monotonic())
+            if task.has_container:
+                self.mounted |= {(task.node_id, mount.name or mount.source) for mount in task.template.mounts}
+        for name, watched in self.watched.items():
+            if name in self.services:
+                self.note_service(self.services[name], watched)
+
+    def note_service(self, service: Service, watched: Watched) -> None:
+        exits = (task for task in service.tasks if task.has_exited and task.id not in self.earlier_exits)
+        watched.exits.update({task.id: task for task in exits})
+        if watched.lifecycle is Lifecycle.UNDECIDED:
+            running = (task for task in service.tasks if task.is_running and service.is_current(task))
+            if any(task.template.has_health_check for task in running):
+                watched.lifecycle = Lifecycle.SERVER
+        if watched.healthy_since is None and self.health(service.name).is_final:
+            watched.healthy_since = time.monotonic()
+
+    def watch(self, plans: Iterable[ServicePlan]) -> None:
+        """Begins to watch services that were sent after the last poll."""
+        before = self.services
+        self.swarm, self.orphans = poll_stack(self.who, self.stack)
+        for plan in plans:
+            old, new = before.get(plan.name), self.services.get(plan.name)
+            spec = new.spec if new else plan.spec
+            is_same = old is not None and old.spec.template.container == spec.template.container
+            delay = BEGIN_SECONDS if plan.action.changes_tasks and is_same and not plan.is_forced else 0
+            self.watched[plan.name] = Watched(plan, spec, plan.lifecycle, time.monotonic() + delay)
+            if new and plan.action is Action.ADOPT:
+                self.earlier_exits -= {task.id for task in new.stopped_replicas}
+        self.note()
+
+    def health(self, name: str) -> Health:
+        """A service that is not watched is judged as it is."""
+        service = self.services.get(name)
+        if service is None:
+            return Health.REMOVED
+        watched = self.watched.get(name)
+        lifecycle = watched.lifecycle if watched else service.lifecycle
+        if not service.is_started(lifecycle) or (watched and self.has_old_tasks(service, watched)):
+            return Health.STARTING
+        if self.stopping(service.tasks):
+            return Health.STARTED
+        if service.has_completed:
+            return Health.COMPLETED
+        steady = sum(self.is_steady(service, task, lifecycle) for task in service.replicas)
+        return Health.HEALTHY if service.update.is_over and steady >= service.wanted else Health.STARTED
+
+    def has_old_tasks(self, service: Service, watched: Watched) -> bool:
+        """Returns whether tasks that look current may still be replaced."""
+        ids = {task.id for task in service.replicas}
+        is_updating = service.update is UpdateState.UPDATING and watched.plan.action.changes_tasks
+        return (
+            time.monotonic() < watched.not_before
+            or service.spec != watched.spec
+            or bool(ids & watched.plan.misplaced)
+            or (is_updating and any(self.running_since.get(task_id) == SINCE_BEFORE for task_id in ids))
+        )
+
+    def is_steady(self, service: Service, task: Task, lifecycle: Lifecycle) -> bool:
+        """Returns whether a task has done its work, or has run for `monitor` and at least as long as Docker's
+        own client waits."""
+        if not service.is_serving(task, lifecycle):
+            return False
+        seconds = max(STEADY_SECONDS, service.spec.monitor_seconds)
+        return task.state is State.COMPLETE or time.monotonic() - self.running_since[task.id] >= seconds
+
+    def stopping(self, tasks: Iterable[Task]) -> Sequence[Task]:
+        return [
+            task
+            for task in tasks
+            if task.has_process and not task.is_wanted and self.swarm.is_up(task.node_id)
+        ]
+
+    def is_active(self, name: str) -> bool:
+        """Returns whether a container of a service runs."""
+        return name in self.services and bool(self.swarm.active_tasks(self.services[name]))
+
+    def unexpected_exits(self, name: str) -> Sequence[Task]:
+        """Returns the tasks of the version that a service was given which have exited, and were not to."""
+        service, watched = self.services[name], self.watched[name]
+        may_exit = service.may_exit and watched.lifecycle is not Lifecycle.SERVER
+        exits = (task for task in watched.exits.values() if service.is_current(task, watched.spec))
+        return [task for task in exits if task.has_failed or not may_exit]

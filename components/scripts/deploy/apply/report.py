@@ -1,0 +1,98 @@
+"""Puts the outcome of a deployment into words."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Optional
+
+from deploy.apply.client import log_tail
+from deploy.apply.failures import MOST_EXITS, Failure, Reason
+from deploy.apply.monitor import Monitor
+from deploy.console import Console
+from deploy.model.service import Lifecycle, Service, State, Task, UpdateState
+from deploy.plan.routes import hosts_of
+
+LONGEST_LINE = 500
+REASONS = {
+    Reason.ONE_OFF_FAILED: "has failed",
+    Reason.UPDATE_FAILED: "failed in its update",
+    Reason.REJECTED: "cannot be started",
+    Reason.CRASH_LOOP: f"has exited {MOST_EXITS} times",
+    Reason.NOT_RESTARTED: "has failed, and is not started again",
+    Reason.NO_NODE: "finds no node",
+    Reason.TIMEOUT: "is not healthy after {seconds} s (timeoutSeconds)",
+    Reason.STILL_RUNNING: "has not finished after {seconds} s (timeoutSeconds).",
+    Reason.REMOVED: "was removed by somebody else during the deployment.",
+}
+# For the states in which the swarm gives no reason.
+STATES = {
+    State.PREPARING: "a node is still pulling its image",
+    State.STARTING: "its health check has not succeeded yet",
+    State.RUNNING: "it has not run for long enough",
+    State.COMPLETE: "its command exits with status 0; if it is a one-off, give it `restart: on-failure`",
+}
+SERVER_EXITS = "it is a server, and its command exits with status 0"
+
+
+def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[str]:
+    """Returns each failure with the swarm's reason, and the log tail of the task that shows it best."""
+    lines = []
+    for failure in failures:
+        name = failure.service
+        line = f"{name} {REASONS[failure.reason].format(seconds=seconds)}"
+        if failure.reason in (Reason.STILL_RUNNING, Reason.REMOVED):
+            lines.append(line)
+            continue
+        task = telling_task(monitor, failure)
+        lines.append(f"{line}: {why_task(monitor, name, task) if task else why_service(monitor, name)}")
+        # A secret is masked before a line is cut.
+        lines += [f"  | {console.mask(text)[:LONGEST_LINE]}" for text in (log_tail(task) if task else [])]
+    return lines
+
+
+def telling_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
+    service, lifecycle = monitor.services[failure.service], monitor.watched[failure.service].lifecycle
+    unsteady = [task for task in service.replicas if not monitor.is_steady(service, task, lifecycle)]
+    if failure.reason is Reason.NO_NODE:
+        return next(task for task in unsteady if task.has_no_node)
+    tasks = [task for task in unsteady if task.state is not State.RUNNING]
+    tasks += monitor.unexpected_exits(service.name)
+    return next(reversed(tasks or unsteady), None)
+
+
+def why_task(monitor: Monitor, name: str, task: Task) -> str:
+    if task.state is State.COMPLETE and monitor.watched[name].lifecycle is Lifecycle.SERVER:
+        return SERVER_EXITS
+    return task.error or STATES.get(task.state, f"a task is {task.state.value}")
+
+
+def why_service(monitor: Monitor, name: str) -> str:
+    service = monitor.services[name]
+    if monitor.stopping(service.tasks):
+        return "an old task has not stopped"
+    return "it lacks tasks" if service.update is UpdateState.NONE else f"its update is {service.update.value}"
+
+
+def left_running(name: str) -> str:
+    return (
+        f"{name} is still running, and is left alone with all that it needs. The next `pulumi up` waits for"
+        f" it and takes its result. To stop it instead, run 'docker service rm {name}' on a manager."
+    )
+
+
+def running_now(services: Mapping[str, Service]) -> Iterator[str]:
+    yield "These tasks run now:" if services else "Nothing of the stack runs now."
+    for name, service in sorted(services.items()):
+        yield f"  {name}: {sum(task.is_running for task in service.tasks)} of {service.spec.template.image}"
+
+
+def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping[str, object]]:
+    """Returns the SwarmStack's output `services`."""
+    return [
+        {
+            "name": name,
+            "image": console.mask(service.spec.template.image),
+            "replicas": sum(task.is_running for task in service.tasks),
+            "ports": [port.name for port in service.ports],
+            "urls": [f"https://{host}" for host in hosts_of(service.spec)],
+        }
+        for name, service in sorted(services.items())
+    ]

@@ -1,0 +1,183 @@
+"""Sends the services of a plan to the swarm, each one as soon as those that it waits for are ready."""
+
+from collections.abc import Callable, Collection, Sequence
+
+from deploy.apply.client import StackClient
+from deploy.apply.failures import Failure, FailureDetector, Reason
+from deploy.apply.handover import release_for
+from deploy.apply.journal import UNPROVEN
+from deploy.apply.monitor import Health, Monitor
+from deploy.model.service import Lifecycle, State
+from deploy.model.spec import Scale
+from deploy.plan.operations import Action, Condition, Plan, ServicePlan
+from shared.service_labels import LIFECYCLE_LABEL
+
+
+class Stages:
+    """before_poll: may exit the script."""
+
+    def __init__(
+        self, client: StackClient, monitor: Monitor, plan: Plan, before_poll: Callable[[], None]
+    ) -> None:
+        self.client = client
+        self.monitor = monitor
+        self.plan = plan
+        self.before_poll = before_poll
+        self.seconds = client.request.seconds + plan.extra_seconds
+        self.detector = FailureDetector(monitor, self.seconds)
+        # The services that have not been sent yet.
+        self.waiting = dict(plan.services)
+        # The one-offs of earlier deployments that have not exited yet.
+        self.running_one_offs = dict(plan.running_one_offs)
+        self.announced: Sequence[str] = []
+
+    def run(self) -> list[Failure]:
+        while True:
+            self.before_poll()
+            self.park_one_offs()
+            active = self.running_one_offs.items()
+            self.running_one_offs = {name: kept for name, kept in active if self.monitor.is_active(name)}
+            stage = self.next_stage()
+            if stage:
+                self.deploy(stage)
+                continue
+            blocking, one_offs = self.blocking(), self.awaited_one_offs()
+            pending = sorted(
+                name for name in self.monitor.watched if name in blocking or self.is_pending(name)
+            )
+            if not pending and not one_offs:
+                return []
+            early = set(pending) - blocking if self.waiting else set()
+            failures = check_and_resume(self.client, self.detector, pending, early)
+            if self.detector.is_late:
+                failures += [Failure(name, Reason.STILL_RUNNING) for name in one_offs if name not in pending]
+            if failures:
+                return failures
+            self.announce(sorted({*pending, *one_offs}))
+            self.monitor.pause_and_poll()
+
+    def announce(self, awaited: Sequence[str]) -> None:
+        if awaited != self.announced:
+            self.client.console.say(f"waits for {', '.join(awaited)}")
+        self.announced = awaited
+
+    def is_pending(self, name: str) -> bool:
+        health = self.monitor.health(name)
+        return health is Health.REMOVED or not (
+            health.is_final or self.monitor.watched[name].plan.was_failing
+        )
+
+    def next_stage(self) -> list[ServicePlan]:
+        """Returns the services that can be sent now. One whose tasks stay holds up nobody, so it shares a
+        stage with those that wait for it."""
+        stage: dict[str, ServicePlan] = {}
+
+        def is_due(service: ServicePlan) -> bool:
+            return not self.is_held(service) and all(
+                (name not in self.waiting or (name in stage and stage[name].action is Action.KEEP))
+                and self.is_ready(name, service)
+                for name in service.needs
+            )
+
+        while due := [
+            service for name, service in self.waiting.items() if name not in stage and is_due(service)
+        ]:
+            stage.update({service.name: service for service in due})
+        return list(stage.values())
+
+    def is_ready(self, name: str, dependent: ServicePlan) -> bool:
+        service, condition, health = (
+            self.plan.services[name],
+            dependent.needs[name],
+            self.monitor.health(name),
+        )
+        if condition is Condition.COMPLETED:
+            return health is Health.COMPLETED or service.spec.replicas == 0
+        # A service that was failing before holds up no hotfix. But a migration must not waste its try on it.
+        is_migration = dependent.lifecycle is Lifecycle.ONE_OFF and dependent.action.changes_tasks
+        return health.is_started or (
+            service.was_failing and not (is_migration and condition is Condition.HEALTHY)
+        )
+
+    def is_held(self, service: ServicePlan) -> bool:
+        return service.action.changes_tasks and any(
+            service.name in kept for kept in self.running_one_offs.values()
+        )
+
+    def blocking(self) -> set[str]:
+        """Returns the services that have been sent, and hold up others."""
+        return {
+            name
+            for service in self.waiting.values()
+            for name in service.needs
+            if name not in self.waiting and not self.is_ready(name, service)
+        }
+
+    def awaited_one_offs(self) -> list[str]:
+        """Returns the one-offs of earlier deployments that hold up a change, or their own removal."""
+        changing = {name for name, service in self.waiting.items() if service.action.changes_tasks}
+        return [
+            name
+            for name, kept in self.running_one_offs.items()
+            if kept & changing or name in self.plan.removals
+        ]
+
+    def deploy(self, stage: Sequence[ServicePlan]) -> None:
+        changing = [service for service in stage if service.action.changes_tasks]
+        UNPROVEN.add(service.name for service in changing)
+        final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
+        release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
+        if changing:
+            self.client.console.say(f"deploys {', '.join(service.name for service in changing)}")
+        sent = []
+        try:
+            for service in stage:
+                if service.action is not Action.ADOPT:
+                    self.client.deploy(service)
+                sent.append(self.waiting.pop(service.name))
+        finally:
+            self.monitor.watch(sent)
+
+    def park_one_offs(self) -> None:
+        """Stops the new services that have exited with 0, before the swarm restarts them. Another restart
+        policy would not do, because any change of a task's spec runs it again."""
+        for name, watched in self.monitor.watched.items():
+            service = self.monitor.services.get(name)
+            if not service or not watched.plan.may_be_one_off or watched.lifecycle is not Lifecycle.UNDECIDED:
+                continue
+            exits = self.monitor.unexpected_exits(name)
+            if len({task.replica for task in exits if task.state is State.COMPLETE}) >= service.wanted > 0:
+                labels = {LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}
+                self.client.update(name, lambda spec: spec.stopped(Scale.COMPLETED).with_labels(labels))
+                self.client.console.say(
+                    f"{name} has exited with status 0, so it is a one-off and runs again only if it changes."
+                    " To keep its log, give it `restart: on-failure` and no health check"
+                )
+                self.monitor.poll()
+                watched.lifecycle = Lifecycle.ONE_OFF
+                if name in self.monitor.services:
+                    watched.spec = self.monitor.services[name].spec
+
+    def label_lifecycles(self) -> None:
+        """Notes on the undecided services what their tasks have shown. A label restarts no task."""
+        for name, watched in self.monitor.watched.items():
+            lifecycle = watched.lifecycle
+            if (
+                lifecycle is Lifecycle.UNDECIDED
+                and watched.exits
+                and self.monitor.health(name) is Health.COMPLETED
+            ):
+                lifecycle = Lifecycle.ONE_OFF
+            if watched.spec.label(LIFECYCLE_LABEL) == Lifecycle.UNDECIDED.value != lifecycle.value:
+                self.client.update(name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value}))
+
+
+def check_and_resume(
+    client: StackClient, detector: FailureDetector, pending: Sequence[str], early: Collection[str] = ()
+) -> list[Failure]:
+    """Returns the failures. If there are none, it resumes the updates that the swarm has paused."""
+    failures = detector.failures(pending, early)
+    for name in [] if failures else pending:
+        if detector.may_resume(name, pending, early):
+            client.update(name, lambda _: detector.monitor.watched[name].spec)
+    return failures

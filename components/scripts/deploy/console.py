@@ -1,0 +1,43 @@
+"""Prints the progress and the errors of a deployment, without secrets."""
+
+import base64
+import re
+from contextlib import suppress
+from typing import NoReturn
+
+from deploy.model.request import Request
+from shared.progress import fail, say
+
+# Shorter values, such as "1" or "on", occur in every message.
+SHORTEST_SECRET = 4
+
+
+class Console:
+    def __init__(self, request: Request) -> None:
+        self.who = f"stack {request.name}"
+        values = [
+            *(set(request.hidden) - set(request.plain)),
+            *(login["password"] for login in request.registries),
+            *(
+                base64.b64decode(data).decode(errors="replace")
+                for data in request.contents["secrets"].values()
+            ),
+        ]
+        lines = {line.strip() for value in values for line in value.splitlines()}
+        secrets = sorted((line for line in lines if len(line) >= SHORTEST_SECRET), key=len, reverse=True)
+        self.pattern = "|".join(map(re.escape, secrets))
+
+    def mask(self, text: str) -> str:
+        return re.sub(self.pattern, "[secret]", text) if self.pattern else text
+
+    def say(self, text: str) -> None:
+        """If `pulumi up` was interrupted nobody listens, and the deployment goes on."""
+        with suppress(BrokenPipeError):
+            say(self.who, self.mask(text))
+
+    def warn(self, text: str) -> None:
+        """components/swarm/commands/answer.ts shows these lines as Pulumi's own warnings."""
+        self.say(f"warning: {text}")
+
+    def fail(self, text: str) -> NoReturn:
+        fail(self.who, self.mask(text))

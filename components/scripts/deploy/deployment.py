@@ -1,0 +1,170 @@
+"""Applies and verifies a plan, and rolls it back if that fails."""
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import NoReturn
+
+from data.survey import Survey
+from deploy.apply import report
+from deploy.apply.client import StackClient
+from deploy.apply.failures import Failure
+from deploy.apply.journal import UNFINISHED, UNPROVEN
+from deploy.apply.locks import DeploymentLock
+from deploy.apply.monitor import Monitor
+from deploy.apply.records import forget_unused_records, pin_running_services
+from deploy.apply.rollback import Rollback, running_one_offs
+from deploy.apply.stages import Stages
+from deploy.inspect.swarm import inspect_for_stack, inspect_networks, list_objects
+from deploy.model.facts import Facts
+from deploy.model.service import Lifecycle
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Swarm
+from deploy.plan.networks import unused_networks
+from deploy.plan.operations import Plan
+from deploy.plan.routes import ingress_of
+from deploy.verify.checks import Rule, Violation, violations
+from deploy.verify.routes import Proxy
+from shared.engine import EngineError
+from shared.progress import wait_until
+
+
+class Deployment:
+    """swarm, facts: what the plan was made from."""
+
+    def __init__(
+        self, client: StackClient, lock: DeploymentLock, swarm: Swarm, facts: Facts, plan: Plan
+    ) -> None:
+        self.client = client
+        self.console = client.console
+        self.request = client.request
+        self.lock = lock
+        self.swarm = swarm
+        self.facts = facts
+        self.plan = plan
+        self.monitor = Monitor(client.who, self.request.name)
+        running = {
+            name: service.spec for name, service in self.monitor.services.items() if not service.spec.is_step
+        }
+        # What a rollback restores.
+        self.fallback = running if lock.inherited is None else lock.inherited
+        self.stages = Stages(client, self.monitor, plan, self.hand_over_if_asked)
+        ingress = ingress_of(swarm, self.request.name)
+        self.proxy = Proxy(self.console, ingress.spec) if ingress and plan.routes else None
+
+    def run(self) -> Sequence[Mapping[str, object]]:
+        """Returns the services once all are healthy. Otherwise it exits the script."""
+        failures: Sequence[Failure] = []
+        try:
+            failures = self.apply()
+            errors = (
+                report.explain(self.console, self.monitor, failures, self.request.seconds) or self.verify()
+            )
+        except EngineError as error:
+            errors = [str(error)]
+        if errors:
+            self.give_up(failures, errors)
+        UNPROVEN.replace([])
+        UNFINISHED.replace([])
+        self.stages.label_lifecycles()
+        self.clean_up(self.plan.removals, kept=())
+        if self.proxy:
+            self.proxy.await_certificates(self.plan.routes)
+        return report.output_of(self.console, self.monitor.services)
+
+    def hand_over_if_asked(self) -> None:
+        self.lock.hand_over_if_asked(self.fallback)
+
+    def apply(self) -> Sequence[Failure]:
+        self.client.remove_networks(self.plan.networks_to_remove)
+        for network in self.plan.networks_to_create:
+            self.client.create_network(network)
+        self.client.create_contents(self.plan.contents, self.swarm.external_contents)
+        return self.stages.run()
+
+    def verify(self) -> list[str]:
+        """Returns what the deployment should have brought about and has not. It warns of other violations."""
+        errors = self.proxy.unanswered(self.swarm, self.plan.routes) if self.proxy else []
+        if errors:
+            return errors
+        survey = Survey(self.client.who).record_services()
+        pin_running_services(survey, self.request.name)
+        survey.services = [
+            found for found in survey.services if found["Spec"]["Name"] not in self.plan.removals
+        ]
+        swarm = inspect_for_stack(survey, self.request.name)
+        explained = {warning.service for warning in self.plan.warnings}
+        for violation in violations(swarm, list(swarm.services_of(self.request.name).values())):
+            name = violation.service
+            if self.is_broken_promise(violation):
+                errors.append(f"{violation.what}.")
+            elif (
+                violation.rule is Rule.RUNNING
+                and name in self.plan.services
+                and self.plan.services[name].was_failing
+            ):
+                self.console.warn(
+                    f"{name} is unchanged, and fails as it did before: see 'docker service ps {name}'"
+                )
+            elif name not in explained or violation.rule not in (Rule.CO_LOCATION, Rule.ONE_COPY):
+                self.console.warn(f"{violation.what}. {violation.todo}")
+        return errors
+
+    def is_broken_promise(self, violation: Violation) -> bool:
+        service = self.plan.services.get(violation.service)
+        if service is None or service.was_failing:
+            return False
+        if violation.rule is Rule.RUNNING:
+            return self.monitor.watched[service.name].lifecycle is Lifecycle.SERVER
+        return violation.rule is Rule.CO_LOCATION and violation.volume in service.spec.pins
+
+    def give_up(self, failures: Sequence[Failure], errors: Sequence[str]) -> NoReturn:
+        Survey(self.client.who).record_services().save()
+        self.monitor.poll()
+        running = running_one_offs(self.client, self.monitor, self.plan)
+        protected = frozenset(name for names in running.values() for name in names)
+        UNFINISHED.replace({*running, *(self.facts.unfinished - self.monitor.watched.keys())})
+        lines = [*errors, *map(report.left_running, sorted(running))]
+        lines += (
+            self.roll_back(failures, protected) if self.request.rollback else ["Nothing was rolled back."]
+        )
+        self.clean_up([], kept=protected | UNFINISHED.read())
+        forget_unused_records(Survey(self.client.who), self.plan.records, self.monitor.mounted)
+        text = "\n".join([*lines, *report.running_now(self.monitor.services)])
+        self.console.fail(f"the deployment failed.\n{text}")
+
+    def roll_back(self, failures: Sequence[Failure], protected: frozenset[str]) -> Sequence[str]:
+        before = self.swarm.services_of(self.request.name)
+        failing = {
+            name for name, service in before.items() if service.is_failing(service.lifecycle, self.swarm.now)
+        }
+        outcome = Rollback(
+            self.client,
+            self.plan,
+            self.monitor,
+            failures,
+            self.fallback,
+            were_failing=failing - self.facts.unproven,
+            protected=protected,
+            before_poll=self.hand_over_if_asked,
+        ).run()
+        if outcome.is_healthy:
+            earlier = self.facts.unproven if self.lock.inherited is None else frozenset()
+            UNPROVEN.replace(earlier | (outcome.kept & UNPROVEN.read()))
+        return outcome.lines
+
+    def clean_up(self, removals: Collection[str], kept: Collection[str]) -> None:
+        """Removes some services and the steps of `pre_start`, and then what no service uses any more."""
+        who, monitor = self.client.who, self.monitor
+        monitor.poll()
+        for name, service in monitor.services.items():
+            if (name in removals or service.spec.is_step) and name not in kept:
+                self.client.remove(name)
+
+        def have_stopped() -> bool:
+            monitor.poll()
+            return not any(task.has_process and monitor.swarm.is_up(task.node_id) for task in monitor.orphans)
+
+        wait_until(who, self.stages.seconds, "the tasks of removed services to stop", have_stopped)
+        self.client.remove_unused_contents()
+        specs = [ServiceSpec(service["Spec"]) for service in list_objects(who, "services")]
+        in_use = frozenset(network for spec in specs for network in spec.template.networks)
+        self.client.remove_networks(unused_networks(self.request, inspect_networks(who), in_use))

@@ -1,0 +1,98 @@
+"""Turns the objects of the Engine API into the values of `model`."""
+
+import calendar
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Optional
+
+from data.labels import records_of
+from data.mounts import is_global
+from deploy.model.service import Service, State, Task, UpdateState
+from deploy.model.spec import ServiceSpec, TaskTemplate, parse_ports
+from deploy.model.swarm import Availability, Network, Node
+from shared.engine import Json
+from shared.listing import hostname_of, is_ready
+from shared.placement import facts_of
+from shared.swarm import name_of
+
+
+def parse_node(node: Json, lasting: Sequence[str] = (), rank: tuple[bool, ...] = ()) -> Node:
+    description = node["Description"]
+    resources = description.get("Resources") or {}
+    return Node(
+        id=node["ID"],
+        name=name_of(node),
+        hostname=hostname_of(node),
+        is_ready=is_ready(node),
+        availability=Availability(node["Spec"]["Availability"]),
+        facts=facts_of(node),
+        records=records_of(node),
+        lasting=lasting,
+        resources={key: resources[key] for key in ("NanoCPUs", "MemoryBytes") if key in resources},
+        engine_version=(description.get("Engine") or {}).get("EngineVersion", ""),
+        rank=rank,
+    )
+
+
+def parse_services(services: Iterable[Json], tasks: Iterable[Json]) -> Mapping[str, Service]:
+    by_service = defaultdict(list)
+    for task in tasks:
+        by_service[task["ServiceID"]].append(task)
+    return {
+        service["Spec"]["Name"]: Service(
+            id=service["ID"],
+            spec=ServiceSpec(service["Spec"]),
+            tasks=sorted(
+                (parse_task(task, is_global(service["Spec"])) for task in by_service[service["ID"]]),
+                key=lambda task: task.created_at,
+            ),
+            update=UpdateState((service.get("UpdateStatus") or {}).get("State", "")),
+            job_iteration=index_of((service.get("JobStatus") or {}).get("JobIteration")),
+            ports=parse_ports(service.get("Endpoint")),
+        )
+        for service in services
+    }
+
+
+def parse_task(task: Json, is_per_node: bool = False) -> Task:
+    status = task["Status"]
+    return Task(
+        id=task["ID"],
+        node_id=task.get("NodeID", ""),
+        replica=str(task.get("NodeID" if is_per_node else "Slot", 0)),
+        template=TaskTemplate(task["Spec"]),
+        state=State(status["State"]),
+        desired_state=State(task["DesiredState"]),
+        created_at=parse_time(task["CreatedAt"]),
+        state_since=parse_time(status.get("Timestamp", task["CreatedAt"])),
+        error=status.get("Err", ""),
+        has_container=bool((status.get("ContainerStatus") or {}).get("ContainerID")),
+        job_iteration=index_of(task.get("JobIteration")),
+    )
+
+
+def parse_network(network: Json) -> Network:
+    ipam = network.get("IPAM") or {}
+    return Network(
+        name=network["Name"],
+        id=network["Id"],
+        is_swarm_scoped=network["Scope"] == "swarm",
+        driver=network.get("Driver", ""),
+        options=network.get("Options") or {},
+        labels=network.get("Labels") or {},
+        is_internal=bool(network.get("Internal")),
+        is_attachable=bool(network.get("Attachable")),
+        ipam_driver=ipam.get("Driver") or "default",
+        subnets=[pool["Subnet"] for pool in ipam.get("Config") or [] if pool.get("Subnet")],
+    )
+
+
+def index_of(version: Optional[Json]) -> Optional[int]:
+    return None if version is None else int(version.get("Index", 0))
+
+
+def parse_time(text: str) -> float:
+    """Reads `2026-01-31T12:00:00.123456789Z`, whose fraction Python 3.9 cannot parse."""
+    date, _, clock = text.removesuffix("Z").partition("T")
+    hour, minute, second = clock.split(":")
+    return calendar.timegm((*map(int, date.split("-")), int(hour), int(minute), 0)) + float(second)

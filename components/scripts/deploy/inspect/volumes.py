@@ -1,0 +1,81 @@
+"""Asks the nodes whether they have a volume.
+
+A manager cannot list the volumes of other nodes. But a node checks the bind mounts of a task before it looks
+for the task's image. So a global service that binds the volume's folder, with an image that does not exist,
+is rejected by every node with an error that has the answer. No container starts and nothing is pulled.
+"""
+
+from collections.abc import Iterable, Mapping
+from urllib.parse import quote
+
+from data.mounts import name_on_node
+from deploy.inspect.parse import parse_task
+from deploy.inspect.swarm import list_objects
+from deploy.model.facts import VolumeSearch
+from deploy.model.request import Request
+from deploy.model.service import Task
+from deploy.model.swarm import Swarm
+from shared.engine import EngineError, Json, ask
+from shared.progress import retry, wait_until
+from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL
+
+# A node pulls no image that is named by its ID.
+NO_IMAGE = f"sha256:{'0' * 64}"
+ANSWER_SECONDS = 60
+
+
+def search_volumes(
+    who: str, request: Request, swarm: Swarm, names: Iterable[str]
+) -> Mapping[str, VolumeSearch]:
+    return {name: search(who, request, swarm, name) for name in sorted(names)}
+
+
+def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
+    if is_remote(name):
+        return VolumeSearch(is_remote=True)
+    folder = f"{ask('GET', '/info')['DockerRootDir']}/volumes"
+    service = retry(who, lambda: ask("POST", "/services/create", probe(request, folder, name)))["ID"]
+    active = {node.id for node in swarm.nodes if node.takes_tasks}
+    answers: dict[str, Task] = {}
+
+    def have_all_answered() -> bool:
+        tasks = map(parse_task, list_objects(who, "tasks", service=[service]))
+        answers.update({task.node_id: task for task in tasks if task.has_failed})
+        return active <= answers.keys()
+
+    try:
+        wait_until(who, ANSWER_SECONDS, f"the nodes to say whether they have {name}", have_all_answered)
+    finally:
+        retry(who, lambda: ask("DELETE", f"/services/{service}"))
+    # A node with another data-root lacks the first mount, and names that one.
+    lacking = {
+        node for node, task in answers.items() if task.lacks_a_path and f"{folder}/{name}" in task.error
+    }
+    having = {node for node, task in answers.items() if NO_IMAGE in task.error}
+    return VolumeSearch(frozenset(having), frozenset({node.id for node in swarm.nodes} - having - lacking))
+
+
+def is_remote(name: str) -> bool:
+    """Returns whether the manager has a volume whose files are not on its own disk."""
+    try:
+        volume = ask("GET", f"/volumes/{quote(name, safe='')}")
+    except EngineError as error:
+        if error.status != 404:
+            raise
+        return False
+    driver = {"Name": volume["Driver"], "Options": volume.get("Options")}
+    return name_on_node({"Type": "volume", "Source": name, "VolumeOptions": {"DriverConfig": driver}}) is None
+
+
+def probe(request: Request, folder: str, name: str) -> Json:
+    """The engine chooses its name. With these labels, the next deployment removes one that is left."""
+    sources = enumerate((folder, f"{folder}/{name}"))
+    mounts = [{"Type": "bind", "Source": path, "Target": f"/{i}", "ReadOnly": True} for i, path in sources]
+    return {
+        "Labels": {STACK_LABEL: request.name, OWNER_LABEL: request.owner, STEP_LABEL: ""},
+        "Mode": {"Global": {}},
+        "TaskTemplate": {
+            "ContainerSpec": {"Image": NO_IMAGE, "Mounts": mounts},
+            "RestartPolicy": {"Condition": "none"},
+        },
+    }

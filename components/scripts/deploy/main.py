@@ -1,0 +1,86 @@
+"""Deploys a stack on a manager, and prints its services as JSON once they are healthy.
+
+stdin has the fields of `Request`, as JSON. The command line has the stack's name, and then the names of the
+stacks that the same `pulumi up` removes.
+"""
+
+import json
+import sys
+
+from data.survey import Survey
+from deploy.apply.client import StackClient
+from deploy.apply.journal import UNFINISHED, UNPROVEN
+from deploy.apply.locks import DeploymentLock, claim, claims_of_others, placement_lock
+from deploy.apply.records import pin_running_services, save_records
+from deploy.console import Console
+from deploy.deployment import Deployment
+from deploy.inspect.images import look_up_tags, read_image_volumes
+from deploy.inspect.parse import parse_services
+from deploy.inspect.swarm import inspect_for_plan, list_of_stack
+from deploy.inspect.volumes import search_volumes
+from deploy.model.facts import Facts
+from deploy.model.request import Request
+from deploy.model.swarm import Swarm
+from deploy.plan.external import volumes_to_search
+from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
+from deploy.plan.operations import Plan
+from deploy.plan.planner import plan_deployment
+from deploy.plan.summary import summarize
+from deploy.plan.versions import tags_to_look_up
+from shared.engine import EngineError, look_at_engine
+from shared.swarm import HERE
+
+
+def main() -> None:
+    request = Request(name=sys.argv[1], removed_stacks=sys.argv[2:], **json.load(sys.stdin))
+    console = Console(request)
+    if not look_at_engine().get("Swarm", {}).get("ControlAvailable"):
+        console.fail(
+            f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info'"
+        )
+    try:
+        lock = DeploymentLock(console, request.owner, 2 * request.seconds)
+        swarm, facts, plan = inspect_and_plan(request, console, lock)
+        show(request, console, facts, plan)
+        print(json.dumps(Deployment(StackClient(request, console), lock, swarm, facts, plan).run()))
+    except EngineError as error:
+        console.fail(str(error))
+
+
+def inspect_and_plan(request: Request, console: Console, lock: DeploymentLock) -> tuple[Swarm, Facts, Plan]:
+    """Exits if the plan has a refusal. Otherwise it reserves the plan's volumes, before other stacks plan."""
+    who = console.who
+    running = parse_services(list_of_stack(who, "services", request.name), [])
+    lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
+    with placement_lock(console, request.seconds):
+        survey = Survey(who).record_services()
+        swarm = inspect_for_plan(survey, request)
+        searches = search_volumes(who, request, swarm, volumes_to_search(request, swarm))
+        facts = Facts(lookups, searches, UNPROVEN.read(), UNFINISHED.read(), claims_of_others())
+        plan = plan_deployment(request, swarm, facts, list((lock.inherited or {}).values()))
+        if plan.refusals:
+            reasons = "".join(f"\n  - {refusal}" for refusal in plan.refusals)
+            console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")
+        specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
+        claim({name for spec in specs for name in spec.owned})
+        # With these pins, a rollback finds the data too.
+        pin_running_services(survey, request.name)
+        save_records(survey, plan.records)
+    return swarm, facts, plan
+
+
+def show(request: Request, console: Console, facts: Facts, plan: Plan) -> None:
+    for line in summarize(plan):
+        console.say(f"plan: {line}")
+    for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):
+        console.say(f"no registry has given {tag}; only nodes that have this image can run it")
+    for warning in plan.warnings:
+        console.warn(warning.text)
+    specs = specs_to_check(plan)
+    images = read_image_volumes((spec.template.image for spec in specs), request.registries)
+    for image, volumes in sorted(images.items()):
+        if volumes.error:
+            console.warn(f"could not check whether {image} has a VOLUME that is not mounted: {volumes.error}")
+    for spec in specs:
+        for warning in image_volume_warnings(spec, images[spec.template.image].paths):
+            console.warn(warning.text)

@@ -1,0 +1,233 @@
+"""A service that exists in the swarm, with its tasks."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import Enum
+from functools import cached_property
+from typing import Optional
+
+from deploy.model.spec import Mode, Port, Restart, ServiceSpec, TaskTemplate
+from shared.service_labels import LIFECYCLE_LABEL, ROUTES_LABEL
+
+# A service counts as failing for this long after a failed task was replaced.
+RECOVERY_SECONDS = 60
+# A service from before the lifecycle label is taken for a one-off if it completed within this time.
+ONE_OFF_SECONDS = 60
+
+
+class State(Enum):
+    """https://docs.docker.com/engine/swarm/how-swarm-mode-works/swarm-task-states/"""
+
+    NEW = "new"
+    ALLOCATED = "allocated"
+    PENDING = "pending"
+    ASSIGNED = "assigned"
+    ACCEPTED = "accepted"
+    PREPARING = "preparing"
+    READY = "ready"
+    STARTING = "starting"
+    RUNNING = "running"
+    COMPLETE = "complete"
+    SHUTDOWN = "shutdown"
+    FAILED = "failed"
+    REJECTED = "rejected"
+    REMOVE = "remove"
+    ORPHANED = "orphaned"
+
+
+class UpdateState(Enum):
+    NONE = ""
+    UPDATING = "updating"
+    PAUSED = "paused"
+    COMPLETED = "completed"
+    ROLLBACK_STARTED = "rollback_started"
+    ROLLBACK_PAUSED = "rollback_paused"
+    ROLLBACK_COMPLETED = "rollback_completed"
+
+    @property
+    def is_paused(self) -> bool:
+        return self in (UpdateState.PAUSED, UpdateState.ROLLBACK_PAUSED)
+
+    @property
+    def is_over(self) -> bool:
+        return self in (UpdateState.NONE, UpdateState.COMPLETED, UpdateState.ROLLBACK_COMPLETED)
+
+
+class Lifecycle(Enum):
+    # It must run. An exit is a failure, whatever its status.
+    SERVER = "server"
+    # It is done when it has exited with 0.
+    ONE_OFF = "one-off"
+    # Neither the compose file nor its tasks have shown which of the two it is.
+    UNDECIDED = "undecided"
+
+
+@dataclass(frozen=True)
+class Task:
+    id: str
+    # Empty until it is scheduled.
+    node_id: str
+    # The replica that it stands for: its slot, or its node if the service is global.
+    replica: str
+    template: TaskTemplate
+    state: State
+    desired_state: State
+    # Unix times.
+    created_at: float = 0
+    state_since: float = 0
+    error: str = ""
+    has_container: bool = False
+    job_iteration: Optional[int] = None
+
+    @property
+    def is_wanted(self) -> bool:
+        return self.desired_state not in (State.SHUTDOWN, State.REMOVE, State.ORPHANED)
+
+    @property
+    def is_running(self) -> bool:
+        """A task with a health check is in this state only after it has passed the check. That of a job
+        never is, because its desired state is `complete`."""
+        return self.state is self.desired_state is State.RUNNING
+
+    @property
+    def has_process(self) -> bool:
+        """Whether its container runs. The swarm never learns that one on a dead node has stopped."""
+        return self.state in (State.STARTING, State.RUNNING)
+
+    @property
+    def has_failed(self) -> bool:
+        return self.state in (State.FAILED, State.REJECTED)
+
+    @property
+    def has_exited(self) -> bool:
+        """Whether it is over without having been told to stop."""
+        return self.has_failed or self.state is State.COMPLETE
+
+    @property
+    def has_no_node(self) -> bool:
+        """Whether the scheduler has found no node for it."""
+        return self.state is State.PENDING and bool(self.error)
+
+    @property
+    def lacks_a_path(self) -> bool:
+        # The engine has no code for this error.
+        return "bind source path does not exist" in self.error
+
+
+@dataclass(frozen=True)
+class Service:
+    id: str
+    spec: ServiceSpec
+    # The oldest first. The swarm keeps the last few of each replica.
+    tasks: Sequence[Task] = ()
+    update: UpdateState = UpdateState.NONE
+    job_iteration: Optional[int] = None
+    # Its published ports, with those whose numbers Docker has chosen.
+    ports: Sequence[Port] = ()
+
+    @property
+    def name(self) -> str:
+        return self.spec.name
+
+    @cached_property
+    def replicas(self) -> Sequence[Task]:
+        """One task for each replica: the newest that is to run, or else the last if nothing replaces it."""
+        tasks = [
+            task
+            for task in self.tasks
+            if task.job_iteration == self.job_iteration and task.desired_state is not State.REMOVE
+        ]
+        last = {task.replica: task for task in tasks}
+        final = {replica: task for replica, task in last.items() if self.is_final(task)}
+        return list({**final, **{task.replica: task for task in tasks if task.is_wanted}}.values())
+
+    def is_final(self, last: Task) -> bool:
+        """Returns whether the restart policy may leave a replica without a task after this one."""
+        if self.spec.template.always_restarts and not self.spec.mode.is_job:
+            return False
+        return last.has_exited or (self.spec.mode is Mode.REPLICATED and not last.is_wanted)
+
+    @property
+    def wanted(self) -> int:
+        """How many replicas it is to have. A global service has a task on each node that fits."""
+        if self.spec.mode.is_global and not self.spec.is_parked:
+            return max(1, len(self.replicas))
+        return self.spec.replicas
+
+    def is_current(self, task: Task, spec: Optional[ServiceSpec] = None) -> bool:
+        """Returns whether a task has the container of a spec, by default of the service's own."""
+        wanted = (spec or self.spec).template.body
+        keys = ("ContainerSpec", "ForceUpdate")
+        return all((task.template.body.get(key) or None) == (wanted.get(key) or None) for key in keys)
+
+    @property
+    def may_exit(self) -> bool:
+        """Whether the swarm leaves a task alone that has exited with 0."""
+        return self.spec.mode.is_job or self.spec.template.restart is not Restart.ANY
+
+    def is_serving(self, task: Task, lifecycle: Lifecycle) -> bool:
+        """Returns whether a task of the current version runs, or has done its work."""
+        is_done = task.state is State.COMPLETE and self.may_exit and lifecycle is not Lifecycle.SERVER
+        return self.is_current(task) and (task.is_running or is_done)
+
+    def is_started(self, lifecycle: Lifecycle) -> bool:
+        return sum(self.is_serving(task, lifecycle) for task in self.replicas) >= self.wanted
+
+    @property
+    def has_completed(self) -> bool:
+        """Whether all replicas of the current version have exited with 0, and are not started again."""
+        done = [task for task in self.replicas if task.state is State.COMPLETE and self.is_current(task)]
+        return self.spec.is_parked or (self.may_exit and len(done) >= self.wanted > 0)
+
+    @property
+    def stopped_replicas(self) -> Sequence[Task]:
+        """The last tasks of the replicas that the swarm does not start again."""
+        is_short = sum(task.is_wanted for task in self.replicas) < self.wanted
+        return [task for task in self.replicas if is_short and not task.is_wanted]
+
+    @property
+    def node_ids(self) -> Sequence[str]:
+        """The nodes on which its containers run, or else the node of its last container."""
+        running = [task.node_id for task in self.tasks if task.has_process and task.is_wanted]
+        return running or [task.node_id for task in self.tasks if task.has_container][-1:]
+
+    def is_failing(self, lifecycle: Lifecycle, now: float) -> bool:
+        """Returns whether it lacks a task that is not just starting, or has one only between two failures."""
+
+        def is_sound(task: Task) -> bool:
+            if self.is_serving(task, lifecycle):
+                is_young = task.is_running and now - task.created_at < RECOVERY_SECONDS
+                return not (is_young and self.follows_failure(task))
+            is_starting = task.is_wanted and bool(task.node_id) and not task.has_no_node
+            return is_starting and self.is_current(task) and not self.follows_failure(task)
+
+        return sum(map(is_sound, self.replicas)) < self.wanted
+
+    def follows_failure(self, task: Task) -> bool:
+        same = [other for other in self.tasks if other.replica == task.replica]
+        earlier = same[: same.index(task)]
+        return bool(earlier) and earlier[-1].has_exited and earlier[-1].template == task.template
+
+    @property
+    def has_passed_health_check(self) -> bool:
+        return any(task.is_running and task.template.has_health_check for task in self.tasks)
+
+    @cached_property
+    def lifecycle(self) -> Lifecycle:
+        """Its lifecycle as far as the swarm shows it, without the compose file."""
+        spec, label = self.spec, self.spec.label(LIFECYCLE_LABEL)
+        if spec.mode.is_job or spec.is_step or label == Lifecycle.ONE_OFF.value:
+            return Lifecycle.ONE_OFF
+        # Before the label, only services that others awaited got this failure action.
+        if not label and self.may_exit and spec.update_config.get("FailureAction") == "continue":
+            return Lifecycle.ONE_OFF
+        has_clients = spec.has_ports or bool(spec.label(ROUTES_LABEL))
+        if label == Lifecycle.SERVER.value or has_clients or self.has_passed_health_check:
+            return Lifecycle.SERVER
+        return Lifecycle.ONE_OFF if not label and self.has_completed_quickly else Lifecycle.UNDECIDED
+
+    @property
+    def has_completed_quickly(self) -> bool:
+        """Whether it has completed like a script. With a health check it may have been a server."""
+        is_quick = all(task.state_since - task.created_at < ONE_OFF_SECONDS for task in self.replicas)
+        return self.has_completed and is_quick and not self.spec.template.has_health_check

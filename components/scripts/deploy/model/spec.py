@@ -1,0 +1,342 @@
+"""Typed views of the Engine API's service specs. They keep every field, also those that they do not know."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from functools import cached_property
+from typing import Optional
+
+from data import labels as records
+from data.mounts import data_of, disposable_of, is_cache, is_in_memory, may_have_data, name_on_node
+from shared.engine import Json
+from shared.service_labels import SCALE_LABEL, STACK_LABEL, STEP_LABEL
+
+NANOSECONDS = 10**9
+# No node meets this constraint. It stops a global service, which cannot be scaled.
+NO_NODE = "node.id==none"
+
+
+class Mode(Enum):
+    REPLICATED = "Replicated"
+    GLOBAL = "Global"
+    REPLICATED_JOB = "ReplicatedJob"
+    GLOBAL_JOB = "GlobalJob"
+
+    @property
+    def is_global(self) -> bool:
+        return self in (Mode.GLOBAL, Mode.GLOBAL_JOB)
+
+    @property
+    def is_job(self) -> bool:
+        return self in (Mode.REPLICATED_JOB, Mode.GLOBAL_JOB)
+
+    @property
+    def in_compose(self) -> str:
+        return self.name.lower().replace("_", "-")
+
+
+class Restart(Enum):
+    ANY = "any"
+    ON_FAILURE = "on-failure"
+    NONE = "none"
+
+
+class Scale(Enum):
+    """Why a service has its number of replicas."""
+
+    FILE = "file"
+    # It is stopped so that another task can write to its data.
+    STOPPED = "stopped"
+    # It turned out to be a one-off, and is stopped so that the swarm does not run it again.
+    COMPLETED = "completed"
+
+
+@dataclass(frozen=True)
+class VolumeDeclaration:
+    """The settings with which a node creates a volume."""
+
+    driver: str
+    options: Mapping[str, str]
+    labels: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class Mount:
+    kind: str
+    source: str
+    target: str
+    subpath: str
+    is_read_only: bool
+    # The local volume or host path. None if the mount keeps nothing on its node.
+    name: Optional[str]
+    is_disposable: bool
+    # Whether it is a named tmpfs volume.
+    is_in_memory: bool
+    # None unless it is a volume that the stack declares, as opposed to an external one.
+    declaration: Optional[VolumeDeclaration]
+
+
+@dataclass(frozen=True)
+class Port:
+    # `80/tcp`.
+    name: str
+    is_on_host: bool
+
+
+@dataclass(frozen=True)
+class TaskTemplate:
+    """The settings of a task, or those that a service gives to its tasks."""
+
+    body: Json
+
+    @property
+    def container(self) -> Json:
+        return self.body.get("ContainerSpec") or {}
+
+    @property
+    def placement(self) -> Json:
+        return self.body.get("Placement") or {}
+
+    @property
+    def image(self) -> str:
+        return str(self.container.get("Image", ""))
+
+    @property
+    def environment(self) -> Sequence[str]:
+        return list(self.container.get("Env") or [])
+
+    @cached_property
+    def mounts(self) -> Sequence[Mount]:
+        return [parse_mount(mount) for mount in self.container.get("Mounts") or []]
+
+    @cached_property
+    def written(self) -> frozenset[str]:
+        """The local volumes and paths that are mounted writable, and not marked as disposable."""
+        kept = (mount for mount in self.mounts if not mount.is_read_only and not mount.is_disposable)
+        return frozenset(mount.name for mount in kept if mount.name)
+
+    @property
+    def constraints(self) -> Sequence[str]:
+        return list(self.placement.get("Constraints") or [])
+
+    @property
+    def networks(self) -> Sequence[str]:
+        """The names of its networks, or their IDs if the swarm has returned it."""
+        return [network["Target"] for network in self.body.get("Networks") or []]
+
+    @property
+    def restart(self) -> Restart:
+        return Restart((self.body.get("RestartPolicy") or {}).get("Condition") or "any")
+
+    @property
+    def always_restarts(self) -> bool:
+        return self.restart is Restart.ANY and not (self.body.get("RestartPolicy") or {}).get("MaxAttempts")
+
+    @property
+    def has_health_check(self) -> bool:
+        check = self.container.get("Healthcheck") or {}
+        return any(check.values()) and check.get("Test") != ["NONE"]
+
+    @property
+    def first_check_seconds(self) -> float:
+        """How long Docker waits before the first health check; 0 if the spec does not say."""
+        check = self.container.get("Healthcheck") or {}
+        return float(check.get("StartInterval") or check.get("Interval") or 0) / NANOSECONDS
+
+    @property
+    def stop_seconds(self) -> float:
+        """`stop_grace_period`; 0 if the spec does not say."""
+        return float(self.container.get("StopGracePeriod") or 0) / NANOSECONDS
+
+    def reserved(self, resource: str) -> int:
+        """Returns the reservation of `NanoCPUs` or `MemoryBytes`."""
+        return int(((self.body.get("Resources") or {}).get("Reservations") or {}).get(resource) or 0)
+
+    def changed(self, **fields: object) -> "TaskTemplate":
+        return TaskTemplate({**self.body, **fields})
+
+    def with_container(self, **fields: object) -> "TaskTemplate":
+        return self.changed(ContainerSpec={**self.container, **fields})
+
+    def with_restart(self, restart: Restart) -> "TaskTemplate":
+        """Returns the template with another restart condition, and no limit of attempts."""
+        policy = self.body.get("RestartPolicy") or {}
+        return self.changed(RestartPolicy={**policy, "Condition": restart.value, "MaxAttempts": 0})
+
+
+@dataclass(frozen=True)
+class ServiceSpec:
+    body: Json
+
+    @property
+    def name(self) -> str:
+        return str(self.body["Name"])
+
+    @property
+    def labels(self) -> Mapping[str, str]:
+        return self.body.get("Labels") or {}
+
+    def label(self, key: str) -> str:
+        return self.labels.get(key, "")
+
+    @property
+    def stack(self) -> str:
+        return self.label(STACK_LABEL)
+
+    @property
+    def is_step(self) -> bool:
+        return STEP_LABEL in self.labels
+
+    @cached_property
+    def template(self) -> TaskTemplate:
+        return TaskTemplate(self.body["TaskTemplate"])
+
+    @cached_property
+    def mode(self) -> Mode:
+        return Mode(next(iter(self.body["Mode"])))
+
+    @property
+    def replicas(self) -> int:
+        """The number of tasks. For a global service it is the number on each node."""
+        if self.is_parked:
+            return 0
+        settings = self.body["Mode"][self.mode.value]
+        return int(settings.get("Replicas", settings.get("TotalCompletions", 1)))
+
+    @property
+    def is_parked(self) -> bool:
+        """Whether it has completed, and is kept from running again."""
+        return self.label(SCALE_LABEL) == Scale.COMPLETED.value and (
+            NO_NODE in self.template.constraints or self.body["Mode"].get("Replicated") == {"Replicas": 0}
+        )
+
+    @cached_property
+    def ports(self) -> Sequence[Port]:
+        return parse_ports(self.body.get("EndpointSpec"))
+
+    @property
+    def has_ports(self) -> bool:
+        """Whether it has any port, also one whose number Docker chooses."""
+        return bool((self.body.get("EndpointSpec") or {}).get("Ports"))
+
+    @property
+    def update_config(self) -> Json:
+        return self.body.get("UpdateConfig") or {}
+
+    @property
+    def starts_first(self) -> bool:
+        return bool(self.update_config.get("Order") == "start-first")
+
+    @property
+    def monitor_seconds(self) -> float:
+        return float(self.update_config.get("Monitor") or 0) / NANOSECONDS
+
+    @property
+    def asks_to_be_spread(self) -> bool:
+        placement = self.template.placement
+        is_limited = 0 < (placement.get("MaxReplicas") or 0) < self.replicas
+        return is_limited or (self.replicas > 1 and bool(placement.get("Preferences")))
+
+    @cached_property
+    def may_have_data(self) -> bool:
+        """False for a global service, and for one that is marked as disposable."""
+        return may_have_data(self.body)
+
+    @cached_property
+    def data(self) -> frozenset[str]:
+        """The volumes and paths that it writes to, and that must not be lost."""
+        return frozenset(data_of(self.body))
+
+    @cached_property
+    def disposable(self) -> frozenset[str]:
+        """The other volumes and paths that it writes to."""
+        return frozenset(disposable_of(self.body))
+
+    @cached_property
+    def mounted(self) -> frozenset[str]:
+        """All its local volumes and paths, also those that it only reads."""
+        return frozenset(mount.name for mount in self.template.mounts if mount.name)
+
+    @cached_property
+    def in_memory(self) -> frozenset[str]:
+        """Its named tmpfs volumes."""
+        return frozenset(mount.source for mount in self.template.mounts if mount.is_in_memory)
+
+    @cached_property
+    def owned(self) -> frozenset[str]:
+        """The volumes that it writes to, and that its stack does not mark as external."""
+        declared = {mount.source for mount in self.template.mounts if mount.declaration}
+        return frozenset(name for name in self.data & declared if "{{" not in name)
+
+    @cached_property
+    def pins(self) -> Mapping[str, str]:
+        """The marks of the copies that it is pinned to, by the name of the volume or path."""
+        return records.pins_of(self.body)
+
+    @property
+    def pinned_to(self) -> str:
+        """The name of the node that it is pinned to for a path on a block volume; otherwise empty."""
+        return records.pinned_to(self.body)
+
+    @cached_property
+    def own_constraints(self) -> Sequence[str]:
+        """Its constraints without those that a deployment has added."""
+        added = [NO_NODE, records.pin_to_node(self.pinned_to)]
+        return [text for text in records.unpinned_constraints(self.body) if text not in added]
+
+    def changed(self, **fields: object) -> "ServiceSpec":
+        return ServiceSpec({**self.body, **fields})
+
+    def with_template(self, template: TaskTemplate) -> "ServiceSpec":
+        return self.changed(TaskTemplate=template.body)
+
+    def with_labels(self, labels: Mapping[str, str]) -> "ServiceSpec":
+        """Returns the spec with more labels. Empty values are left out."""
+        return self.changed(Labels={**self.labels, **{key: value for key, value in labels.items() if value}})
+
+    def with_constraints(self, constraints: Sequence[str]) -> "ServiceSpec":
+        placement = {**self.template.placement, "Constraints": list(constraints)}
+        return self.with_template(self.template.changed(Placement=placement))
+
+    def with_replicas(self, replicas: int) -> "ServiceSpec":
+        return self.changed(Mode={Mode.REPLICATED.value: {"Replicas": replicas}})
+
+    def stopped(self, why: Scale) -> "ServiceSpec":
+        """Returns the spec without tasks."""
+        labelled = self.with_labels({SCALE_LABEL: why.value})
+        if self.mode.is_global:
+            return labelled.with_constraints([*self.own_constraints, NO_NODE])
+        return labelled.with_replicas(0)
+
+    def without_ports(self, names: frozenset[str]) -> "ServiceSpec":
+        endpoint = self.body.get("EndpointSpec") or {}
+        ports = [port for port in endpoint.get("Ports") or [] if port_name(port) not in names]
+        return self.changed(EndpointSpec={**endpoint, "Ports": ports})
+
+
+def parse_mount(mount: Json) -> Mount:
+    options = mount.get("VolumeOptions") or {}
+    driver = options.get("DriverConfig") or {}
+    declaration = VolumeDeclaration(
+        driver.get("Name") or "local", driver.get("Options") or {}, options.get("Labels") or {}
+    )
+    return Mount(
+        kind=mount.get("Type", ""),
+        source=mount.get("Source") or "",
+        target=mount.get("Target") or "",
+        subpath=options.get("Subpath") or "",
+        is_read_only=bool(mount.get("ReadOnly")),
+        name=name_on_node(mount) or None,
+        is_disposable=is_cache(mount),
+        is_in_memory=is_in_memory(mount),
+        declaration=declaration if STACK_LABEL in declaration.labels else None,
+    )
+
+
+def parse_ports(endpoint: Optional[Json]) -> Sequence[Port]:
+    ports = [port for port in (endpoint or {}).get("Ports") or [] if port.get("PublishedPort")]
+    return [Port(port_name(port), port.get("PublishMode") == "host") for port in ports]
+
+
+def port_name(port: Json) -> str:
+    return f"{port.get('PublishedPort')}/{port.get('Protocol') or 'tcp'}"

@@ -1,0 +1,185 @@
+"""The swarm at one moment. data/labels.py explains records, marks and pins."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum
+from functools import cached_property
+from typing import Optional
+
+from data.labels import HELD, MEMORY, lasts, mark_in
+from deploy.model.request import ContentKind
+from deploy.model.service import Service, Task
+from shared.placement import fits
+
+
+class Availability(Enum):
+    ACTIVE = "active"
+    PAUSE = "pause"
+    DRAIN = "drain"
+
+
+@dataclass(frozen=True, eq=False)
+class Node:
+    id: str
+    # Its name in the program; empty if it has none.
+    name: str
+    hostname: str
+    is_ready: bool = True
+    availability: Availability = Availability.ACTIVE
+    # The values that constraints refer to: `node.role`, `node.labels.tier`.
+    facts: Mapping[str, str] = field(default_factory=dict)
+    # The value of each record, by the name of its volume or path.
+    records: Mapping[str, str] = field(default_factory=dict)
+    # What outlives its droplet.
+    lasting: Sequence[str] = ()
+    # `NanoCPUs` and `MemoryBytes`, as far as it has reported them.
+    resources: Mapping[str, int] = field(default_factory=dict)
+    engine_version: str = ""
+    # New data goes to the node with the lowest value.
+    rank: tuple[bool, ...] = ()
+
+    @property
+    def title(self) -> str:
+        return f"{self.name} ({self.hostname})" if self.name else self.hostname
+
+    @property
+    def takes_tasks(self) -> bool:
+        return self.is_ready and self.availability is Availability.ACTIVE
+
+    def meets(self, constraints: Iterable[str]) -> bool:
+        return all(fits(self.facts, constraint) for constraint in constraints)
+
+    def mark(self, name: str) -> Optional[str]:
+        return mark_in(self.records.get(name))
+
+    def is_copying(self, name: str) -> bool:
+        return self.records.get(name, "").startswith(HELD)
+
+    def lasts(self, name: str) -> bool:
+        return lasts(self.lasting, name)
+
+
+@dataclass(frozen=True)
+class Network:
+    """A network of the swarm, or one that a compose file declares, which has no ID."""
+
+    name: str
+    id: str = ""
+    is_swarm_scoped: bool = True
+    driver: str = "overlay"
+    options: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = field(default_factory=dict)
+    is_internal: bool = False
+    is_attachable: bool = False
+    ipam_driver: str = "default"
+    subnets: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class Swarm:
+    # The oldest first.
+    nodes: Sequence[Node]
+    services: Mapping[str, Service] = field(default_factory=dict)
+    networks: Mapping[str, Network] = field(default_factory=dict)
+    # The IDs of the external configs and secrets that the request names and the swarm has, by their names.
+    external_contents: Mapping[ContentKind, Mapping[str, str]] = field(default_factory=dict)
+    # The cluster's `deleteData`.
+    may_be_deleted: frozenset[str] = frozenset()
+    # What the nodes themselves use each port for: `{"22/tcp": "SSH"}`.
+    reserved_ports: Mapping[str, str] = field(default_factory=dict)
+    # When the swarm was created, as the engine writes it.
+    created_at: str = ""
+    # The Unix time of the inspection.
+    now: float = 0
+
+    def services_of(self, stack: str) -> Mapping[str, Service]:
+        return {name: service for name, service in self.services.items() if service.spec.stack == stack}
+
+    def node(self, node_id: str) -> Optional[Node]:
+        return self._nodes.get(node_id)
+
+    def node_named(self, name: str) -> Optional[Node]:
+        """Returns the newest node of a name. Two nodes have the same while one replaces the other."""
+        return next((node for node in reversed(self.nodes) if node.name == name), None)
+
+    def fitting(self, constraints: Sequence[str]) -> Sequence[Node]:
+        """Returns the nodes that meet constraints, also those that are down or drained."""
+        key = tuple(constraints)
+        if key not in self._fitting:
+            self._fitting[key] = [node for node in self.nodes if node.meets(key)]
+        return self._fitting[key]
+
+    def holders(self, name: str) -> Sequence[Node]:
+        """Returns the nodes that have a usable copy of a volume or path."""
+        return self._holders.get(name, [])
+
+    def holder(self, name: str, mark: str) -> Optional[Node]:
+        return next((node for node in self.holders(name) if node.mark(name) == mark), None)
+
+    def has_data(self, name: str) -> bool:
+        return any(node.mark(name) != MEMORY for node in self.holders(name))
+
+    def users(self, name: str) -> Sequence[Service]:
+        """Returns the services that mount a local volume, a path or a named tmpfs volume."""
+        return self._users.get(name, [])
+
+    def writers(self, name: str) -> Sequence[Service]:
+        return [service for service in self.users(name) if name in service.spec.data]
+
+    def nodes_used(self, service: Service, name: str) -> Sequence[Node]:
+        """Returns the nodes whose copy of a volume or path a service uses."""
+        spec = service.spec
+        if name in spec.pins:
+            nodes = [self.holder(name, spec.pins[name])]
+        elif spec.pinned_to:
+            nodes = [self.node_named(spec.pinned_to)]
+        else:
+            nodes = [self.node(node_id) for node_id in service.node_ids]
+        return list(dict.fromkeys(node for node in nodes if node))
+
+    def nodes_written(self, name: str) -> Sequence[Node]:
+        """Returns the nodes on which services write to a volume or path."""
+        if name not in self._written:
+            nodes = (node for service in self.writers(name) for node in self.nodes_used(service, name))
+            self._written[name] = list(dict.fromkeys(nodes))
+        return self._written[name]
+
+    def active_tasks(self, service: Service) -> Sequence[Task]:
+        """Returns the tasks of a service whose containers run on a node that is up."""
+        return [task for task in service.tasks if task.has_process and self.is_up(task.node_id)]
+
+    def is_up(self, node_id: str) -> bool:
+        return node_id in self._nodes and self._nodes[node_id].is_ready
+
+    @cached_property
+    def _nodes(self) -> Mapping[str, Node]:
+        return {node.id: node for node in self.nodes}
+
+    @cached_property
+    def _fitting(self) -> dict[tuple[str, ...], Sequence[Node]]:
+        return {}
+
+    @cached_property
+    def _written(self) -> dict[str, Sequence[Node]]:
+        return {}
+
+    @cached_property
+    def _holders(self) -> Mapping[str, Sequence[Node]]:
+        holders = defaultdict(list)
+        for node in self.nodes:
+            for name in filter(node.mark, node.records):
+                holders[name].append(node)
+        return holders
+
+    @cached_property
+    def _users(self) -> Mapping[str, Sequence[Service]]:
+        users = defaultdict(list)
+        for service in self.services.values():
+            for name in service.spec.mounted | service.spec.in_memory:
+                users[name].append(service)
+        return users
+
+
+def titles(nodes: Iterable[Node]) -> str:
+    return " and ".join(node.title for node in nodes)

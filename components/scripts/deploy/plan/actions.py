@@ -1,0 +1,118 @@
+"""Decides what happens to the tasks of a service that has its spec and its node."""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Optional
+
+from deploy.model.facts import Facts
+from deploy.model.request import Request
+from deploy.model.service import Lifecycle, Service, State
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Node, Swarm
+from deploy.plan.drafts import Draft
+from deploy.plan.lifecycle import may_be_one_off
+from deploy.plan.operations import Action, Needs, ServicePlan
+from deploy.plan.placement import Placement
+
+# A host name in a URL or before a port, and the value of a variable such as DB_HOST.
+HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTNAME|SERVER|ADDR)=([\w.-]+)$")
+
+
+def plan_service(
+    request: Request,
+    swarm: Swarm,
+    facts: Facts,
+    draft: Draft,
+    placement: Placement,
+    needs: Needs,
+    is_needed: bool,
+) -> ServicePlan:
+    """is_needed: whether other services depend on it."""
+    spec, running, lifecycle = placement.specs[draft.key], draft.running, draft.lifecycle
+    misplaced = misplaced_tasks(swarm, spec, running, placement.nodes.get(draft.key))
+    action = action_of(facts, draft, spec, bool(misplaced))
+    was_failing = draft.key in placement.blocked or (
+        action is Action.KEEP
+        and lifecycle is not Lifecycle.ONE_OFF
+        and draft.name not in facts.unproven
+        and running is not None
+        and running.is_failing(lifecycle, swarm.now)
+    )
+    return ServicePlan(
+        spec,
+        action,
+        lifecycle,
+        needs,
+        is_forced=running is not None
+        and action is Action.RESTART
+        and needs_another_try(facts, draft, running),
+        runs_once=bool(request.release_of(draft.key).get("once")),
+        may_be_one_off=action.changes_tasks and may_be_one_off(spec, lifecycle, running),
+        gets_login=running is None or not draft.is_unchanged or survives_new_login(running, spec),
+        was_failing=was_failing,
+        is_database=is_needed and bool(spec.data) and lifecycle is not Lifecycle.ONE_OFF,
+        misplaced=misplaced,
+    )
+
+
+def action_of(facts: Facts, draft: Draft, spec: ServiceSpec, is_misplaced: bool) -> Action:
+    running = draft.running
+    if running is None:
+        return Action.CREATE
+    if draft.is_settled and (draft.name in facts.unfinished or not running.has_completed):
+        return Action.ADOPT
+    if not draft.is_unchanged or spec.mode.is_job or is_misplaced or needs_another_try(facts, draft, running):
+        return Action.RESTART
+    return Action.KEEP if spec.replicas == running.spec.replicas else Action.SCALE
+
+
+def needs_another_try(facts: Facts, draft: Draft, running: Service) -> bool:
+    """Returns whether the swarm has given up a replica that must run. One that has
+    exited with 0 runs again only if it is known to be a server."""
+    stopped = running.stopped_replicas if draft.spec.replicas and not draft.spec.mode.is_job else []
+    if draft.lifecycle is Lifecycle.SERVER:
+        return bool(stopped)
+    unfinished = [task for task in stopped if task.state is not State.COMPLETE]
+    if draft.lifecycle is Lifecycle.ONE_OFF or draft.name in facts.unproven:
+        return bool(unfinished)
+    return any(not task.has_failed for task in unfinished)
+
+
+def misplaced_tasks(
+    swarm: Swarm, spec: ServiceSpec, running: Optional[Service], node: Optional[Node]
+) -> frozenset[str]:
+    """Returns the tasks whose node does not meet the new constraints. node: the one it is pinned to."""
+    if running is None or spec.mode.is_job or spec.template.constraints == running.spec.template.constraints:
+        return frozenset()
+    allowed = {"", *(other.id for other in ([node] if node else swarm.fitting(spec.own_constraints)))}
+    return frozenset(task.id for task in running.replicas if task.is_wanted and task.node_id not in allowed)
+
+
+def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
+    """Returns whether the tasks of an unchanged service stay if it gets another registry login. The swarm
+    keeps a task whose login or whose placement differs from its service's, but not both. And it runs a
+    completed task again for another login."""
+    return spec.mode.is_job or all(
+        task.state is not State.COMPLETE
+        and task.template.constraints == spec.template.constraints
+        and not task.template.placement.get("Platforms")
+        for task in running.replicas
+    )
+
+
+def needed_by_others(drafts: Sequence[Draft], needs: Mapping[str, Needs]) -> frozenset[str]:
+    """Returns the names of the services that others depend on. A swarm ignores `depends_on`, so many files
+    leave it out. A service that another one names as a host in a variable counts too."""
+    names = {host: draft.name for draft in drafts for host in (draft.key, draft.name)}
+    named = {
+        names[host]
+        for draft in drafts
+        for host in hosts_in(draft.spec)
+        if host in names and names[host] != draft.name
+    }
+    return frozenset(named | {name for needed in needs.values() for name in needed})
+
+
+def hosts_in(spec: ServiceSpec) -> Iterator[str]:
+    for variable in spec.template.environment:
+        yield from ("".join(groups) for groups in HOST.findall(variable))

@@ -1,0 +1,49 @@
+"""Compares a spec that the swarm has returned with a translated one. The engine adds defaults and IDs."""
+
+import json
+from collections.abc import Mapping
+
+from deploy.model.spec import ServiceSpec, TaskTemplate
+from deploy.plan.translate import PREDEFINED_NETWORKS, familiar
+
+IDS = ("SecretID", "ConfigID")
+DEFAULTS = {"Isolation": "default", "Runtime": "container", "Condition": "any"}
+# Lists whose order means nothing, and depends on the client that has written them.
+UNORDERED = ("Mounts", "Networks", "Secrets", "Configs", "Aliases", "Ports")
+
+
+def same_tasks(running: TaskTemplate, wanted: TaskTemplate, network_names: Mapping[str, str]) -> bool:
+    """Returns whether two templates differ in nothing but their placement. network_names: by ID."""
+
+    def comparable(template: TaskTemplate, names: list[str]) -> object:
+        attachments = zip(template.body.get("Networks") or [], names)
+        networks = [{**attachment, "Target": name} for attachment, name in attachments]
+        plain = template.with_container(Image=familiar(template.image))
+        return normal(plain.changed(Networks=networks, Placement=None, ForceUpdate=None).body)
+
+    # The engine does not list the IDs that predefined networks have in the swarm.
+    known = [network_names.get(target, "") for target in running.networks]
+    asked = ["" if name in PREDEFINED_NETWORKS else name for name in wanted.networks]
+    return comparable(running, known) == comparable(wanted, asked)
+
+
+def same_endpoint(running: ServiceSpec, wanted: ServiceSpec) -> bool:
+    return normal(running.body.get("EndpointSpec")) == normal(wanted.body.get("EndpointSpec"))
+
+
+def normal(value: object) -> object:
+    """Returns a value without IDs, defaults and empty fields."""
+    if isinstance(value, list):
+        return [normal(item) for item in value]
+    if not isinstance(value, dict):
+        return value
+    fields = {key: normal(item) for key, item in value.items() if key not in IDS}
+    return {
+        key: sorted(item, key=as_json) if key in UNORDERED and isinstance(item, list) else item
+        for key, item in fields.items()
+        if item and item != DEFAULTS.get(key)
+    }
+
+
+def as_json(value: object) -> str:
+    return json.dumps(value, sort_keys=True)

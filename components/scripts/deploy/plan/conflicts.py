@@ -1,0 +1,137 @@
+"""Finds the services that this swarm cannot run, and the changes that it cannot make."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from data.mounts import DISPOSABLE_LABEL
+from deploy.model.request import CONTENT_KINDS, Request
+from deploy.model.spec import Port, ServiceSpec, VolumeDeclaration
+from deploy.model.swarm import Swarm
+from deploy.plan.capacity import RESOURCES
+from deploy.plan.drafts import Draft
+from deploy.plan.operations import Notice
+from shared.service_labels import OWNER_LABEL, STACK_LABEL
+
+# Older engines ignore a subpath, and mount the whole volume.
+SUBPATH_VERSION = 28
+
+
+def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
+    """Finds the services of another Pulumi stack: staging must not deploy over production."""
+    for name, service in swarm.services_of(request.name).items():
+        owner = service.spec.label(OWNER_LABEL)
+        if owner and owner.split("::")[:2] != request.owner.split("::")[:2]:
+            yield (
+                f"{name} belongs to {owner}; give this stack another name, or free the service with"
+                f" 'docker service update --label-rm {OWNER_LABEL} {name}'"
+            )
+
+
+def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
+    for draft in drafts:
+        reasons = [*invalid(request, draft), *unschedulable(swarm, draft.spec), *unchangeable(swarm, draft)]
+        yield from (f"services.{draft.key}{reason}" for reason in reasons)
+    yield from taken_ports(request, swarm, drafts)
+    for kind in CONTENT_KINDS:
+        for key, declared in request.compose[kind].items():
+            name = request.name_of(key, declared)
+            if declared.get("external") and name not in swarm.external_contents.get(kind, {}):
+                yield f"{kind}.{key}: is external, but the swarm has no {name}; create it first"
+    for name, before, wanted in redeclared_volumes(request, swarm, drafts):
+        if (before.driver, before.options) != (wanted.driver, wanted.options):
+            yield (
+                f"volumes: {name} has another `driver` or `driver_opts`, and nodes keep a volume as they made"
+                " it; give it another `name`"
+            )
+
+
+def invalid(request: Request, draft: Draft) -> Iterator[str]:
+    service = request.compose["services"][draft.key]
+    deploy = service.get("deploy", {})
+    in_mesh = any(port.get("mode") != "host" for port in service.get("ports", []))
+    if in_mesh and deploy.get("endpoint_mode") == "dnsrr":
+        yield ".deploy.endpoint_mode: `dnsrr` has no ports in the routing mesh; give its ports `mode: host`"
+    for key in ("update_config", "rollback_config"):
+        if key in deploy and draft.spec.mode.is_job:
+            yield f".deploy.{key}: a job has no updates; remove it"
+
+
+def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+    if any(mount.kind == "image" or mount.subpath for mount in spec.template.mounts):
+        versions = [node.engine_version for node in swarm.nodes if node.engine_version[:2].isdigit()]
+        if versions and int(min(versions)[:2]) < SUBPATH_VERSION:
+            yield (
+                f".volumes: a subpath or an image as a mount needs Docker {SUBPATH_VERSION}, and a node has"
+                f" {min(versions)}; raise the cluster's dockerVersion"
+            )
+    if spec.replicas == 0:
+        return
+    fitting = swarm.fitting(spec.own_constraints)
+    if not fitting:
+        yield (
+            f".deploy.placement.constraints: no node has {' and '.join(spec.own_constraints)}; change them,"
+            " or the labels of a pool"
+        )
+    for resource, word in RESOURCES.items():
+        most = max((node.resources.get(resource, 0) for node in fitting), default=0)
+        if 0 < most < spec.template.reserved(resource):
+            amount = f"{most / 1e9:g}" if resource == "NanoCPUs" else f"{most // 2**20}m"
+            yield (
+                f": it reserves more {word} than any of its nodes has, which is {amount}; lower the"
+                " reservation, or give a pool a larger `size`"
+            )
+
+
+def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
+    if draft.running is None and draft.name in swarm.services:
+        yield f": the swarm has a {draft.name} that is not this stack's; rename one of the two"
+    if draft.running and draft.running.spec.mode is not draft.spec.mode:
+        yield (
+            f".deploy.mode: is {draft.running.spec.mode.in_compose} in the swarm, which cannot change a mode;"
+            " give the service another name, or take it out for one deployment"
+        )
+
+
+def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
+    """Two services can publish one port only if both have it on their own nodes."""
+    wanted = {draft.name for draft in drafts}
+    publishers: dict[str, list[tuple[str, Port]]] = defaultdict(list)
+    for name, service in swarm.services.items():
+        if service.spec.stack != request.name or not (request.prune or name in wanted):
+            for port in service.ports:
+                publishers[port.name].append((name, port))
+    for draft in sorted(drafts, key=lambda draft: draft.key):
+        at = f"services.{draft.key}.ports"
+        for port in draft.spec.ports:
+            if port.name in swarm.reserved_ports:
+                yield (
+                    f"{at}: the nodes need {port.name} for {swarm.reserved_ports[port.name]}, and a service"
+                    " would take it from them; publish another port"
+                )
+            for name, other in publishers[port.name]:
+                if not (port.is_on_host and other.is_on_host):
+                    yield f"{at}: {name} has {port.name}; publish another port, or take it from there"
+        for port in draft.spec.ports:
+            publishers[port.name].append((draft.name, port))
+
+
+def redeclared_volumes(
+    request: Request, swarm: Swarm, drafts: Sequence[Draft]
+) -> Iterator[tuple[str, VolumeDeclaration, VolumeDeclaration]]:
+    """Yields each volume that the stack has declared and still declares, with both declarations."""
+
+    def declarations(specs: Iterable[ServiceSpec]) -> Mapping[str, VolumeDeclaration]:
+        mounts = (mount for spec in specs for mount in spec.template.mounts)
+        return {mount.source: mount.declaration for mount in mounts if mount.declaration}
+
+    before = declarations(service.spec for service in swarm.services_of(request.name).values())
+    wanted = declarations(draft.spec for draft in drafts)
+    for name in sorted(before.keys() & wanted.keys()):
+        yield name, before[name], wanted[name]
+
+
+def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Notice]:
+    for name, before, wanted in redeclared_volumes(request, swarm, drafts):
+        changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}
+        if changed - {STACK_LABEL, DISPOSABLE_LABEL}:
+            yield Notice(f"nodes that have the volume {name} keep its labels as they made it")

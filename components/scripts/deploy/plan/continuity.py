@@ -1,0 +1,145 @@
+"""The rule of continuity: a service that wrote to a volume or host path still mounts it afterwards.
+
+Each service is compared with its own previous version. A service that is removed is fine, because its volume
+stays, unless the same edit adds an empty volume: then both were probably renamed.
+"""
+
+import re
+import shlex
+from collections.abc import Iterator, Sequence
+from typing import Optional
+
+from data.mounts import DISPOSABLE_LABEL, is_path
+from deploy.model.request import Request
+from deploy.model.spec import Mount, ServiceSpec
+from deploy.model.swarm import Swarm
+from deploy.plan.drafts import Draft
+from deploy.plan.operations import Notice
+from shared.service_labels import UNMOUNT_LABEL
+
+
+def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
+    written = {name for draft in drafts for name in draft.spec.data}
+    empty = sorted(name for name in written if not swarm.holders(name) and not swarm.users(name))
+    for draft in drafts:
+        if draft.running:
+            yield from dropped_mounts(request, swarm, draft, draft.running.spec)
+    yield from renamed_with_service(request, swarm, drafts, empty)
+    if not swarm.services_of(request.name):
+        for stack in request.removed_stacks:
+            yield from renamed_stack(request, swarm, drafts, stack)
+    for folder in request.filled:
+        name = request.scoped(folder["key"])
+        if not swarm.users(name) and not swarm.holders(name):
+            yield (
+                f"{folder['at']}: {folder['path']} has files, and its volume {name} would begin empty. If the"
+                f" service only reads them, add `:ro`. Otherwise import them: {folder['command']}"
+            )
+
+
+def is_protected(swarm: Swarm, name: str) -> bool:
+    """Returns whether a volume or path has data that `deleteData` does not give up. A node may be gone."""
+    is_awaited = any(name in service.spec.pins for service in swarm.writers(name))
+    return (swarm.has_data(name) or is_awaited) and name not in swarm.may_be_deleted
+
+
+def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
+    """Returns what the label permits. It may be under `labels` or `deploy.labels`, and may name a key."""
+    values = (spec.label(UNMOUNT_LABEL), spec.template.container["Labels"].get(UNMOUNT_LABEL, ""))
+    names = {re.sub(r"(?<=.)/+$", "", name.strip()) for value in values for name in value.split(",")}
+    return frozenset(names | {request.scoped(name) for name in names})
+
+
+def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, before: ServiceSpec) -> Iterator[str]:
+    successors = {mount.target: mount for mount in draft.spec.template.mounts}
+    dropped = before.mounted - draft.spec.mounted - may_unmount(request, draft.spec)
+    for name, mount in {mount.name or "": mount for mount in before.template.mounts}.items():
+        successor = successors.get(mount.target)
+        # An uploaded folder is a tmpfs with configs in it.
+        is_uploaded = successor is not None and successor.kind == "tmpfs" and not is_path(name)
+        if name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name):
+            yield (
+                f"services.{draft.key}: has data in {name} at {mount.target}, and would no longer mount it."
+                f" To keep the data, {how_to_keep(name, successor)}. To go on without it, add the label"
+                f" `{UNMOUNT_LABEL}: {name}` to the service's `deploy.labels`; the data stays on its node"
+            )
+
+
+def how_to_keep(name: str, successor: Optional[Mount]) -> str:
+    if successor and successor.kind == "tmpfs" and not is_path(name):
+        return f"mount a volume with `name: {name}` there"
+    if successor is None or not successor.name:
+        return "mount it again"
+    return rename_or_copy(name, successor.name)
+
+
+def rename_or_copy(name: str, new: str) -> str:
+    if not is_path(name) and not is_path(new):
+        return f"give the new volume `name: {name}`"
+    return (
+        f"copy it first: digitalocean-swarm volumes export --stop {shlex.quote(name)} >data.tar, then volumes"
+        f" import {shlex.quote(new)} <data.tar, and then add the label below"
+    )
+
+
+def renamed_with_service(
+    request: Request, swarm: Swarm, drafts: Sequence[Draft], empty: Sequence[str]
+) -> Iterator[str]:
+    """empty: the volumes and paths that no node has yet."""
+    wanted = {draft.name for draft in drafts}
+    running = swarm.services_of(request.name)
+    removed = [service.spec for name, service in running.items() if request.prune and name not in wanted]
+    kept = {name for draft in drafts for name in draft.spec.data}
+    kept |= {name for draft in drafts if draft.running is None for name in draft.spec.mounted}
+    permitted = {name for draft in drafts for name in may_unmount(request, draft.spec)}
+    dropped = {name for spec in removed if not spec.is_step for name in spec.data} - kept - permitted
+    for name in sorted(dropped) if empty else []:
+        if swarm.has_data(name) and name not in swarm.may_be_deleted:
+            yield (
+                f"volumes: {name} has data and loses its service, while {', '.join(empty)} would begin"
+                f" empty. To keep the data, {rename_or_copy(name, empty[0])}. If they are unrelated, add the"
+                f" label `{UNMOUNT_LABEL}: {name}` to the `deploy.labels` of any service; the data stays on"
+                " its node"
+            )
+
+
+def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], former: str) -> Iterator[str]:
+    """former: a stack that this `pulumi up` removes after it has deployed this new one."""
+    advice = (
+        f'If this is {former} under a new name, give the SwarmStack `name: "{former}"`. Otherwise remove'
+        f" {former} in a `pulumi up` of its own"
+    )
+    written = {name for draft in drafts for name in draft.spec.data}
+    for key in request.compose["volumes"]:
+        old, new = f"{former}_{key}", request.scoped(key)
+        if new in written and not swarm.holders(new) and is_protected(swarm, old):
+            yield (
+                f"volumes.{key}: would begin empty, while the stack {former} goes and {old} has data."
+                f" {advice}"
+            )
+    needed = written | {port.name for draft in drafts for port in draft.spec.ports}
+    for name, service in swarm.services_of(former).items():
+        shared = sorted(needed & {*service.spec.data, *(port.name for port in service.ports)})
+        if shared:
+            yield f"{name} has {', '.join(shared)} until this stack is deployed. {advice}"
+
+
+def continuity_warnings(draft: Draft) -> Iterator[Notice]:
+    """Warns of mounts that are emptied, or that put the data somewhere else in the container."""
+    spec, at = draft.spec, f"services.{draft.key}"
+    places = {(mount.name, mount.target, mount.subpath) for mount in spec.template.mounts}
+    before = draft.running.spec if draft.running else spec
+    for mount in before.template.mounts:
+        if (
+            mount.name in before.data & spec.mounted
+            and (mount.name, mount.target, mount.subpath) not in places
+        ):
+            yield Notice(
+                f"{at} no longer finds its files of {mount.name} at {mount.target}, as the mount has changed"
+            )
+    for mount in spec.template.mounts if spec.may_have_data else []:
+        if mount.kind == "volume" and not mount.source and not mount.is_read_only:
+            yield Notice(
+                f"{at} has a volume without a name at {mount.target}, which each update empties. Name the"
+                f" volume. If it is a cache, give the service the label {DISPOSABLE_LABEL}=true"
+            )

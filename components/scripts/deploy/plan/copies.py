@@ -1,0 +1,259 @@
+"""Finds the copy of each volume and host path that a service must use, or exempts the service.
+
+These never tie a service to a node: the mounts of global and disposable services, network drivers, and
+volumes that nobody writes and no node has. A service is also left unpinned, with a warning, if it asks to be
+spread or if its replicas have copies on several nodes already. And a violation that the swarm has already
+gives a warning too, so that it never blocks a hotfix.
+"""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from typing import Optional
+
+from data.labels import HERE
+from data.mounts import DISPOSABLE_LABEL, is_path
+from deploy.model.facts import VolumeSearch
+from deploy.model.request import Request
+from deploy.model.service import Service
+from deploy.model.swarm import Node, Swarm, titles
+from deploy.plan.capacity import shortage
+from deploy.plan.drafts import Draft
+from deploy.plan.operations import Notice
+
+IF_A_CACHE = f"If it is a cache, give the volume or the service the label {DISPOSABLE_LABEL}=true"
+
+
+class Whereabouts(Enum):
+    FOUND = auto()
+    # No node has it yet. The first task creates it.
+    NEW = auto()
+    # Services are pinned to it, and its node has left the swarm.
+    LOST = auto()
+    # Several nodes have it, and nothing says which copy is the right one.
+    AMBIGUOUS = auto()
+    # It is external, and no node has it.
+    MISSING = auto()
+
+
+@dataclass(frozen=True)
+class Copy:
+    name: str
+    whereabouts: Whereabouts
+    # Only if it was found.
+    node: Optional[Node] = None
+
+
+@dataclass(frozen=True)
+class Requirement:
+    """The copies that a service must run beside."""
+
+    draft: Draft
+    copies: Sequence[Copy]
+    warnings: Sequence[Notice] = ()
+
+
+def is_per_node(name: str) -> bool:
+    """Returns whether a name may stand for different data on each node: a path, or a template."""
+    return is_path(name) or "{{" in name
+
+
+@dataclass
+class CopyFinder:
+    request: Request
+    swarm: Swarm
+    drafts: Sequence[Draft]
+    searches: Mapping[str, VolumeSearch]
+    # What some service will write to as data, and what a label marks as disposable instead.
+    written: set[str] = field(init=False)
+    disposable: set[str] = field(init=False)
+    # The tmpfs volumes that two services share.
+    shared_memory: set[str] = field(init=False)
+    # What only services write to that are not pinned.
+    spread: set[str] = field(init=False)
+
+    def __post_init__(self) -> None:
+        specs = [draft.spec for draft in self.drafts]
+        others = [service.spec for service in self.swarm.services.values() if self.is_foreign(service)]
+        self.written = {name for spec in specs + others for name in spec.data}
+        marked = {name for spec in specs if not spec.mode.is_global for name in spec.disposable}
+        self.disposable = marked - self.written
+        mounts = Counter(name for spec in specs if not spec.mode.is_global for name in spec.in_memory)
+        self.shared_memory = {name for name, count in mounts.items() if count > 1}
+        unpinned = {draft.name for draft in self.drafts if self.why_unpinned(draft)}
+        self.spread = {name for spec in specs if spec.name in unpinned for name in spec.data}
+        self.spread -= {name for spec in specs if spec.name not in unpinned for name in spec.data}
+
+    def is_foreign(self, service: Service) -> bool:
+        return service.spec.stack != self.request.name
+
+    def requirement(self, draft: Draft) -> Requirement:
+        names = self.names_of(draft)
+        reason = self.why_unpinned(draft) if names else ""
+        if reason:
+            return Requirement(draft, (), [self.unpinned_warning(draft, names, reason)])
+        copies, warnings = [], []
+        for name in names:
+            reason = self.why_not_tied(draft, name)
+            if reason:
+                warnings.append(self.unpinned_warning(draft, [name], reason))
+            else:
+                copies.append(self.find(draft, name))
+        copies, exemptions = self.without_exempt(draft, copies)
+        return Requirement(draft, copies, [*warnings, *exemptions])
+
+    def names_of(self, draft: Draft) -> Sequence[str]:
+        """Returns the mounts that may tie a service to a node."""
+        spec = draft.spec
+        if spec.mode.is_global or draft.is_settled:
+            return []
+        mounted = spec.mounted if spec.may_have_data else frozenset()
+        names = {name for name in mounted if self.is_local_data(draft, name)}
+        return sorted(names | (spec.in_memory & self.shared_memory))
+
+    def is_local_data(self, draft: Draft, name: str) -> bool:
+        search = self.searches.get(name)
+        if name in self.disposable or (search and search.is_remote):
+            return False
+        if name in draft.spec.data or self.is_pinned_to(draft, name):
+            return True
+        if is_per_node(name):
+            # A path that it only reads may be a network file system. A running reader is left where it is.
+            return is_path(name) and name in self.written and draft.needs_new_tasks
+        if search:
+            return not {node.id for node in self.fitting(draft)} <= search.found_on
+        return name in self.written or len(self.swarm.holders(name)) == 1
+
+    def why_unpinned(self, draft: Draft) -> str:
+        """Returns why none of a service's mounts ties it to a node; empty if they do."""
+        if draft.spec.asks_to_be_spread:
+            return "it asks to be spread over the nodes"
+        if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
+            return "it has several replicas, and there are copies on several nodes"
+        return ""
+
+    def is_scattered(self, draft: Draft, name: str) -> bool:
+        if len(self.swarm.holders(name)) < 2 or self.is_pinned_to(draft, name):
+            return False
+        wrote_it = draft.running is not None and name in draft.running.spec.data
+        return wrote_it or len(self.swarm.nodes_written(name)) != 1
+
+    def why_not_tied(self, draft: Draft, name: str) -> str:
+        """Returns why one mount does not tie a service to a node; empty if it does."""
+        if name in draft.spec.data:
+            is_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
+            is_loose = is_unknown and draft.spec.replicas > 1 and not self.lasts_somewhere(draft, name)
+            return "it has several replicas, and each may have its own copy" if is_loose else ""
+        is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
+        if name in self.spread or (is_split and not self.is_pinned_to(draft, name)):
+            return "the services that write there run on several nodes"
+        return ""
+
+    def lasts_somewhere(self, draft: Draft, name: str) -> bool:
+        return is_path(name) and sum(node.lasts(name) for node in self.fitting(draft)) == 1
+
+    def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> Notice:
+        holders = ((name, self.swarm.holders(name)) for name in names)
+        copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in holders if nodes)
+        return Notice(
+            f"services.{draft.key} is not pinned to {', '.join(names)}, because {reason}. Each node has its"
+            f" own copy, which begins empty.{copies} To share the files, use NFS, or run one replica until"
+            f" `digitalocean-swarm volumes` lists the copy that you want as the one in use. {IF_A_CACHE}",
+            draft.name,
+        )
+
+    def find(self, draft: Draft, name: str) -> Copy:
+        before = draft.running.spec if draft.running else None
+        in_use = self.swarm.nodes_written(name)
+        if name not in draft.spec.data and len(in_use) == 1:
+            return found(name, in_use[0])
+        if draft.running and self.is_pinned_to(draft, name):
+            nodes = self.swarm.nodes_used(draft.running, name)
+            return found(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
+        holders = self.swarm.holders(name) or self.searched(name)
+        if holders:
+            last = self.swarm.nodes_used(draft.running, name) if draft.running else []
+            return self.choose(draft, name, holders, last if before and name in before.data else [])
+        if any(name in service.spec.pins for service in self.swarm.users(name)):
+            return Copy(name, Whereabouts.LOST)
+        return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
+
+    def choose(self, draft: Draft, name: str, holders: Sequence[Node], last: Sequence[Node]) -> Copy:
+        """Chooses among copies. last: the nodes on which the service has written to it."""
+        fitting = [node for node in holders if node in self.fitting(draft)]
+        first = [node for node in fitting if node.mark(name) == HERE]
+        in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
+        own = [node for node in last if node in holders]
+        if name not in draft.spec.data and len(in_use) > 1:
+            return Copy(name, Whereabouts.AMBIGUOUS)
+        for nodes in (own, in_use, first, fitting, holders):
+            if len(nodes) == 1:
+                return found(name, nodes[0])
+        if own or not fitting:
+            return found(name, (own or holders)[0])
+        return Copy(name, Whereabouts.AMBIGUOUS)
+
+    def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[Notice]]:
+        """Leaves out the copies that a service cannot run beside, if it does not today or need not."""
+        kept, warnings = [], []
+        home = self.home_of(draft, copies)
+        for copy in copies:
+            node = copy.node
+            reason = self.why_apart(draft, node, home) if node else ""
+            if not node or not reason or not self.may_be_apart(draft, copy.name, node):
+                kept.append(copy)
+                continue
+            text = f"{draft.name} does not share the {copy.name} on {node.title}, {reason}"
+            warnings.append(Notice(f"{text}. It sees another copy, which may be empty", draft.name))
+            if copy.name in draft.spec.data:
+                kept.append(Copy(copy.name, Whereabouts.NEW))
+        return kept, warnings
+
+    def home_of(self, draft: Draft, copies: Sequence[Copy]) -> Optional[Node]:
+        """Returns the node of the copy that matters most: one that the service uses, then one it writes."""
+        located = [(copy.name, copy.node) for copy in copies if copy.node in self.fitting(draft)]
+        used = draft.running.node_ids if draft.running else []
+        located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
+        return located[0][1] if located else None
+
+    def why_apart(self, draft: Draft, node: Node, home: Optional[Node]) -> str:
+        if node not in self.fitting(draft):
+            return "which its constraints exclude"
+        if home and home is not node:
+            return f"because its other volumes are on {home.title}"
+        if not node.takes_tasks:
+            return "which is down or drained"
+        return "because its replicas do not fit on one node" if shortage([draft], node) else ""
+
+    def may_be_apart(self, draft: Draft, name: str, node: Node) -> bool:
+        running = draft.running
+        had_it = running is not None and name in running.spec.mounted | running.spec.in_memory
+        if running and had_it and any(other is not node for other in self.swarm.nodes_used(running, name)):
+            return True
+        if not is_per_node(name) or self.is_pinned_to(draft, name):
+            return False
+        # Nodes may well have different data at one path. A service that takes over from another needs its.
+        users = [user for user in self.swarm.writers(name) if user is not running]
+        stay = (self.is_foreign(user) or self.is_wanted(user) for user in users)
+        return name not in draft.spec.data or (not had_it and any(stay))
+
+    def is_wanted(self, service: Service) -> bool:
+        return service.name.removeprefix(f"{self.request.name}_") in self.request.compose["services"]
+
+    def is_pinned_to(self, draft: Draft, name: str) -> bool:
+        before = draft.running.spec if draft.running else None
+        if before is None:
+            return False
+        return name in before.pins or (bool(before.pinned_to) and is_path(name) and name in before.data)
+
+    def searched(self, name: str) -> Sequence[Node]:
+        search = self.searches.get(name)
+        return [node for node in self.swarm.nodes if node.id in search.found_on] if search else []
+
+    def fitting(self, draft: Draft) -> Sequence[Node]:
+        return self.swarm.fitting(draft.spec.own_constraints)
+
+
+def found(name: str, node: Node) -> Copy:
+    return Copy(name, Whereabouts.FOUND, node)

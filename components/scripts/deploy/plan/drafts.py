@@ -1,0 +1,176 @@
+"""Drafts the spec of each service, and finds out whether its tasks stay. Placement comes afterwards."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Optional
+
+from deploy.model import compose
+from deploy.model.request import Request
+from deploy.model.service import Lifecycle, Service
+from deploy.model.spec import Restart, Scale, ServiceSpec
+from deploy.model.swarm import Swarm
+from deploy.plan import lifecycle as lifecycles
+from deploy.plan.compare import same_endpoint, same_tasks
+from deploy.plan.operations import Notice
+from deploy.plan.routes import version_labels
+from deploy.plan.translate import translate
+from deploy.plan.versions import is_redeployed, version_of
+from shared.service_labels import (
+    EXPLICIT_RESTART_LABEL,
+    IMAGE_LABEL,
+    OWNER_LABEL,
+    REDEPLOY_LABEL,
+    SCALE_LABEL,
+    SERVICES_LABEL,
+    VERSION_LABEL,
+)
+
+ROUTE_PREFIXES = ("traefik.http.", "traefik.tcp.", "caddy")
+
+
+@dataclass(frozen=True, eq=False)
+class Draft:
+    key: str
+    # With the constraints of the file only.
+    spec: ServiceSpec
+    lifecycle: Lifecycle
+    running: Optional[Service]
+    # Whether the swarm has its version, and has not been changed by hand. New defaults wait for a change.
+    is_unchanged: bool
+    # Whether a one-off has completed or is still running, and must be left where it is.
+    is_settled: bool
+
+    @property
+    def name(self) -> str:
+        return self.spec.name
+
+    @property
+    def needs_new_tasks(self) -> bool:
+        """Whether the file asks for tasks that the swarm does not have."""
+        if self.spec.replicas == 0 or self.is_settled:
+            return False
+        if self.running is None or not self.is_unchanged or self.spec.mode.is_job:
+            return True
+        before = self.running.spec
+        return self.spec.replicas > before.replicas or self.spec.own_constraints != before.own_constraints
+
+
+def draft_services(
+    request: Request, swarm: Swarm, file: compose.File, unfinished: frozenset[str]
+) -> list[Draft]:
+    running = swarm.services_of(request.name)
+    is_reset = is_redeployed(request, running)
+    network_names = {network.id: name for name, network in swarm.networks.items() if network.is_swarm_scoped}
+    common = {
+        OWNER_LABEL: request.owner,
+        REDEPLOY_LABEL: request.redeploy,
+        SERVICES_LABEL: " ".join(sorted(file["services"])),
+    }
+    drafts = []
+    for key, service in file["services"].items():
+        before, release = running.get(request.scoped(key)), request.release_of(key)
+        written = translate(request, file, key, service)
+        own = {
+            IMAGE_LABEL: request.compose["services"][key]["image"],
+            VERSION_LABEL: version_of(file, service),
+        }
+        written = written.with_labels({**common, **own, **version_labels(written)})
+        lifecycle = lifecycles.decide(release, written, before)
+        spec = with_scale(written, service, None if is_reset else before)
+        spec = with_order(lifecycles.with_lifecycle(spec, lifecycle, release), lifecycle)
+        if before is None or not is_same(before.spec, written, lifecycle, network_names):
+            drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=False, is_settled=False))
+            continue
+        is_left_running = lifecycle is Lifecycle.ONE_OFF and (
+            bool(swarm.active_tasks(before)) or before.name in unfinished
+        )
+        is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
+        spec = with_running_template(spec, before, lifecycle)
+        is_settled = is_left_running or (is_done and spec.own_constraints == before.spec.own_constraints)
+        drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=True, is_settled=is_settled))
+    return drafts
+
+
+def is_same(
+    running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
+) -> bool:
+    """Returns whether a service runs as the file writes it, apart from the settings of its lifecycle."""
+    if running.label(VERSION_LABEL) not in ("", written.label(VERSION_LABEL)):
+        return False
+    if running.is_parked and lifecycle is Lifecycle.SERVER:
+        return False
+    templates = [spec.template.with_restart(Restart.ANY) for spec in (running, written)]
+    if lifecycle is Lifecycle.ONE_OFF:
+        templates = [template.with_container(Healthcheck=None) for template in templates]
+    return same_tasks(templates[0], templates[1], networks) and same_endpoint(running, written)
+
+
+def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecycle) -> ServiceSpec:
+    """Returns a spec for which the swarm keeps the tasks. Only a stopped server gets its restart policy."""
+    kept = running.spec.template.changed(Placement=spec.template.placement)
+    if lifecycle is Lifecycle.SERVER and running.stopped_replicas:
+        kept = kept.changed(RestartPolicy=spec.template.body.get("RestartPolicy"))
+    spec = spec.with_template(kept).changed(EndpointSpec=running.spec.body.get("EndpointSpec"))
+    return spec.stopped(Scale.COMPLETED) if running.spec.is_parked else spec
+
+
+def with_scale(spec: ServiceSpec, service: compose.Service, running: Optional[Service]) -> ServiceSpec:
+    """Keeps a number of replicas that was set by hand, unless this file or the last one names a number."""
+    if "replicas" in service.get("deploy", {}):
+        return spec.with_labels({SCALE_LABEL: Scale.FILE.value})
+    if running and is_scaled_by_hand(spec, running.spec):
+        return spec.with_replicas(running.spec.replicas)
+    return spec
+
+
+def is_scaled_by_hand(spec: ServiceSpec, running: ServiceSpec) -> bool:
+    is_replicated = spec.mode is running.mode and not spec.mode.is_global and not spec.mode.is_job
+    return is_replicated and not running.label(SCALE_LABEL)
+
+
+def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
+    """Lets the new task of a server start before the old one stops, if its health check can tell when."""
+    if lifecycle is Lifecycle.ONE_OFF or not (could_start_first(spec) and spec.template.has_health_check):
+        return spec
+    default = {"Parallelism": 1, "Order": "start-first"}
+    rollback = spec.body.get("RollbackConfig") or {}
+    return spec.changed(
+        UpdateConfig={**default, **spec.update_config}, RollbackConfig={**default, **rollback}
+    )
+
+
+def could_start_first(spec: ServiceSpec) -> bool:
+    """Returns whether a service without an `order` takes requests, and two of its tasks can run at once."""
+    template = spec.template
+    ports = (spec.body.get("EndpointSpec") or {}).get("Ports") or []
+    is_exclusive = (
+        any(mount.kind != "tmpfs" and not mount.is_read_only for mount in template.mounts)
+        or any(port["PublishMode"] == "host" for port in ports)
+        or (template.body.get("Resources") or {}).get("Reservations")
+        or template.placement.get("MaxReplicas")
+    )
+    takes_requests = bool(ports) or any(label.startswith(ROUTE_PREFIXES) for label in spec.labels)
+    return takes_requests and not is_exclusive and "Order" not in spec.update_config
+
+
+def settings_warnings(draft: Draft) -> Iterator[Notice]:
+    spec, at = draft.spec, f"services.{draft.key}"
+    if spec.replicas == 0 and not spec.label(SCALE_LABEL):
+        yield Notice(f"{spec.name} stays at the 0 replicas that were set by hand")
+    if draft.lifecycle is Lifecycle.SERVER and spec.label(EXPLICIT_RESTART_LABEL):
+        yield Notice(
+            f"{at} is a server, and with its `deploy.restart_policy` a drain or a restart of its node can"
+            " stop it for good. Remove `condition` and `max_attempts`, so that it is always restarted"
+        )
+    if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF:
+        return
+    shared = (
+        spec.data or {mount.source for mount in spec.template.mounts if mount.declaration} & spec.disposable
+    )
+    if spec.starts_first and shared:
+        yield Notice(f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once")
+    if could_start_first(spec):
+        yield Notice(
+            f"{at} has no `healthcheck`. With one, its new task would start before the old one stops, and a"
+            " deployment would lose no request"
+        )

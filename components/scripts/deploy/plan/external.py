@@ -1,0 +1,22 @@
+"""The rule that external means that it exists. A volume that was made by hand has no record, so the nodes are
+asked for it before the deployment is planned."""
+
+from deploy.model.request import Request
+from deploy.model.swarm import Swarm
+from deploy.plan.copies import is_per_node
+from deploy.plan.translate import translate
+
+
+def volumes_to_search(request: Request, swarm: Swarm) -> frozenset[str]:
+    """Returns the external volumes that a service begins to mount, and of which the swarm has no record."""
+    file = request.compose
+    external = {
+        request.name_of(key, volume) for key, volume in file["volumes"].items() if volume.get("external")
+    }
+    unknown = {name for name in external if not swarm.holders(name) and not is_per_node(name)}
+    names: set[str] = set()
+    for key, service in file["services"].items() if unknown else []:
+        spec, running = translate(request, file, key, service), swarm.services.get(request.scoped(key))
+        if spec.may_have_data:
+            names |= (spec.mounted & unknown) - (running.spec.mounted if running else frozenset())
+    return frozenset(names)

@@ -1,0 +1,78 @@
+"""Services that share a copy, directly or through other services, form a group. A group has one node."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from deploy.model.swarm import Node, Swarm
+from deploy.plan.copies import Copy, Requirement, Whereabouts, is_per_node
+from deploy.plan.drafts import Draft
+
+
+@dataclass(frozen=True)
+class Group:
+    members: Sequence[Requirement]
+
+    @property
+    def drafts(self) -> Sequence[Draft]:
+        return [member.draft for member in self.members]
+
+    @cached_property
+    def copies(self) -> Sequence[Copy]:
+        return list(dict.fromkeys(copy for member in self.members for copy in member.copies))
+
+    @property
+    def nodes(self) -> Sequence[Node]:
+        """The nodes that have its copies."""
+        return list(dict.fromkeys(copy.node for copy in self.copies if copy.node))
+
+    def user_of(self, copy: Copy) -> Draft:
+        """Returns the member that a message about a copy names: one that is changed, if there is one."""
+        users = [member.draft for member in self.members if copy in member.copies]
+        return min(users, key=lambda draft: (not draft.needs_new_tasks, copy.name not in draft.spec.data))
+
+    def without(self, given_up: Sequence[Copy]) -> "Group":
+        """Returns the group with new, empty copies in place of some."""
+
+        def replaced(member: Requirement) -> Requirement:
+            copies = [
+                Copy(copy.name, Whereabouts.NEW) if copy in given_up else copy for copy in member.copies
+            ]
+            return Requirement(member.draft, copies)
+
+        return Group([replaced(member) for member in self.members])
+
+
+def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Group]:
+    members = {requirement.draft.key: [requirement] for requirement in requirements if requirement.copies}
+    users: dict[Copy, list[str]] = defaultdict(list)
+    for requirement in requirements:
+        for copy in requirement.copies:
+            users[copy].append(requirement.draft.key)
+    possible = {key: possible_nodes(swarm, member) for key, [member] in members.items()}
+    leaders = {key: key for key in members}
+
+    def join(first: str, second: str, is_optional: bool) -> None:
+        small, large = sorted((leaders[first], leaders[second]), key=lambda key: len(members[key]))
+        if small == large or (is_optional and not possible[small] & possible[large]):
+            return
+        possible[large] &= possible[small]
+        leaders.update({member.draft.key: large for member in members[small]})
+        members[large] += members.pop(small)
+
+    # A new path links services only if they can run on one node. So these links come last.
+    for copy, keys in sorted(users.items(), key=lambda entry: is_optional_link(entry[0])):
+        for key in keys[1:]:
+            join(key, keys[0], is_optional_link(copy))
+    for group in members.values():
+        yield Group(sorted(group, key=lambda member: member.draft.key))
+
+
+def is_optional_link(copy: Copy) -> bool:
+    return copy.whereabouts is Whereabouts.NEW and is_per_node(copy.name)
+
+
+def possible_nodes(swarm: Swarm, requirement: Requirement) -> set[Node]:
+    located = {copy.node for copy in requirement.copies if copy.node}
+    return located or set(swarm.fitting(requirement.draft.spec.own_constraints))

@@ -1,0 +1,38 @@
+"""An image's own VOLUME that no mount covers is emptied by each new task. Docker Compose would keep it."""
+
+import posixpath
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from data.mounts import DISPOSABLE_LABEL, is_disposable
+from deploy.model.service import Lifecycle
+from deploy.model.spec import ServiceSpec
+from deploy.plan.operations import Action, Notice, Plan
+
+
+def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
+    """Returns the services whose tasks are created or replaced, and may keep data in their containers."""
+    return [
+        service.spec
+        for service in plan.services.values()
+        if service.action in (Action.CREATE, Action.RESTART, Action.SCALE)
+        and service.lifecycle is not Lifecycle.ONE_OFF
+        and service.spec.replicas > 0
+        and not is_disposable(service.spec.body)
+        and not is_disposable(service.spec.template.container)
+    ]
+
+
+def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[Notice]:
+    """paths: the image's volumes. Only a mount at the very same path takes the place of one."""
+    key = spec.name.removeprefix(f"{spec.stack}_")
+    covered = {posixpath.normpath(mount.target) for mount in spec.template.mounts}
+    for path in sorted({posixpath.normpath(path) for path in paths} - covered):
+        volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
+        yield Notice(
+            f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
+            f" task starts with an empty one. To keep these files, add `- {volume}:{path}` to its `volumes`,"
+            f" and `{volume}:` to those of the file. `digitalocean-swarm volumes` lists the files of earlier"
+            " tasks. If they do not matter, mount a tmpfs there, or give the service the label"
+            f" {DISPOSABLE_LABEL}=true"
+        )

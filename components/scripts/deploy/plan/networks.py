@@ -1,0 +1,136 @@
+"""Compares the networks of a compose file with those of the swarm, which cannot change a network."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import ip_network
+
+from deploy.model.request import Request
+from deploy.model.swarm import Network, Swarm
+from deploy.plan.routes import INGRESS_NETWORK
+from deploy.plan.translate import PREDEFINED_NETWORKS, networks_of
+from shared.service_labels import STACK_LABEL
+
+# The option that the swarm adds itself.
+VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list"
+
+
+@dataclass(frozen=True)
+class NetworkPlan:
+    to_remove: Sequence[Network]
+    to_create: Sequence[Network]
+    refusals: Sequence[str]
+
+
+def plan_networks(request: Request, swarm: Swarm, in_use: frozenset[str]) -> NetworkPlan:
+    """in_use: the IDs of the networks that services have, or would get back in a rollback."""
+    wanted = wanted_networks(request)
+    unused = unused_networks(request, swarm.networks, in_use)
+    staying = {name: network for name, network in swarm.networks.items() if network not in unused}
+    return NetworkPlan(
+        to_remove=unused,
+        to_create=[network for network in wanted.values() if network.name not in staying],
+        refusals=[*conflicts(request, wanted, staying), *missing(request, swarm)],
+    )
+
+
+def wanted_networks(request: Request) -> Mapping[str, Network]:
+    """Returns the networks that the stack's services join and that are not external, by key."""
+    joined = {key for service in request.compose["services"].values() for key in networks_of(service)}
+    declarations = {key: request.compose["networks"].get(key, {}) for key in sorted(joined)}
+    return {
+        key: Network(
+            name=request.name_of(key, declared),
+            driver=declared.get("driver", "overlay"),
+            options=declared.get("driver_opts", {}),
+            labels={**declared.get("labels", {}), STACK_LABEL: request.name},
+            is_internal=declared.get("internal", False),
+            is_attachable=declared.get("attachable", False),
+            ipam_driver=declared.get("ipam", {}).get("driver", "default"),
+            subnets=[
+                pool["subnet"] for pool in declared.get("ipam", {}).get("config", []) if "subnet" in pool
+            ],
+        )
+        for key, declared in declarations.items()
+        if not declared.get("external")
+    }
+
+
+def unused_networks(
+    request: Request, networks: Mapping[str, Network], in_use: frozenset[str]
+) -> list[Network]:
+    """Returns the stack's networks that no service has, and that the file does not declare as they are."""
+    wanted = {network.name: network for network in wanted_networks(request).values()}
+    declared = {request.name_of(key, declared) for key, declared in request.compose["networks"].items()}
+    return [
+        network
+        for name, network in sorted(networks.items())
+        if network.labels.get(STACK_LABEL) == request.name
+        and network.id not in in_use
+        and (differences(wanted[name], network) if name in wanted else name not in declared)
+    ]
+
+
+def conflicts(
+    request: Request, wanted: Mapping[str, Network], staying: Mapping[str, Network]
+) -> Iterator[str]:
+    taken = {name: network.subnets for name, network in staying.items() if network.is_swarm_scoped}
+    for key, network in wanted.items():
+        existing = staying.get(network.name)
+        if existing is None:
+            other = min(
+                (name for name, subnets in taken.items() if overlap(network.subnets, subnets)), default=""
+            )
+            taken[network.name] = network.subnets
+            if other:
+                yield (
+                    f"networks.{key}.ipam: its subnet overlaps that of {other}; give it another one. If"
+                    f" {other} goes with this deployment, the next one can have its subnet"
+                )
+        elif existing.labels.get(STACK_LABEL) != request.name:
+            yield (
+                f"networks.{key}: the swarm has a {network.name} that is not this stack's; mark it as"
+                " `external`, or give it another name"
+            )
+        elif changed := differences(network, existing):
+            also = " and another subnet" if overlap(network.subnets, existing.subnets) else ""
+            yield (
+                f"networks.{key}: a swarm cannot change a network ({', '.join(changed)}); give it another"
+                f" `name`{also}"
+            )
+
+
+def missing(request: Request, swarm: Swarm) -> Iterator[str]:
+    for key, declared in request.compose["networks"].items():
+        name = request.name_of(key, declared)
+        if not declared.get("external") or name in (INGRESS_NETWORK, *PREDEFINED_NETWORKS):
+            continue
+        if name not in swarm.networks:
+            yield f"networks.{key}: is external, but the swarm has no {name}; create it first"
+        elif not swarm.networks[name].is_swarm_scoped:
+            yield f"networks.{key}: {name} exists only on the manager; create it with `--driver overlay`"
+
+
+def differences(wanted: Network, existing: Network) -> list[str]:
+    """Returns the keys whose values a network does not have. Any subnet will do if the file names none."""
+
+    def settings(network: Network) -> Mapping[str, object]:
+        return {
+            "attachable": network.is_attachable,
+            "driver": network.driver,
+            "driver_opts": {key: value for key, value in network.options.items() if key != VXLAN_OPTION},
+            "internal": network.is_internal,
+            "ipam": (network.ipam_driver, sorted(network.subnets if wanted.subnets else [])),
+            "labels": network.labels,
+        }
+
+    return [key for key, value in settings(wanted).items() if value != settings(existing)[key]]
+
+
+def overlap(subnets: Sequence[str], others: Sequence[str]) -> bool:
+    try:
+        return any(
+            ip_network(own, False).overlaps(ip_network(other, False)) for own in subnets for other in others
+        )
+    except ValueError:
+        # Docker says what is wrong with an invalid subnet.
+        return False

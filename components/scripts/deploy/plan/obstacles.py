@@ -1,0 +1,181 @@
+"""Finds out why a group of services cannot run on the node of its volumes, and what the user can do."""
+
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Optional
+
+from data.labels import HERE, MEMORY, key_of
+from data.mounts import DISPOSABLE_LABEL
+from deploy.model.facts import VolumeSearch
+from deploy.model.request import Request
+from deploy.model.swarm import Node, Swarm, titles
+from deploy.plan.capacity import shortage
+from deploy.plan.copies import Copy, Whereabouts
+from deploy.plan.drafts import Draft
+from deploy.plan.groups import Group
+
+MOVE = "digitalocean-swarm volumes move"
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    text: str
+    # The copy that is in the way, if giving it up would help.
+    copy: Optional[Copy] = None
+
+
+@dataclass(frozen=True)
+class Obstacles:
+    request: Request
+    swarm: Swarm
+    searches: Mapping[str, VolumeSearch]
+
+    def of(self, group: Group) -> Sequence[Obstacle]:
+        """Returns the obstacles of the first kind that has any. The later ones may follow from those."""
+        checks = (self.not_found, self.on_several_nodes, self.excluded, self.unavailable, self.crowded)
+        return next(filter(None, (list(check(group)) for check in checks)), [])
+
+    def not_found(self, group: Group) -> Iterator[Obstacle]:
+        for copy in group.copies:
+            name, word, at = copy.name, shlex.quote(copy.name), f"services.{group.user_of(copy).key}"
+            if copy.whereabouts is Whereabouts.LOST:
+                yield Obstacle(
+                    f"{at}: the node with its {name} is gone. Restore it: digitalocean-swarm volumes import"
+                    f" {word}. If `digitalocean-swarm volumes` lists a copy, choose it by `volumes move`."
+                    f" {give_up(name)}",
+                    copy,
+                )
+            elif name in self.searches and copy.node is None:
+                yield Obstacle(self.external(name, self.searches[name]))
+            elif copy.whereabouts is Whereabouts.AMBIGUOUS:
+                yield Obstacle(
+                    f"{at}: there is a {name} on {titles(self.swarm.holders(name))}. Choose the right one:"
+                    f" {MOVE} {word} NODE"
+                )
+
+    def external(self, name: str, search: VolumeSearch) -> str:
+        volumes = self.request.compose["volumes"].items()
+        at = next(
+            f"volumes.{key}" for key, declared in volumes if self.request.name_of(key, declared) == name
+        )
+        record = f"run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME' on a manager"
+        if search.found_on:
+            nodes = titles(node for node in self.swarm.nodes if node.id in search.found_on)
+            return (
+                f"{at}: is external, and there is a {name} on {nodes}. To name the right node, {record}. If"
+                f" it is a network file system, give its services the label {DISPOSABLE_LABEL}=true"
+            )
+        silent = titles(node for node in self.swarm.nodes if node.id in search.unanswered)
+        return (
+            f"{at}: is external, but no node has {name}. Remove `external` to begin with an empty volume, or"
+            f" bring the files: digitalocean-swarm volumes import {name} <data.tar"
+            + (f". {silent} could not be asked; if it is there, {record}" if silent else "")
+        )
+
+    def on_several_nodes(self, group: Group) -> Iterator[Obstacle]:
+        if len(group.nodes) < 2:
+            return
+        on_disk = [copy.node for copy in group.copies if copy.node and copy.node.mark(copy.name) != MEMORY]
+        target = min(
+            on_disk or group.nodes, key=lambda node: (bool(self.excluding(group, node)), not node.takes_tasks)
+        )
+        for copy in group.copies:
+            if copy.node and copy.node is not target and copy.node.mark(copy.name) == MEMORY:
+                yield Obstacle(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
+        for member in group.members:
+            located = [(copy, copy.node) for copy in member.copies if copy.node]
+            if len({node for _, node in located}) > 1:
+                places = ", ".join(f"{copy.name} is on {node.title}" for copy, node in located)
+                copy, origin = next((copy, node) for copy, node in located if node is not target)
+                source = f" --from {origin.hostname}" if len(self.swarm.holders(copy.name)) > 1 else ""
+                yield Obstacle(
+                    f"services.{member.draft.key}: its volumes are on different nodes: {places}. Bring them"
+                    f" together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
+                )
+                return
+        # A new volume links services whose other volumes are apart.
+        copy = next(copy for copy in group.copies if copy.node not in (None, target))
+        yield Obstacle(
+            f"{listed(group.drafts)}: they share a volume, and their other volumes are on"
+            f" {titles(group.nodes)}. Bring them together: {MOVE} {shlex.quote(copy.name)} {target.hostname}"
+        )
+
+    def excluded(self, group: Group) -> Iterator[Obstacle]:
+        if not group.nodes and not self.common_nodes(group):
+            constrained = [draft for draft in group.drafts if draft.spec.own_constraints]
+            # A single service without a node is refused for its constraints alone.
+            if len(constrained) > 1:
+                yield Obstacle(
+                    f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"
+                    " constraints of all. Change the constraints, or give each service its own volume"
+                )
+        for copy in group.copies:
+            for draft in self.excluding(group, copy.node)[:1] if copy.node else []:
+                owner = (
+                    "its" if copy.name in draft.spec.mounted else "it shares a volume with a service whose"
+                )
+                yield Obstacle(
+                    f"services.{draft.key}: {owner} {copy.name} is on {titles(group.nodes)}, which its"
+                    f" constraints exclude. Take them back, or move the data: {MOVE}"
+                    f" {shlex.quote(copy.name)} NODE. {give_up(copy.name)}",
+                    copy,
+                )
+
+    def unavailable(self, group: Group) -> Iterator[Obstacle]:
+        if not any(draft.spec.replicas for draft in group.drafts):
+            return
+        changed = [draft for draft in group.drafts if draft.needs_new_tasks]
+        wait = (
+            f" Until then, other services are deployed if you leave {listed(changed)} unchanged."
+            if changed
+            else ""
+        )
+        for copy in group.copies:
+            node, at = copy.node, f"services.{group.user_of(copy).key}"
+            if node and not node.is_ready:
+                yield Obstacle(
+                    f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back.{wait}"
+                    " If the node is gone for good, see docs/data.md",
+                    copy,
+                )
+            elif node and not node.takes_tasks:
+                yield Obstacle(
+                    f"{at}: its {copy.name} is on {node.title}, whose availability is"
+                    f" {node.availability.value}. Make that node active, or move the data: {MOVE}"
+                    f" {shlex.quote(copy.name)} NODE.{wait}",
+                    copy if node.mark(copy.name) == MEMORY else None,
+                )
+
+    def crowded(self, group: Group) -> Iterator[Obstacle]:
+        reasons = [shortage(group.drafts, node) for node in group.nodes or self.common_nodes(group)]
+        if reasons and all(reasons) and sum(draft.spec.replicas for draft in group.drafts) > 1:
+            yield Obstacle(
+                f"{listed(group.drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
+                f" {reasons[0]}. Run fewer replicas, remove what they compete for, or use NFS"
+            )
+
+    def excluding(self, group: Group, node: Node) -> Sequence[Draft]:
+        return [draft for draft in group.drafts if node not in self.swarm.fitting(draft.spec.own_constraints)]
+
+    def common_nodes(self, group: Group) -> Sequence[Node]:
+        constraints = {constraint for draft in group.drafts for constraint in draft.spec.own_constraints}
+        return self.swarm.fitting(sorted(constraints))
+
+
+def being_copied(group: Group) -> Iterator[str]:
+    for copy in group.copies:
+        if copy.node and copy.node.is_copying(copy.name):
+            yield (
+                f"services.{group.user_of(copy).key}: its {copy.name} is being copied; wait for that. If no"
+                f" `volumes` command runs any more, release it: {MOVE} {shlex.quote(copy.name)}"
+                f" {copy.node.hostname}"
+            )
+
+
+def give_up(name: str) -> str:
+    return f"To start without it, add {shlex.quote(name)} to the cluster's deleteData"
+
+
+def listed(drafts: Sequence[Draft]) -> str:
+    return ", ".join(f"services.{draft.key}" for draft in drafts)

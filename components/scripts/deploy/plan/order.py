@@ -1,0 +1,84 @@
+"""The order of a deployment: what each service waits for, and how long the waits are that it asks for."""
+
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Optional
+
+from deploy.model.request import Request
+from deploy.model.spec import NANOSECONDS, ServiceSpec
+from deploy.model.swarm import Swarm
+from deploy.plan.operations import Condition, Needs, Notice, ServicePlan
+
+# components/stack/deploy.ts allows for this in the script's time limit.
+MOST_EXTRA_SECONDS = 3600
+
+
+def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[Notice]]:
+    """Returns what each service waits for, by name. The services of a cycle start together, once all that
+    any of them waits for is ready."""
+    graph = {key: request.release_of(key).get("depends_on", {}) for key in request.compose["services"]}
+    needs, warnings = {}, []
+    for cycle in components(graph):
+        members = set(cycle)
+        outside = {other: when for key in cycle for other, when in graph[key].items() if other not in members}
+        for key in cycle:
+            conditions = {other: graph[key].get(other, when) for other, when in outside.items()}
+            needs[request.scoped(key)] = {
+                request.scoped(other): Condition(when) for other, when in conditions.items()
+            }
+        if len(cycle) > 1 or cycle[0] in graph[cycle[0]]:
+            warnings.append(
+                Notice(f"the `depends_on` of {', '.join(cycle)} form a cycle, so they start together")
+            )
+    return needs, warnings
+
+
+def components(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
+    """Returns the strongly connected components, each after those that it has edges to (Kosaraju)."""
+    reverse: dict[str, list[str]] = {key: [] for key in graph}
+    for key, others in graph.items():
+        for other in others:
+            reverse[other].append(key)
+    seen: set[str] = set()
+    finished = [key for root in graph for key in post_order(reverse, root, seen)]
+    seen.clear()
+    found = (sorted(post_order(graph, root, seen)) for root in reversed(finished))
+    return [component for component in found if component]
+
+
+def post_order(graph: Mapping[str, Iterable[str]], root: str, seen: set[str]) -> Iterator[str]:
+    """Yields the keys that are reached from one and were not seen yet, and adds them to `seen`."""
+    stack = [] if root in seen else [(root, iter(graph[root]))]
+    seen.add(root)
+    while stack:
+        key, others = stack[-1]
+        other = next((other for other in others if other not in seen), None)
+        if other is None:
+            stack.pop()
+            yield key
+        else:
+            seen.add(other)
+            stack.append((other, iter(graph[other])))
+
+
+def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: Sequence[str]) -> float:
+    """Adds up the known waits along the longest chain of dependencies."""
+    ends: dict[str, float] = {}
+    for [name] in components({name: service.needs for name, service in services.items()}):
+        service, running = services[name], swarm.services.get(name)
+        own = known_wait(service.spec, running.spec if running else None, len(swarm.nodes))
+        start = max((ends[other] for other in service.needs), default=0)
+        ends[name] = start + (own if service.action.changes_tasks else 0)
+    removal = max((swarm.services[name].spec.template.stop_seconds for name in removals), default=0)
+    return min(max(ends.values(), default=0) + removal, MOST_EXTRA_SECONDS)
+
+
+def known_wait(spec: ServiceSpec, before: Optional[ServiceSpec], nodes: int) -> float:
+    """Returns how long an update may take because of its settings alone, with tasks that are healthy."""
+    starting = spec.template.first_check_seconds
+    if before is None:
+        return starting + spec.monitor_seconds
+    tasks = max(1, nodes if spec.mode.is_global else spec.replicas)
+    batches = math.ceil(tasks / (spec.update_config.get("Parallelism", 1) or tasks))
+    delay = float(spec.update_config.get("Delay", 0)) / NANOSECONDS
+    return batches * (before.template.stop_seconds + starting + delay) + spec.monitor_seconds

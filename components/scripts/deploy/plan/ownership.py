@@ -1,0 +1,75 @@
+"""The rule of one owner: a second stack writes to a volume only if it marks the volume as external."""
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from data.mounts import DISPOSABLE_LABEL, is_path
+from deploy.model.request import Request
+from deploy.model.service import Service
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Node, Swarm
+from deploy.plan.drafts import Draft
+from deploy.plan.operations import Notice
+
+
+def ownership_refusals(
+    request: Request, swarm: Swarm, drafts: Sequence[Draft], claims: Mapping[str, str]
+) -> Iterator[str]:
+    """claims: see `Facts`."""
+    running = swarm.services_of(request.name).values()
+    written = {name for service in running for name in service.spec.data}
+    keys = {request.name_of(key, declared): key for key, declared in request.compose["volumes"].items()}
+    for name in sorted({name for draft in drafts for name in draft.spec.owned} - written):
+        owners = [other.spec.stack for other in swarm.writers(name) if name in other.spec.owned]
+        owner = next(iter(owners), claims.get(name))
+        if owner and owner not in request.removed_stacks:
+            yield (
+                f"volumes.{keys[name]}: the stack {owner} writes to {name}, so two stacks would write to the"
+                " same files. For a volume of its own, remove its `name`. If a service moves here from"
+                f" {owner}, remove it there first, in a `pulumi up` of its own. To share the files, mark it"
+                " `external: true`"
+            )
+    wanted = {draft.name for draft in drafts}
+    for draft in drafts:
+        for name, other in added_writers(swarm, draft):
+            if other.spec.stack == request.name and not request.prune and other.name not in wanted:
+                yield (
+                    f"services.{draft.key}.volumes: {other.name} has left the file, but `prune` is false, so"
+                    f" both would write to {name}; run 'docker service rm {other.name}' on a manager first"
+                )
+
+
+def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
+    """Yields what a service begins to write to, with each service that writes there already."""
+    before = draft.running.spec.data if draft.running else frozenset()
+    for name in sorted(draft.spec.data - before):
+        yield from ((name, other) for other in swarm.writers(name) if not other.spec.is_step)
+
+
+def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[list[str], list[Notice]]:
+    """Returns refusals and warnings for a service that begins to write where another stack does, on its node.
+    A host path cannot be marked as external. Sharing one is refused only between two instances of one
+    program, such as the databases of staging and production."""
+    refusals, warnings = [], []
+    for name, other in added_writers(swarm, draft):
+        if other.spec.stack == draft.spec.stack or node not in swarm.nodes_used(other, name):
+            continue
+        if is_path(name) and is_same_program(draft.spec, other.spec, name):
+            refusals.append(
+                f"services.{draft.key}.volumes: {other.name} writes to {name} on {node.title} with the same"
+                " image, so both would use the same files. Give each stack its own path, for example with"
+                f" ${{COMPOSE_PROJECT_NAME}} in it. If they are meant to share it, give the service the"
+                f" label {DISPOSABLE_LABEL}=true, and a constraint for that node"
+            )
+        else:
+            warnings.append(
+                Notice(f"services.{draft.key} and {other.name} both write to {name} on {node.title}")
+            )
+    return refusals, warnings
+
+
+def is_same_program(spec: ServiceSpec, other: ServiceSpec, path: str) -> bool:
+    def program(candidate: ServiceSpec) -> tuple[str, set[str]]:
+        image = candidate.template.image.partition("@")[0].rpartition("/")[2].partition(":")[0]
+        return image, {mount.target for mount in candidate.template.mounts if mount.name == path}
+
+    return program(spec) == program(other)

@@ -1,0 +1,200 @@
+"""The rule of co-location: every task that mounts a local volume runs on the node that has it.
+
+1. copies.py finds the copy that each service must use, and has the exemptions.
+2. groups.py links the services that share copies.
+3. obstacles.py finds out whether a group can run on one node. If not, the deployment is refused. If it
+   changes none of the group's services, they stay as they are, with a warning.
+4. This file chooses a node for a group whose volumes are all new, and pins each group to its node.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Optional
+
+from data.labels import HERE, MEMORY, PINNED_LABEL, free_mark, pin_to_mark, pin_to_node
+from data.mounts import is_path
+from deploy.model.facts import VolumeSearch
+from deploy.model.request import Request
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Node, Swarm
+from deploy.plan.capacity import exceeded, reservations, shortage
+from deploy.plan.copies import Copy, CopyFinder, Requirement
+from deploy.plan.drafts import Draft
+from deploy.plan.groups import Group, groups_of
+from deploy.plan.obstacles import Obstacles, being_copied
+from deploy.plan.operations import Notice, Record
+
+
+@dataclass
+class Placement:
+    # The spec of each service with its pins, by key.
+    specs: dict[str, ServiceSpec]
+    # The node of each service that is pinned, by key.
+    nodes: dict[str, Node] = field(default_factory=dict)
+    # The keys of the unchanged services that an obstacle may keep from running.
+    blocked: set[str] = field(default_factory=set)
+    records: list[Record] = field(default_factory=list)
+    locations: dict[str, list[Node]] = field(default_factory=lambda: defaultdict(list))
+    refusals: list[str] = field(default_factory=list)
+    warnings: list[Notice] = field(default_factory=list)
+
+
+def place(
+    request: Request, swarm: Swarm, drafts: Sequence[Draft], searches: Mapping[str, VolumeSearch]
+) -> Placement:
+    finder = CopyFinder(request, swarm, drafts, searches)
+    requirements = [finder.requirement(draft) for draft in drafts]
+    scheduler = Scheduler(request, swarm, drafts, Obstacles(request, swarm, searches), finder.shared_memory)
+    # Groups that have a node come first, so that new ones are placed where room is left.
+    for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
+        scheduler.place(group)
+    scheduler.remove_old_memory_records()
+    scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
+    return scheduler.result
+
+
+class Scheduler:
+    """Places one group after the other, and keeps count of what each node has been given."""
+
+    def __init__(
+        self,
+        request: Request,
+        swarm: Swarm,
+        drafts: Sequence[Draft],
+        obstacles: Obstacles,
+        in_memory: set[str],
+    ) -> None:
+        self.swarm = swarm
+        self.obstacles = obstacles
+        self.in_memory = in_memory
+        self.result = Placement(
+            {draft.key: as_placed(draft) if draft.is_settled else draft.spec for draft in drafts}
+        )
+        self.volume_count = Counter({node: len(node.records) for node in swarm.nodes})
+        self.reserved: dict[Node, Counter[str]] = defaultdict(Counter)
+        # The marks that this plan has given out, by the name of the volume and its node.
+        self.marks: dict[str, dict[Node, str]] = defaultdict(dict)
+        for service in swarm.services.values():
+            spec = service.spec
+            if spec.stack != request.name and (spec.pins or spec.pinned_to):
+                for node in swarm.nodes_used(service, next(iter(spec.pins), "")):
+                    self.reserved[node].update(reservations([spec]))
+
+    def place(self, group: Group) -> None:
+        self.result.refusals += being_copied(group)
+        obstacles = self.obstacles.of(group)
+        while given_up := [found.copy for found in obstacles if found.copy and self.may_give_up(found.copy)]:
+            for name in sorted({copy.name for copy in given_up} - self.in_memory):
+                self.result.warnings.append(Notice(f"{name} was given up by deleteData, and begins empty"))
+            group = group.without(given_up)
+            obstacles = self.obstacles.of(group)
+        if obstacles and any(draft.needs_new_tasks for draft in group.drafts):
+            self.result.refusals += [obstacle.text for obstacle in obstacles]
+        elif obstacles:
+            self.leave_alone(group, [obstacle.text for obstacle in obstacles])
+        elif node := next(iter(group.nodes), None) or self.choose(group):
+            self.pin(group, node)
+
+    def may_give_up(self, copy: Copy) -> bool:
+        return copy.name in self.swarm.may_be_deleted or copy.name in self.in_memory
+
+    def leave_alone(self, group: Group, reasons: Sequence[str]) -> None:
+        names = ", ".join(draft.name for draft in group.drafts)
+        self.result.warnings += [
+            Notice(f"{reason}. This deployment leaves {names} unchanged") for reason in reasons
+        ]
+        for draft in group.drafts:
+            self.result.specs[draft.key] = as_placed(draft)
+            self.result.blocked.add(draft.key)
+
+    def choose(self, group: Group) -> Optional[Node]:
+        """Returns the node for a group whose volumes are all new; None to leave that to the swarm."""
+        if not any(draft.spec.replicas for draft in group.drafts):
+            return None
+        fitting = [node for node in self.obstacles.common_nodes(group) if not shortage(group.drafts, node)]
+        active = [node for node in fitting if node.takes_tasks]
+        needed = reservations(draft.spec for draft in group.drafts)
+        nodes = (
+            [node for node in active if not exceeded(needed + self.reserved[node], node)] or active or fitting
+        )
+        paths = [copy.name for copy in group.copies if is_path(copy.name)]
+        with_paths = [node for node in nodes if all(map(node.lasts, paths))]
+        shares_volume = (
+            len(paths) < len(group.copies) and sum(draft.spec.replicas for draft in group.drafts) > 1
+        )
+        if not with_paths and len(nodes) > 1 and not shares_volume:
+            # Only a task finds out which node has a path. Its service is pinned once it runs.
+            return None
+        # Services that need only a tmpfs volume stay where they run.
+        is_data = any(copy.name not in self.in_memory for copy in group.copies)
+        running = (draft.running for draft in group.drafts if draft.running and not is_data)
+        tasks = Counter(node_id for service in running for node_id in service.node_ids)
+        return min(
+            with_paths or nodes,
+            key=lambda node: (-tasks[node.id], node.rank, self.volume_count[node], node.title),
+            default=None,
+        )
+
+    def pin(self, group: Group, node: Node) -> None:
+        for copy in group.copies:
+            self.record(copy, node)
+        self.reserved[node].update(reservations(draft.spec for draft in group.drafts))
+        for member in group.members:
+            draft, names = member.draft, [copy.name for copy in member.copies]
+            self.result.specs[draft.key] = self.pinned(member, node)
+            self.result.nodes[draft.key] = node
+            before = draft.running.spec if draft.running else None
+            was_told = before is not None and before.replicas > 1 and bool(before.pins or before.pinned_to)
+            if draft.spec.replicas > 1 and not was_told:
+                self.result.warnings.append(
+                    Notice(
+                        f"all {draft.spec.replicas} replicas of {draft.name} run on {node.title}, which has"
+                        f" {', '.join(names)}. A drain or a failure of that node stops them all"
+                    )
+                )
+
+    def pinned(self, member: Requirement, node: Node) -> ServiceSpec:
+        """A path on a block volume has no record on the node's next droplet, so the pin names the node."""
+        spec, pins = member.draft.spec, []
+        for copy in member.copies:
+            if is_path(copy.name) and node.lasts(copy.name):
+                pins.append(pin_to_node(node.name))
+                spec = spec.with_labels({PINNED_LABEL: node.name})
+            else:
+                pins.append(pin_to_mark(copy.name, self.marks[copy.name][node]))
+        return spec.with_constraints(list(dict.fromkeys([*spec.template.constraints, *pins])))
+
+    def record(self, copy: Copy, node: Node) -> None:
+        name = copy.name
+        if node in self.marks[name]:
+            return
+        self.result.locations[name].append(node)
+        mark = node.mark(name)
+        if mark is None:
+            mark = MEMORY if name in self.in_memory else self.new_mark(name, node)
+            self.result.records.append(Record(node, name, mark, is_new=copy.node is None))
+            self.volume_count[node] += 1
+        self.marks[name][node] = mark
+
+    def new_mark(self, name: str, node: Node) -> str:
+        """Returns a mark that no other copy has, and that no service asks for."""
+        taken = {holder.mark(name) for holder in self.swarm.holders(name)} | {*self.marks[name].values()}
+        taken |= {service.spec.pins.get(name) for service in self.swarm.users(name)}
+        return free_mark([HERE, node.name, node.hostname, node.id], taken)
+
+    def remove_old_memory_records(self) -> None:
+        """Removes the old records of the tmpfs volumes that are now on another node."""
+        for name in sorted(self.in_memory & self.marks.keys()):
+            stale = (node for node in self.swarm.holders(name) if node not in self.marks[name])
+            self.result.records += [Record(node, name, None) for node in stale]
+
+
+def as_placed(draft: Draft) -> ServiceSpec:
+    """Returns a service's spec with the pins that it has now."""
+    if draft.running is None:
+        return draft.spec
+    before = draft.running.spec
+    pins = [text for text in before.template.constraints if text not in before.own_constraints]
+    constraints = list(dict.fromkeys([*draft.spec.template.constraints, *pins]))
+    return draft.spec.with_constraints(constraints).with_labels({PINNED_LABEL: before.pinned_to})

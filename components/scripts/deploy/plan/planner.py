@@ -1,0 +1,152 @@
+"""Plans a deployment. A violation of a rule that the deployment would introduce is refused. One that the
+swarm has already is a warning."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from deploy.model import compose
+from deploy.model.facts import Facts
+from deploy.model.request import Request
+from deploy.model.service import Lifecycle
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Swarm
+from deploy.plan.actions import needed_by_others, plan_service
+from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
+from deploy.plan.continuity import continuity_refusals, continuity_warnings
+from deploy.plan.drafts import Draft, draft_services, settings_warnings
+from deploy.plan.networks import plan_networks
+from deploy.plan.operations import Condition, Needs, Plan, ServicePlan, with_dependencies
+from deploy.plan.order import extra_seconds, order_of
+from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
+from deploy.plan.placement import Placement, place
+from deploy.plan.pre_start import has_pending_steps, plan_steps
+from deploy.plan.routes import route_refusals, routes_of
+from deploy.plan.versions import resolve
+from shared.service_labels import PRE_START_PENDING_LABEL, STEP_LABEL
+
+
+def plan_deployment(
+    request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[ServiceSpec] = ()
+) -> Plan:
+    """fallback: the specs that a rollback restores, if they are not those that run."""
+    foreign = list(foreign_services(request, swarm))
+    if foreign:
+        return Plan(refusals=foreign)
+    resolved = resolve(request, swarm, facts.lookups)
+    drafts = draft_services(request, swarm, resolved.file, facts.unfinished)
+    placement = place(request, swarm, drafts, facts.searches)
+    needs, cycles = order_of(request)
+    services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs)
+    specs = [*fallback, *(service.spec for service in swarm.services.values())]
+    networks = plan_networks(
+        request, swarm, frozenset(id_ for spec in specs for id_ in spec.template.networks)
+    )
+    shared = [
+        shared_with_other_stacks(swarm, draft, placement.nodes[draft.key])
+        for draft in drafts
+        if draft.key in placement.nodes
+    ]
+    left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
+    removals = sorted(spec.name for spec in left if request.prune or spec.is_step)
+    serving = {draft.key: draft.spec for draft in drafts if is_expected_to_serve(services[draft.name])}
+    refusals = [
+        *resolved.refusals,
+        *route_refusals(request, swarm, {draft.key: draft.spec for draft in drafts}),
+        *conflicts(request, swarm, drafts),
+        *networks.refusals,
+        *continuity_refusals(request, swarm, drafts),
+        *ownership_refusals(request, swarm, drafts, facts.claims),
+        *(refusal for refusals, _ in shared for refusal in refusals),
+        *placement.refusals,
+        *blocked_one_offs(request, swarm, services, placement),
+    ]
+    warnings = [
+        *cycles,
+        *ignored_volume_labels(request, swarm, drafts),
+        *(
+            warning
+            for draft in drafts
+            for warning in (*settings_warnings(draft), *continuity_warnings(draft))
+        ),
+        *(warning for _, warnings in shared for warning in warnings),
+        *placement.warnings,
+    ]
+    return Plan(
+        refusals=list(dict.fromkeys(refusals)),
+        warnings=warnings,
+        services=services,
+        removals=removals,
+        unpruned={spec.name: spec for spec in left if not request.prune and not spec.is_step},
+        running_one_offs=running_one_offs(request, swarm, services),
+        contents=resolved.contents,
+        networks_to_remove=networks.to_remove,
+        networks_to_create=networks.to_create,
+        records=placement.records,
+        locations=dict(placement.locations),
+        routes=routes_of(serving),
+        extra_seconds=extra_seconds(swarm, services, removals),
+    )
+
+
+def plan_services(
+    request: Request,
+    swarm: Swarm,
+    facts: Facts,
+    file: compose.File,
+    drafts: Sequence[Draft],
+    placement: Placement,
+    needs: Mapping[str, Needs],
+) -> Mapping[str, ServicePlan]:
+    """Returns the plan of each service, and before it those of its `pre_start` steps."""
+    needed = needed_by_others(drafts, needs)
+    services = {}
+    for draft in drafts:
+        service = plan_service(
+            request, swarm, facts, draft, placement, needs[draft.name], draft.name in needed
+        )
+        if has_pending_steps(file, draft) and service.spec.replicas == 0:
+            service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: "true"}))
+        elif has_pending_steps(file, draft):
+            steps = plan_steps(request, swarm, file, facts.lookups, draft.key, service)
+            services.update({step.name: step for step in steps})
+            service = replace(service, needs={steps[-1].name: Condition.COMPLETED})
+        services[service.name] = service
+    return services
+
+
+def is_expected_to_serve(service: ServicePlan) -> bool:
+    return service.spec.replicas > 0 and not service.was_failing
+
+
+def running_one_offs(
+    request: Request, swarm: Swarm, services: Mapping[str, ServicePlan]
+) -> Mapping[str, frozenset[str]]:
+    """A running migration is not killed: it, its service and its dependencies stay as they are."""
+    found = {}
+    for name, service in swarm.services_of(request.name).items():
+        lifecycle = services[name].lifecycle if name in services else service.lifecycle
+        if lifecycle is service.lifecycle is Lifecycle.ONE_OFF and swarm.active_tasks(service):
+            parent = [request.scoped(service.spec.label(STEP_LABEL))] if service.spec.is_step else []
+            found[name] = with_dependencies([name, *parent], services)
+    return found
+
+
+def blocked_one_offs(
+    request: Request, swarm: Swarm, services: Mapping[str, ServicePlan], placement: Placement
+) -> Iterator[str]:
+    """Finds the one-offs that would wait until the timeout for a service whose node is not available."""
+    blocked = {request.scoped(key) for key in placement.blocked}
+    for service in services.values():
+        if service.lifecycle is Lifecycle.ONE_OFF and service.action.changes_tasks and service.spec.replicas:
+            for name, condition in service.needs.items():
+                other = swarm.services.get(name)
+                if (
+                    name in blocked
+                    and condition is Condition.HEALTHY
+                    and other
+                    and not swarm.active_tasks(other)
+                ):
+                    yield (
+                        f"{service.name} needs {name} healthy, which cannot run while the node with its data"
+                        " is not available. Bring that node back, or leave the service unchanged until then"
+                    )

@@ -1,0 +1,92 @@
+"""The steps of `pre_start` run before the first task of each version, each as a temporary service."""
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from typing import cast
+
+from deploy.model import compose
+from deploy.model.facts import Lookup
+from deploy.model.request import Request
+from deploy.model.service import Lifecycle
+from deploy.model.swarm import Swarm
+from deploy.plan.drafts import Draft
+from deploy.plan.operations import Action, Condition, ServicePlan
+from deploy.plan.translate import networks_of, translate
+from shared.service_labels import (
+    LIFECYCLE_LABEL,
+    OWNER_LABEL,
+    PRE_START_PENDING_LABEL,
+    STEP_LABEL,
+    VERSION_LABEL,
+)
+
+LONGEST_NAME = 63
+NOT_INHERITED = ("command", "entrypoint", "hostname", "labels", "ports", "tty", "stdin_open", "pre_start")
+
+
+def has_pending_steps(file: compose.File, draft: Draft) -> bool:
+    """Returns whether a service has steps that have not run for the version that it gets."""
+    if not file["services"][draft.key].get("pre_start"):
+        return False
+    if draft.running is None:
+        return True
+    before = draft.running.spec
+    # Before the lifecycle label, a deployment with 0 replicas skipped the steps and left no note of that.
+    may_have_skipped = before.replicas == 0 and not before.label(LIFECYCLE_LABEL)
+    is_other = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
+    return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
+
+
+def plan_steps(
+    request: Request,
+    swarm: Swarm,
+    file: compose.File,
+    lookups: Mapping[str, Lookup],
+    key: str,
+    parent: ServicePlan,
+) -> Sequence[ServicePlan]:
+    """Returns the steps of a service in their order. The first one waits for what the service waits for."""
+    service, version = file["services"][key], parent.spec.label(VERSION_LABEL)
+    deploy: compose.Deploy = {
+        "labels": {OWNER_LABEL: request.owner, STEP_LABEL: key, VERSION_LABEL: version},
+        "endpoint_mode": "dnsrr",
+        "placement": {"constraints": list(parent.spec.template.constraints)},
+        "resources": {"limits": service.get("deploy", {}).get("resources", {}).get("limits", {})},
+        # It is no job, because a failed task of a job is replaced whatever its restart policy is.
+        "restart_policy": {"condition": "none"},
+        "update_config": {"failure_action": "continue"},
+    }
+    steps, needs = [], parent.needs
+    for number, step in enumerate(service["pre_start"], 1):
+        own = step_service(service, step, lookups)
+        own["deploy"] = deploy
+        spec = translate(request, file, step_key(request, key, number), own)
+        earlier = swarm.services.get(spec.name)
+        action = Action.RESTART if earlier else Action.CREATE
+        if earlier and earlier.spec.label(VERSION_LABEL) == version:
+            spec, action = earlier.spec, Action.ADOPT
+        is_forced = action is Action.RESTART
+        steps.append(ServicePlan(spec, action, Lifecycle.ONE_OFF, needs, is_forced, runs_once=True))
+        needs = {spec.name: Condition.COMPLETED}
+    return steps
+
+
+def step_service(
+    service: compose.Service, step: compose.Step, lookups: Mapping[str, Lookup]
+) -> compose.Service:
+    inherited = {key: value for key, value in service.items() if key not in NOT_INHERITED}
+    own = cast(compose.Service, {**inherited, **step})
+    digest = lookups.get(step.get("image", ""), Lookup()).digest
+    if digest:
+        own["image"] = f"{step['image']}@{digest}"
+    own["environment"] = {**service.get("environment", {}), **step.get("environment", {})}
+    own["networks"] = {network: {} for network in networks_of(service)}
+    own["healthcheck"] = {"disable": True}
+    return own
+
+
+def step_key(request: Request, key: str, number: int) -> str:
+    readable = f"{key}-pre-start-{number}"
+    if len(request.scoped(readable)) <= LONGEST_NAME:
+        return readable
+    return f"{hashlib.sha256(key.encode()).hexdigest()[:8]}-pre-start-{number}"

@@ -1,0 +1,36 @@
+"""Describes a plan in a few lines."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from deploy.model.service import Lifecycle
+from deploy.plan.operations import Action, Plan, ServicePlan
+
+
+def summarize(plan: Plan) -> Iterator[str]:
+    by_verb: dict[str, list[str]] = defaultdict(list)
+    for service in plan.services.values():
+        if service.action is Action.SCALE:
+            by_verb["scale"].append(f"{service.name} to {service.spec.replicas}")
+        elif service.action is not Action.KEEP:
+            by_verb[verb_of(service)].append(service.name)
+    by_verb["wait for"] = sorted({*by_verb["wait for"], *plan.running_one_offs})
+    by_verb["remove"] = list(plan.removals)
+    verbs = [verb for verb in ("wait for", "create", "run", "restart", "scale", "remove") if by_verb[verb]]
+    yield from (f"{verb} {', '.join(by_verb[verb])}" for verb in verbs)
+    if not verbs:
+        yield "no task changes"
+    new = {(record.node, record.name) for record in plan.records if record.is_new}
+    by_node: dict[str, list[str]] = defaultdict(list)
+    for name, nodes in sorted(plan.locations.items()):
+        for node in nodes:
+            by_node[node.name or node.hostname].append(f"{name} (new)" if (node, name) in new else name)
+    yield from (f"volumes on {node}: {', '.join(names)}" for node, names in sorted(by_node.items()))
+
+
+def verb_of(service: ServicePlan) -> str:
+    if service.action is Action.ADOPT:
+        return "wait for"
+    if service.lifecycle is Lifecycle.ONE_OFF:
+        return "run"
+    return "create" if service.action is Action.CREATE else "restart"

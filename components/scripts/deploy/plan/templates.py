@@ -1,0 +1,52 @@
+"""A swarm reads some values as Go templates. This keeps `{{` in them as text, except for Docker's fields."""
+
+import re
+
+from deploy.model import compose
+
+ACTION = re.compile(r"\{\{(?:(?!\{\{).)*?\}\}|\{\{", re.DOTALL)
+# https://docs.docker.com/reference/cli/docker/service/create/#create-services-using-templates
+FIELD = re.compile(
+    r"(?<![\w.])\.(Service\.(ID|Name|Labels)|Node\.(ID|Hostname|Platform)|Task\.(ID|Name|Slot))\b"
+)
+# A quoted string, with which people escape braces themselves.
+QUOTED = re.compile(r"""\{\{-? *("[^"]*"|`[^`]*`) *-?\}\}""")
+
+
+def escape_service(service: compose.Service) -> compose.Service:
+    """Returns a copy."""
+    escaped = service.copy()
+    if "environment" in service:
+        escaped["environment"] = escape_values(service["environment"])
+    if "pre_start" in service:
+        escaped["pre_start"] = [step.copy() for step in service["pre_start"]]
+        for step in escaped["pre_start"]:
+            if "environment" in step:
+                step["environment"] = escape_values(step["environment"])
+    return escaped
+
+
+def escape_volume(volume: compose.Declaration) -> compose.Declaration:
+    escaped = volume.copy()
+    if "driver_opts" in volume:
+        escaped["driver_opts"] = escape_values(volume["driver_opts"])
+    if "labels" in volume:
+        escaped["labels"] = escape_values(volume["labels"])
+    return escaped
+
+
+def escape_values(values: compose.Strings) -> compose.Strings:
+    return {key: escape(value) if "{{" in value else value for key, value in values.items()}
+
+
+def escape(value: str) -> str:
+    actions = [action for action in ACTION.findall(value) if FIELD.search(action)]
+    # The other actions of a block belong to it.
+    if any(re.match(r"\{\{-? *(if|range|with)\b", action) for action in actions):
+        return value
+    parts = re.split(f"({QUOTED.pattern})", value)
+    escaped = [
+        ACTION.sub(lambda found: found[0] if found[0] in actions else '{{"{{"}}' + found[0][2:], part)
+        for part in parts[::3]
+    ]
+    return "".join(text + quoted for text, quoted in zip(escaped, [*parts[1::3], ""]))

@@ -1,0 +1,273 @@
+"""Translates a service of a compose file into the spec that `docker stack deploy` would send:
+https://github.com/docker/cli/tree/v28.5.2/cli/compose/convert. A scenario compares the two on real engines.
+"""
+
+import re
+import shlex
+from collections.abc import Iterable, Mapping
+from fractions import Fraction
+from typing import Optional
+
+from deploy.model import compose
+from deploy.model.request import ContentKind, Request
+from deploy.model.spec import NANOSECONDS, ServiceSpec
+from shared.service_labels import DOCKER_IMAGE_LABEL, STACK_LABEL
+
+Body = dict[str, object]
+
+# Networks that every engine has. They take no aliases.
+PREDEFINED_NETWORKS = ("host", "bridge", "none", "default")
+UNITS = {"ns": 1, "us": 10**3, "µs": 10**3, "ms": 10**6, "s": 10**9, "m": 60 * 10**9, "h": 3600 * 10**9}
+
+
+def translate(request: Request, file: compose.File, key: str, service: compose.Service) -> ServiceSpec:
+    """file: has the volumes, networks, configs and secrets that the service refers to."""
+    deploy = service.get("deploy", {})
+    logging = service.get("logging")
+    template = present(
+        ContainerSpec=container(request, file, service),
+        LogDriver=logging and present(Name=logging.get("driver"), Options=logging.get("options")),
+        Resources=resources(deploy.get("resources", {})),
+        RestartPolicy=restart_policy(deploy.get("restart_policy")),
+        Placement=placement(deploy.get("placement", {})),
+        Networks=attachments(request, file, key, service),
+    )
+    labels = {**deploy.get("labels", {}), STACK_LABEL: request.name, DOCKER_IMAGE_LABEL: service["image"]}
+    return ServiceSpec(
+        present(
+            Name=request.scoped(key),
+            Labels=labels,
+            TaskTemplate=template,
+            Mode=mode(deploy),
+            UpdateConfig=update_config(deploy.get("update_config")),
+            RollbackConfig=update_config(deploy.get("rollback_config")),
+            EndpointSpec=endpoint(service),
+        )
+    )
+
+
+def present(**fields: object) -> Body:
+    return {key: value for key, value in fields.items() if value is not None}
+
+
+def container(request: Request, file: compose.File, service: compose.Service) -> Body:
+    added, dropped = capabilities(service.get("cap_add", [])), capabilities(service.get("cap_drop", []))
+    dns = present(Nameservers=service.get("dns"), Search=service.get("dns_search"))
+    hosts = [line.partition(":") for line in service.get("extra_hosts", [])]
+    limits = sorted(service.get("ulimits", {}).items())
+    return present(
+        Image=familiar(service["image"]),
+        Command=words(service.get("entrypoint")),
+        Args=words(service.get("command")),
+        Hostname=service.get("hostname"),
+        Hosts=[f"{address} {host}" for host, _, address in hosts] or None,
+        DNSConfig=dns or None,
+        Healthcheck=health_check(service.get("healthcheck")),
+        Env=sorted(f"{name}={value}" for name, value in service.get("environment", {}).items()) or None,
+        Labels={**service.get("labels", {}), STACK_LABEL: request.name},
+        Dir=service.get("working_dir"),
+        User=service.get("user"),
+        Mounts=[mount(request, file, entry) for entry in service.get("volumes", [])] or None,
+        StopGracePeriod=nanoseconds(service.get("stop_grace_period")),
+        StopSignal=service.get("stop_signal"),
+        TTY=service.get("tty"),
+        OpenStdin=service.get("stdin_open"),
+        Secrets=references(request, file, "secrets", service.get("secrets", [])) or None,
+        Configs=references(request, file, "configs", service.get("configs", [])) or None,
+        ReadOnly=service.get("read_only"),
+        Privileges={},
+        Isolation=service.get("isolation"),
+        Init=service.get("init"),
+        Sysctls=service.get("sysctls"),
+        CapabilityAdd=sorted(added) or None,
+        CapabilityDrop=sorted(dropped - added) or None,
+        Ulimits=[
+            {"Name": name, "Soft": limit, "Hard": limit}
+            if isinstance(limit, int)
+            else {"Name": name, "Soft": limit["soft"], "Hard": limit["hard"]}
+            for name, limit in limits
+        ]
+        or None,
+    )
+
+
+def familiar(image: str) -> str:
+    """Returns an image's name as Docker's client writes it: short, and with a tag unless it has a digest."""
+    short = re.sub(r"^(?:(?:index\.)?docker\.io/)?(?:library/(?=[^/]+$))?", "", image)
+    return short if ":" in short.rpartition("/")[2] else f"{short}:latest"
+
+
+def words(command: Optional[compose.Command]) -> Optional[list[str]]:
+    """The compose reader has split the commands already that Python would split differently than Docker."""
+    return shlex.split(command) if isinstance(command, str) else command
+
+
+def capabilities(written: Iterable[str]) -> set[str]:
+    names = {name.strip().upper() for name in written} - {"RESET"}
+    return {"ALL"} if "ALL" in names else {f"CAP_{name.removeprefix('CAP_')}" for name in names}
+
+
+def health_check(check: Optional[compose.HealthCheck]) -> Optional[Body]:
+    if check is None:
+        return None
+    if check.get("disable"):
+        return {"Test": ["NONE"]}
+    test = check.get("test")
+    return present(
+        Test=["CMD-SHELL", test] if isinstance(test, str) else test,
+        Interval=nanoseconds(check.get("interval")),
+        Timeout=nanoseconds(check.get("timeout")),
+        StartPeriod=nanoseconds(check.get("start_period")),
+        StartInterval=nanoseconds(check.get("start_interval")),
+        Retries=check.get("retries"),
+    )
+
+
+def mount(request: Request, file: compose.File, entry: compose.Mount) -> Body:
+    is_named = entry["type"] == "volume" and bool(entry.get("source"))
+    volume = file["volumes"][entry["source"]] if is_named else None
+    bind, tmpfs, image = entry.get("bind"), entry.get("tmpfs"), entry.get("image")
+    return present(
+        Type=entry["type"],
+        Source=entry.get("source") if volume is None else request.name_of(entry["source"], volume),
+        Target=entry["target"],
+        ReadOnly=entry.get("read_only"),
+        VolumeOptions=None if volume is None else volume_options(request, volume, entry.get("volume", {})),
+        BindOptions=None if bind is None else present(Propagation=bind.get("propagation")),
+        TmpfsOptions=None if tmpfs is None else present(SizeBytes=tmpfs.get("size")),
+        ImageOptions=None if image is None else present(Subpath=image.get("subpath")),
+    )
+
+
+def volume_options(request: Request, volume: compose.Declaration, options: compose.MountOptions) -> Body:
+    own = present(NoCopy=options.get("nocopy"), Subpath=options.get("subpath"))
+    if volume.get("external"):
+        return own
+    driver = present(Name=volume.get("driver"), Options=volume.get("driver_opts"))
+    labels = {**volume.get("labels", {}), STACK_LABEL: request.name}
+    return present(**own, Labels=labels, DriverConfig=driver or None)
+
+
+def references(
+    request: Request, file: compose.File, kind: ContentKind, entries: Iterable[compose.FileReference]
+) -> list[Body]:
+    field = "SecretName" if kind == "secrets" else "ConfigName"
+    found: list[Body] = [
+        {
+            field: request.name_of(entry["source"], file[kind][entry["source"]]),
+            "File": {
+                "Name": entry.get("target") or entry["source"],
+                "UID": entry.get("uid") or "0",
+                "GID": entry.get("gid") or "0",
+                "Mode": entry.get("mode", 0o444),
+            },
+        }
+        for entry in entries
+    ]
+    return sorted(found, key=lambda reference: str(reference[field]))
+
+
+def networks_of(service: compose.Service) -> Mapping[str, compose.Attachment]:
+    return service.get("networks") or {"default": {}}
+
+
+def attachments(request: Request, file: compose.File, key: str, service: compose.Service) -> list[Body]:
+    found = []
+    for network, attachment in networks_of(service).items():
+        name = request.name_of(network, file["networks"].get(network, {}))
+        aliases = [*attachment.get("aliases", []), *([] if name in PREDEFINED_NETWORKS else [key])]
+        found.append(present(Target=name, Aliases=aliases or None, DriverOpts=attachment.get("driver_opts")))
+    return sorted(found, key=lambda attachment: str(attachment["Target"]))
+
+
+def resources(written: compose.Resources) -> Body:
+    def amounts(given: compose.Amounts) -> Body:
+        generic = [entry.get("discrete_resource_spec", {}) for entry in given.get("generic_resources", [])]
+        return present(
+            NanoCPUs=int(Fraction(given["cpus"]) * NANOSECONDS) if "cpus" in given else None,
+            MemoryBytes=bytes_in(given["memory"]) if "memory" in given else None,
+            Pids=given.get("pids"),
+            GenericResources=[
+                {"DiscreteResourceSpec": present(Kind=entry.get("kind"), Value=entry.get("value"))}
+                for entry in generic
+            ]
+            or None,
+        )
+
+    return present(
+        Limits=amounts(written["limits"]) if "limits" in written else None,
+        Reservations=amounts(written["reservations"]) if "reservations" in written else None,
+    )
+
+
+def restart_policy(policy: Optional[compose.RestartPolicy]) -> Optional[Body]:
+    if policy is None:
+        return None
+    return present(
+        Condition=policy.get("condition"),
+        Delay=nanoseconds(policy.get("delay")),
+        MaxAttempts=policy.get("max_attempts"),
+        Window=nanoseconds(policy.get("window")),
+    )
+
+
+def placement(written: compose.Placement) -> Body:
+    spread = [
+        {"Spread": {"SpreadDescriptor": entry.get("spread")}} for entry in written.get("preferences", [])
+    ]
+    return present(
+        Constraints=written.get("constraints", []),
+        Preferences=spread or None,
+        MaxReplicas=written.get("max_replicas_per_node"),
+    )
+
+
+def mode(deploy: compose.Deploy) -> Body:
+    replicas = deploy.get("replicas", 1)
+    modes: dict[str, Body] = {
+        "replicated": {"Replicated": {"Replicas": replicas}},
+        "replicated-job": {"ReplicatedJob": {"MaxConcurrent": replicas, "TotalCompletions": replicas}},
+        "global": {"Global": {}},
+        "global-job": {"GlobalJob": {}},
+    }
+    return modes[deploy.get("mode", "replicated")]
+
+
+def update_config(config: Optional[compose.UpdateConfig]) -> Optional[Body]:
+    if config is None:
+        return None
+    return present(
+        Parallelism=config.get("parallelism", 1),
+        Delay=nanoseconds(config.get("delay")),
+        FailureAction=config.get("failure_action"),
+        Monitor=nanoseconds(config.get("monitor")),
+        MaxFailureRatio=config.get("max_failure_ratio"),
+        Order=config.get("order"),
+    )
+
+
+def endpoint(service: compose.Service) -> Body:
+    ports = [
+        present(
+            Protocol=port.get("protocol", "tcp"),
+            TargetPort=port["target"],
+            PublishedPort=port.get("published"),
+            PublishMode=port.get("mode", "ingress"),
+        )
+        for port in sorted(service.get("ports", []), key=lambda port: port.get("published", 0))
+    ]
+    return present(Mode=service.get("deploy", {}).get("endpoint_mode", "vip"), Ports=ports or None)
+
+
+def nanoseconds(duration: Optional[str]) -> Optional[int]:
+    """Reads a duration such as `1m30s`."""
+    if duration is None:
+        return None
+    parts = re.findall(r"([\d.]+)([^\d.]+)", duration)
+    return sum(int(Fraction(number) * UNITS[unit]) for number, unit in parts)
+
+
+def bytes_in(size: str) -> int:
+    """Reads a size such as `512m`."""
+    [(number, unit)] = re.findall(r"^([\d.]+) ?([kmgt]?)", size.lower())
+    return int(float(number) * 1024 ** " kmgt".index(unit or " "))

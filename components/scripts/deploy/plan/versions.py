@@ -1,0 +1,131 @@
+"""Resolves a compose file to the exact things that it stands for, and gives each service a version.
+
+Running services have these hashes in their labels and in the names of their configs and secrets. A change of
+what is hashed would restart every task and rerun every migration.
+"""
+
+import hashlib
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Optional
+
+from deploy.model import compose
+from deploy.model.facts import Lookup
+from deploy.model.request import CONTENT_KINDS, ContentKind, Request
+from deploy.model.service import Service
+from deploy.model.swarm import Swarm
+from deploy.plan.operations import Content
+from deploy.plan.templates import escape_service, escape_volume
+from deploy.plan.translate import networks_of
+from shared.service_labels import (
+    CONTENT_KEY_LABEL,
+    DOCKER_IMAGE_LABEL,
+    IMAGE_LABEL,
+    REDEPLOY_LABEL,
+    STACK_LABEL,
+)
+
+HASH_LENGTH = 12
+LONGEST_CONTENT_NAME = 64
+
+
+@dataclass(frozen=True)
+class Resolved:
+    # Its services have digests, and its configs and secrets are external ones that name a version.
+    file: compose.File
+    contents: Sequence[Content]
+    refusals: Sequence[str]
+
+
+def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Resolved:
+    running = swarm.services_of(request.name)
+    again = looked_up_again(request, running)
+    services: dict[str, compose.Service] = {}
+    refusals = []
+    for key, service in request.compose["services"].items():
+        tag = service["image"]
+        deployed = deployed_image(running.get(request.scoped(key)), tag)
+        lookup = lookups.get(tag, Lookup()) if key in again or not deployed else Lookup()
+        if lookup.error and "@" in deployed:
+            refusals.append(
+                f"services.{key}.image: its registry has not given {tag} ({lookup.error}); try again later"
+            )
+        services[key] = escape_service(service)
+        is_other = lookup.digest and not deployed.endswith(lookup.digest)
+        services[key]["image"] = f"{tag}@{lookup.digest}" if is_other else deployed or tag
+    file = request.compose.copy()
+    file["services"] = services
+    file["volumes"] = {key: escape_volume(volume) for key, volume in file["volumes"].items()}
+    contents = []
+    for kind in CONTENT_KINDS:
+        file[kind] = dict(file[kind])
+        for key, content in versions_of(request, kind, swarm.created_at):
+            file[kind][key] = {"external": True, "name": content.name}
+            contents.append(content)
+    return Resolved(file, contents, refusals)
+
+
+def tags_to_look_up(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
+    """Returns the tags that need a digest. A service keeps the digest that it has for its tag."""
+    again = looked_up_again(request, running)
+    tags = set()
+    for key, service in request.compose["services"].items():
+        if key in again or not deployed_image(running.get(request.scoped(key)), service["image"]):
+            tags.add(service["image"])
+        tags |= {step["image"] for step in service.get("pre_start", []) if "image" in step}
+    return frozenset(tag for tag in tags if "@" not in tag)
+
+
+def is_redeployed(request: Request, running: Mapping[str, Service]) -> bool:
+    own = (running.get(request.scoped(key)) for key in request.compose["services"])
+    return any(service.spec.label(REDEPLOY_LABEL) != request.redeploy for service in own if service)
+
+
+def looked_up_again(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
+    is_all = is_redeployed(request, running)
+    keys = request.compose["services"]
+    return frozenset(key for key in keys if is_all or request.release_of(key).get("always_pull"))
+
+
+def deployed_image(service: Optional[Service], tag: str) -> str:
+    """Returns what a tag stood for when a service was deployed with it; empty if it has another tag."""
+    if service is None:
+        return ""
+    spec = service.spec
+    if spec.label(IMAGE_LABEL):
+        return spec.label(DOCKER_IMAGE_LABEL) if spec.label(IMAGE_LABEL) == tag else ""
+    # Docker's own client has resolved the tag.
+    return spec.template.image if spec.label(DOCKER_IMAGE_LABEL) == tag else ""
+
+
+def versions_of(request: Request, kind: ContentKind, salt: str) -> Iterator[tuple[str, Content]]:
+    """salt: keeps those who see the name of a secret from trying out passwords."""
+    for key, data in request.contents[kind].items():
+        declared = request.compose[kind][key]
+        labels = {**declared.get("labels", {}), STACK_LABEL: request.name, CONTENT_KEY_LABEL: key}
+        body: dict[str, object] = {"Labels": labels}
+        if "template_driver" in declared:
+            body["Templating"] = {"Name": declared["template_driver"]}
+        if "driver" in declared:
+            body["Driver"] = {"Name": declared["driver"], "Options": declared.get("driver_opts", {})}
+        else:
+            body["Data"] = data
+        stem = request.name_of(key, declared)[: LONGEST_CONTENT_NAME - HASH_LENGTH - 1]
+        yield key, Content(kind, f"{stem}-{hash_of([salt, body])}", body)
+
+
+def version_of(file: compose.File, service: compose.Service) -> str:
+    """Returns the hash of all that the containers of a resolved service are made of."""
+    volumes = [file["volumes"].get(mount.get("source", "")) for mount in service.get("volumes", [])]
+    named = [file[kind][entry["source"]] for kind in CONTENT_KINDS for entry in service.get(kind, [])]
+    networks = [file["networks"].get(key) for key in networks_of(service)]
+    steps = [{**step, "digest": ""} for step in service.get("pre_start", [])]
+    deploy = service.get("deploy", {})
+    parts = {key: deploy.get(key) for key in ("resources", "restart_policy", "endpoint_mode")}
+    own: dict[str, object] = {**service, "deploy": parts, "pre_start": steps}
+    return hash_of([own, volumes, named, networks])
+
+
+def hash_of(value: object) -> str:
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:HASH_LENGTH]

@@ -1,0 +1,186 @@
+"""Finds the rules that a running swarm violates. A deployment and the command `status` both call this."""
+
+import shlex
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from enum import Enum
+
+from data.mounts import DISPOSABLE_LABEL, is_path
+from deploy.model.service import Lifecycle, Service, State
+from deploy.model.swarm import Node, Swarm, titles
+from shared.service_labels import (
+    EXPLICIT_RESTART_LABEL,
+    LIFECYCLE_LABEL,
+    OWNER_LABEL,
+    PRE_START_PENDING_LABEL,
+)
+
+REDEPLOY = "give its `SwarmStack` another value of `redeploy`, and run `pulumi up`"
+IF_A_CACHE = f"If it is a cache or a network file system, give the service the label {DISPOSABLE_LABEL}=true"
+
+
+class Rule(Enum):
+    # A task runs on a node that does not have its volume.
+    CO_LOCATION = "co-location"
+    # Services write to copies of one volume on several nodes.
+    ONE_COPY = "one-copy"
+    ONE_OWNER = "one-owner"
+    # A service lacks tasks.
+    RUNNING = "running"
+    # A service has exited with 0, and may have been a server.
+    UNKNOWN_LIFECYCLE = "unknown-lifecycle"
+    # A server has a restart policy that can leave it stopped.
+    RESTART_POLICY = "restart-policy"
+    PRE_START = "pre-start"
+
+
+@dataclass(frozen=True)
+class Violation:
+    rule: Rule
+    # The name of a service.
+    service: str
+    # The problem and the fix, each a sentence without its full stop.
+    what: str
+    todo: str
+    # The volume or path that a task lacks.
+    volume: str = ""
+
+
+def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
+    checks = (missing_tasks, restart_policy, skipped_pre_start, misplaced_tasks, several_owners)
+    return [violation for service in services for check in checks for violation in check(swarm, service)]
+
+
+def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    spec, lifecycle = service.spec, service.lifecycle
+    if spec.mode.is_job or spec.is_step:
+        return
+    # The swarm goes on counting the tasks of a node that is down.
+    running = [task for task in service.replicas if task.is_running and swarm.is_up(task.node_id)]
+    completed = [task for task in service.stopped_replicas if task.state is State.COMPLETE]
+    if completed and lifecycle is Lifecycle.UNDECIDED:
+        yield Violation(
+            Rule.UNKNOWN_LIFECYCLE,
+            spec.name,
+            f"{title_of(service)} has exited with status 0, and is not started again",
+            f"If it is a server, give it `restart: always`. If it is a one-off, add `{LIFECYCLE_LABEL}:"
+            " one-off` to its `deploy.labels`",
+        )
+    wanted = wanted_tasks(swarm, service) - (0 if lifecycle is Lifecycle.SERVER else len(completed))
+    if len(running) >= wanted:
+        return
+    errors = [task.error for task in reversed(service.tasks) if task.error]
+    why = "it is a server, and has exited with status 0" if completed else next(iter(errors), "")
+    todo = f"`docker service ps --no-trunc {spec.name}` on a manager says more"
+    if service.stopped_replicas and spec.label(OWNER_LABEL):
+        todo = f"The swarm does not start it again. To start it, {REDEPLOY}"
+    what = f"{title_of(service)} runs {len(running)} of {wanted} tasks"
+    yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, todo)
+
+
+def wanted_tasks(swarm: Swarm, service: Service) -> int:
+    """A global service needs a task on each active node that fits, and a server needs at least one."""
+    spec = service.spec
+    if not spec.mode.is_global or spec.is_parked:
+        return spec.replicas
+    on_live_nodes = sum(swarm.is_up(task.node_id) for task in service.replicas)
+    return max(on_live_nodes, service.lifecycle is Lifecycle.SERVER)
+
+
+def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
+    spec = service.spec
+    is_chosen = spec.label(EXPLICIT_RESTART_LABEL) or not spec.label(OWNER_LABEL)
+    if service.lifecycle is not Lifecycle.SERVER or spec.template.always_restarts or is_chosen:
+        return
+    if spec.replicas and not service.stopped_replicas:
+        yield Violation(
+            Rule.RESTART_POLICY,
+            spec.name,
+            f"{title_of(service)} is a server that a drain or a restart of its node can stop for good",
+            "It gets the restart policy `any` with its next change. To get it now, set `restart: always`,"
+            " which restarts it",
+        )
+
+
+def skipped_pre_start(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    if service.spec.label(PRE_START_PENDING_LABEL) and swarm.active_tasks(service):
+        what = f"{title_of(service)} was scaled up by hand, and its `pre_start` has not run for this version"
+        yield Violation(
+            Rule.PRE_START, service.name, what, "Raise its `replicas` in the compose file instead"
+        )
+
+
+def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    spec = service.spec
+    tasks = [task for task in swarm.active_tasks(service) if task.is_wanted]
+    own = [node for node in swarm.nodes if any(task.node_id == node.id for task in tasks)]
+    if spec.mode.is_global or not own:
+        return
+    for name in sorted((spec.mounted if spec.may_have_data else frozenset()) | spec.in_memory):
+        if "{{" in name:
+            continue
+        sources = sources_of(swarm, service, name)
+        elsewhere = [node for node in own if node not in sources]
+        if name in spec.data and (len(own) > 1 or (len(sources) > 1 and not is_path(name))):
+            yield several_copies(service, name, list(dict.fromkeys([*own, *sources])))
+        elif sources and elsewhere:
+            yield Violation(
+                Rule.CO_LOCATION,
+                spec.name,
+                f"{title_of(service)} runs on {titles(elsewhere)}, and its {name} is on {titles(sources)}. It"
+                " sees another copy, which may be empty",
+                how_to_co_locate(swarm, service, name, sources[0]),
+                name,
+            )
+
+
+def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
+    """Returns the nodes that have the copies of a volume that count."""
+    if name in service.spec.in_memory:
+        users = [user for user in swarm.users(name) if not user.spec.mode.is_global and user.node_ids]
+        return swarm.holders(name) or (swarm.nodes_used(users[0], name)[:1] if len(users) > 1 else [])
+    return swarm.nodes_written(name)
+
+
+def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violation:
+    return Violation(
+        Rule.ONE_COPY,
+        service.name,
+        f"{title_of(service)} writes to {name}, of which {titles(nodes)} each have their own copy",
+        f"Save each by `digitalocean-swarm volumes export {shlex.quote(name)} --from NODE`. Then run one"
+        f" replica, give each service its own volume, or use NFS. {IF_A_CACHE}",
+    )
+
+
+def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> str:
+    spec = service.spec
+    others = [other for other in sorted(spec.mounted) if swarm.nodes_written(other) not in ([], [node])]
+    if others and others != [name]:
+        return (
+            f"Bring its volumes together: `digitalocean-swarm volumes move {shlex.quote(others[0])}"
+            f" {node.hostname}`, then {REDEPLOY}"
+        )
+    if not node.meets(spec.own_constraints) or spec.asks_to_be_spread:
+        return f"Change its placement, so that all its tasks may run on {node.title}. {IF_A_CACHE}"
+    if spec.label(OWNER_LABEL) and not is_path(name):
+        return f"A deployment moves it there: {REDEPLOY}"
+    return f"Give it the constraint `node.hostname=={node.hostname}`. {IF_A_CACHE}"
+
+
+def several_owners(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    for name in sorted(service.spec.owned):
+        stacks = {other.spec.stack for other in swarm.writers(name) if name in other.spec.owned}
+        if len(stacks) > 1:
+            yield Violation(
+                Rule.ONE_OWNER,
+                service.name,
+                f"{title_of(service)} writes to {name}, as the stack {min(stacks - {service.spec.stack})}"
+                " does",
+                "Give one of the stacks a volume of its own. If they are meant to share the files, mark the"
+                " volume `external: true` in all stacks but one",
+            )
+
+
+def title_of(service: Service) -> str:
+    stack = service.spec.stack
+    return f"the service {service.name}{f' of the stack {stack}' if stack else ''}"
