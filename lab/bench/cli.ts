@@ -13,6 +13,7 @@ import { measureRelease } from "./application/release";
 import { withSite } from "./application/site";
 import { measureCompose } from "./compose";
 import { measureHash } from "./hash";
+import { measurePlan } from "./plan";
 import { measureReadiness } from "./readiness/measure";
 import { measureStock } from "./stock/measure";
 import { measureWhole } from "./whole/measure";
@@ -32,6 +33,7 @@ const QUESTIONS = {
   readiness: () => measureReadiness(chosen({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(chosen({ 5: 3, 50: 1 }), SCRATCH, say),
   release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
+  plan: measurePlan,
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
   compose: () => measureCompose(SCRATCH),
   hash: () => measureHash(SCRATCH),
@@ -47,7 +49,7 @@ async function machine(): Promise<string> {
 program
   .name("bench")
   .description(
-    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nmove: a volume from one node to another\ncompose: reading large compose files\nhash: the hash of a large build context",
+    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nplan: planning the deployment of many services\nmove: a volume from one node to another\ncompose: reading large compose files\nhash: the hash of a large build context",
   )
   .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
   .option("--nodes <count>", "only clusters of this size", Number)

@@ -1,16 +1,8 @@
 #!/usr/bin/env bash
-# Checks the Python files for `npm run check`. With --format, it formats them. It installs its tools below node_modules.
+# Checks the Python files for `npm run check`. With --format, it formats them.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-HERE=tools/python
-TOOLS=$PWD/node_modules/.cache/python-tools
-
-if ! cmp --silent $HERE/requirements.txt "$TOOLS/requirements.txt"; then
-  python3 -m venv --clear "$TOOLS"
-  "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --requirement $HERE/requirements.txt
-  cp $HERE/requirements.txt "$TOOLS"
-fi
-PATH=$TOOLS/bin:$PATH
+source tools/python/tools.sh
 export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts:commands/volumes/scripts
 
 files() { git ls-files --cached --others --exclude-standard "$@"; }

@@ -1,0 +1,150 @@
+"""A swarm in memory. It plans with the real planner, and schedules each task on any node that it may."""
+
+from dataclasses import replace
+from itertools import count
+
+from data.labels import key_of
+from deploy.model.facts import Facts
+from deploy.model.request import Request
+from deploy.model.service import Service, State, Task
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Node, Swarm
+from deploy.plan.operations import Action
+from deploy.plan.planner import plan_deployment
+from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
+
+GIB = 2**30
+
+
+def service(*mounts, replicas=1, on=None, deploy=None, **keys):
+    """Returns a service of a compose file. A mount is `source` or `source:ro`."""
+    volumes = [
+        {
+            "type": "bind" if source.startswith("/") else "volume",
+            "source": source,
+            "target": f"/mnt/{source.strip('/')}",
+            "read_only": mode == "ro",
+        }
+        for source, _, mode in (mount.partition(":") for mount in mounts)
+    ]
+    placement = {"placement": {"constraints": [f"node.hostname=={on}"]}} if on else {}
+    deploy = {"replicas": replicas, **placement, **(deploy or {})}
+    if deploy.get("mode", "").startswith("global"):
+        del deploy["replicas"]
+    return {"image": "app:1", "volumes": volumes, "deploy": deploy, **keys}
+
+
+def request(services, name="shop", volumes=None, **fields):
+    mounts = [mount for entry in services.values() for mount in entry["volumes"] if mount["type"] == "volume"]
+    declared = {**{mount["source"]: {} for mount in mounts}, **(volumes or {})}
+    file = {"services": services, "volumes": declared, "networks": {}, "configs": {}, "secrets": {}}
+    return Request(name, "urn:pulumi:dev::shop::stack", file, {"configs": {}, "secrets": {}}, 60, **fields)
+
+
+class Cluster:
+    def __init__(self, size=3):
+        self.nodes = {
+            f"n{i}": Node(f"n{i}", f"n{i}", f"n{i}", resources={"MemoryBytes": 4 * GIB}) for i in range(size)
+        }
+        self.services = {}
+        self.networks = {}
+        self.may_be_deleted = frozenset()
+        self.serial = count()
+
+    @property
+    def swarm(self):
+        nodes = [
+            replace(
+                node,
+                facts={
+                    "node.id": node.id,
+                    "node.hostname": node.hostname,
+                    **{f"node.labels.{key_of(name)}": mark for name, mark in node.records.items()},
+                },
+            )
+            for node in self.nodes.values()
+        ]
+        return Swarm(nodes, dict(self.services), dict(self.networks), {}, self.may_be_deleted, now=1e6)
+
+    def plan(self, asked, **facts):
+        return plan_deployment(asked, self.swarm, Facts(**facts))
+
+    def deploy(self, asked, **facts):
+        """Applies the plan unless it is refused, and returns it."""
+        plan = self.plan(asked, **facts)
+        if plan.refusals:
+            return plan
+        for record in plan.records:
+            self.record(record.node.id, record.name, record.mark)
+        self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})
+        for name in plan.removals:
+            del self.services[name]
+        swarm = self.swarm
+        for planned in plan.services.values():
+            if planned.action is not Action.ADOPT and not planned.spec.is_step:
+                self.run(planned.spec, swarm=swarm)
+        return plan
+
+    def run(self, spec, on=(), swarm=None):
+        """Gives a service a spec. A task stays if only its placement differs and its node fits."""
+        fitting = [
+            node.id for node in (swarm or self.swarm).fitting(spec.template.constraints) if node.is_ready
+        ]
+        same = spec.template.changed(Placement=None)
+        old = self.services[spec.name].tasks if spec.name in self.services and not on else []
+        tasks = [
+            task for task in old if task.template.changed(Placement=None) == same and task.node_id in fitting
+        ]
+        tasks = tasks[: spec.replicas]
+        for slot in sorted({str(i) for i in range(spec.replicas)} - {task.replica for task in tasks}):
+            serial = next(self.serial)
+            if fitting and len(tasks) < spec.replicas:
+                node = on[int(slot)] if on else fitting[serial % len(fitting)]
+                tasks.append(
+                    Task(
+                        f"t{serial}",
+                        node,
+                        slot,
+                        spec.template,
+                        State.RUNNING,
+                        State.RUNNING,
+                        has_container=True,
+                    )
+                )
+        self.services[spec.name] = Service(spec.name, spec, tasks, ports=spec.ports)
+
+    def record(self, node_id, name, mark):
+        records = {**self.nodes[node_id].records, name: mark}
+        self.change(node_id, records={key: value for key, value in records.items() if value})
+
+    def change(self, node_id, **fields):
+        self.nodes[node_id] = replace(self.nodes[node_id], **fields)
+
+    def exit(self, name, state=State.COMPLETE, seconds=1):
+        tasks = [
+            replace(task, state=state, desired_state=State.SHUTDOWN, state_since=seconds)
+            for task in self.services[name].tasks
+        ]
+        self.services[name] = replace(self.services[name], tasks=tasks)
+
+    def as_released(self, name, on, **template):
+        """Makes a service what earlier versions left: without pins and a lifecycle, on the given nodes."""
+        spec = self.services[name].spec
+        labels = {
+            key: value
+            for key, value in spec.labels.items()
+            if key not in (LIFECYCLE_LABEL, EXPLICIT_RESTART_LABEL)
+        }
+        spec = ServiceSpec({**spec.body, "Labels": labels}).with_constraints(spec.own_constraints)
+        self.run(spec.with_template(spec.template.changed(**template)), on)
+
+    def nodes_of(self, name):
+        return {task.node_id for task in self.services[name].tasks if task.is_running}
+
+
+def actions(plan):
+    return {name.removeprefix("shop_"): planned.action for name, planned in plan.services.items()}
+
+
+def said(plan):
+    return "\n".join([*plan.refusals, *(warning.text for warning in plan.warnings)])

@@ -1,0 +1,101 @@
+"""The edges of the rules for volumes, as examples."""
+
+import pytest
+from cluster import Cluster, actions, request, said, service
+
+from deploy.model.facts import VolumeSearch
+from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
+from deploy.plan.operations import Action
+from deploy.plan.summary import summarize
+from deploy.verify.checks import Rule, violations
+
+DISPOSABLE = {"digitalocean-swarm.disposable": "true"}
+TMPFS = {"driver_opts": {"type": "tmpfs", "device": "tmpfs"}}
+NFS = {"driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}}
+
+
+@pytest.mark.parametrize(
+    ("web", "volume", "warning"),
+    [
+        (service("files", deploy={"mode": "global"}), {}, ""),
+        (service("files", replicas=3, labels=DISPOSABLE), {}, ""),
+        (service("files", replicas=3), {"labels": DISPOSABLE}, ""),
+        (service("files:ro", replicas=3), {}, ""),
+        (service("files", replicas=3), NFS, ""),
+        (service("files", replicas=3), TMPFS, ""),
+        (service("files", replicas=3), {"name": "{{.Task.Slot}}"}, "each may have its own copy"),
+        (service("files", replicas=3, deploy={"placement": {"max_replicas_per_node": 1}}), {}, "be spread"),
+    ],
+)
+def test_a_service_is_not_pinned(web, volume, warning):
+    plan = Cluster().plan(request({"web": web}, volumes={"files": volume}))
+    assert (plan.refusals, plan.records, plan.services["shop_web"].spec.pins) == ([], [], {})
+    assert warning in said(plan) if warning else not plan.warnings
+
+
+def test_replicas_with_copies_on_several_nodes_stay_where_they_are():
+    cluster, asked = Cluster(), request({"web": service("files", replicas=2), "backup": service("files:ro")})
+    cluster.deploy(asked)
+    cluster.as_released("shop_web", ["n0", "n1"])
+    cluster.as_released("shop_backup", ["n2"])
+    cluster.record("n1", "shop_files", "n1")
+    plan = cluster.deploy(asked)
+    assert set(actions(plan).values()) == {Action.KEEP}
+    assert "shop_files is on n0 (n0) and n1 (n1)" in said(plan)
+    assert {found.rule for found in violations(cluster.swarm, list(cluster.services.values()))} == {
+        Rule.ONE_COPY,
+        Rule.CO_LOCATION,
+    }
+
+
+def test_a_reader_that_sees_an_empty_volume_is_moved():
+    cluster, asked = Cluster(), request({"app": service("files"), "nginx": service("files:ro", replicas=2)})
+    cluster.deploy(asked)
+    cluster.as_released("shop_nginx", ["n0", "n1"])
+    assert list(summarize(cluster.deploy(asked))) == ["restart shop_nginx", "volumes on n0: shop_files"]
+    assert cluster.nodes_of("shop_nginx") == {"n0"}
+
+
+def test_volumes_on_two_nodes_are_refused_with_the_move():
+    cluster, file = Cluster(), {"a": service("rows", on="n0"), "b": service("files")}
+    cluster.deploy(request(file))
+    [refusal] = cluster.plan(request({**file, "backup": service("files:ro", "rows:ro")})).refusals
+    assert refusal.endswith("digitalocean-swarm volumes move shop_files n0")
+
+
+def test_a_shared_tmpfs_volume_keeps_its_services_together_and_leaves_a_dead_node():
+    cluster, asked = Cluster(), request({"a": service("run"), "b": service("run:ro")}, volumes={"run": TMPFS})
+    cluster.deploy(asked)
+    assert cluster.nodes_of("shop_a") == cluster.nodes_of("shop_b") == {"n0"}
+    cluster.change("n0", is_ready=False)
+    cluster.deploy(asked)
+    assert cluster.nodes_of("shop_a") == cluster.nodes_of("shop_b") == {"n1"}
+    assert [node.id for node in cluster.swarm.holders("shop_run")] == ["n1"]
+
+
+@pytest.mark.parametrize(("image", "is_refused"), [("app:2", True), ("backup:1", False)])
+def test_two_instances_of_a_program_do_not_share_a_host_path(image, is_refused):
+    cluster = Cluster()
+    cluster.deploy(request({"db": service("/srv/db", on="n0")}, "prod"))
+    cluster.record("n0", "/srv/db", "here")
+    plan = cluster.plan(request({"db": service("/srv/db", image=image)}))
+    assert (bool(plan.refusals), "prod_db" in said(plan)) == (is_refused, True)
+
+
+def test_a_node_that_cannot_be_asked_can_be_named():
+    cluster, asked = Cluster(), request({"db": service("rows")}, volumes={"rows": {"external": True}})
+    [refusal] = cluster.plan(asked, searches={"rows": VolumeSearch(unanswered=frozenset({"n2"}))}).refusals
+    assert "n2 (n2) could not be asked" in refusal
+    assert "--label-add digitalocean-swarm.data.volume.rows=here HOSTNAME" in refusal
+
+
+def test_a_service_without_replicas_leaves_no_record():
+    assert Cluster().plan(request({"db": service("rows", replicas=0)})).records == []
+
+
+@pytest.mark.parametrize(
+    ("path", "is_covered"), [("/mnt/rows/", True), ("/mnt", False), ("/mnt/rows/db", False)]
+)
+def test_only_a_mount_at_the_same_path_covers_an_images_volume(path, is_covered):
+    [spec] = specs_to_check(Cluster().plan(request({"db": service("rows")})))
+    assert (list(image_volume_warnings(spec, [path])) == []) == is_covered

@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# Runs the tests in tests/python. The arguments are pytest's.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+source tools/python/tools.sh
+export PYTHONPYCACHEPREFIX=$TOOLS/pycache HYPOTHESIS_STORAGE_DIRECTORY=$TOOLS/hypothesis
+pytest --quiet tests/python "$@"
