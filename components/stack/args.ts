@@ -50,9 +50,12 @@ export interface SwarmStackArgs {
   readonly redeploy?: pulumi.Input<string>;
   /** Whether services that have left the file are removed, once all others are healthy. @default true */
   readonly prune?: boolean;
-  /** Whether the services go back to what they had if one of them fails. What is meant to end is not run again. @default true */
+  /** Whether the stack is rolled back if a service fails. No one-off runs again, and no database is downgraded. @default true */
   readonly rollback?: boolean;
-  /** Seconds that the services have to become healthy, in all stages together: 10 to 86400. A rollback has as many again. @default 600 */
+  /**
+   * Seconds that the services have to become healthy, in all stages together: 10 to 86400. Waits such as `stop_grace_period` come on
+   * top. A rollback has as many again. @default 600
+   */
   readonly timeoutSeconds?: number;
   /**
    * Whether removing the stack deletes its Docker volumes, with their data, on all active nodes. They pull `busybox:1.37` for it.

@@ -101,3 +101,19 @@ test.each<[string, Contents, string]>([
 ])("the mount %s is refused", (mounts, files, reason) => {
   expect(mounting(mounts, files).faults).toEqual([expect.stringContaining(`]: ${reason}`)]);
 });
+
+test.each<[string, boolean, boolean, Contents, boolean]>([
+  ["its writer's profile is off", true, false, { "uploads/": "" }, true],
+  ["its writer's profile is off, and it is missing here", true, false, {}, true],
+  ["its writer's profile was switched off, and it has files here", true, true, { "uploads/a": "a" }, true],
+  ["its writer was removed", false, true, { "uploads/": "" }, true],
+  ["only a profile for development has ever written to its files", true, false, { "uploads/a": "a" }, false],
+])("whether a folder that is only read is a volume, if %s", (_, hasWriter, wasVolume, files, isVolume) => {
+  const writer = hasWriter ? "app: { image: i, profiles: [app], volumes: ['./uploads:/uploads'] }," : "";
+  const { file, faults } = read(
+    { "compose.yaml": `services: { ${writer} web: { image: i, volumes: ['./uploads:/www:ro'] } }`, ...files },
+    { folders: wasVolume ? ["uploads"] : [] },
+  );
+  expect(faults).toEqual([]);
+  expect(file.services.web?.volumes).toMatchObject([isVolume ? { source: "uploads" } : { type: "tmpfs" }]);
+});

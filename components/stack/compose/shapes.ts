@@ -3,7 +3,7 @@ import { isNearly } from "../../common/slips";
 import { gapsIn, hasGap, UNREADABLE } from "./gaps";
 import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
 
-/** Checks a value, and returns it with the type that `docker stack deploy` wants; `undefined` leaves it out. */
+/** Checks a value, and returns it with the type that scripts/deploy/model/compose.py has; `undefined` leaves it out. */
 export type Shape<T> = (value: unknown, at: string, complain: Complain) => T | undefined;
 /** The type of the values that a shape returns. */
 export type Shaped<S> = S extends Shape<infer T> ? T : never;

@@ -79,7 +79,7 @@ const published = keys({
   host_ip: text,
   ...all(dropped, "name", "app_protocol"),
 });
-const notPassedOn = refused("`docker stack deploy` does not pass it on to tasks; remove it");
+const notPassedOn = refused("a stack does not pass it on to tasks; remove it");
 const mount = keys({
   type: oneOf("volume", "bind", "tmpfs", "image"),
   ...all(text, "source", "target"),
@@ -89,7 +89,7 @@ const mount = keys({
   volume: keys({ nocopy: truth, subpath: text, labels: notPassedOn }),
   tmpfs: keys({
     size: bytes,
-    mode: refused("`docker stack deploy` does not pass it on to tasks; remove it", "01777", "0o1777", "1023"),
+    mode: refused("a stack does not pass it on to tasks; remove it", "01777", "0o1777", "1023"),
   }),
   image: keys({ subpath: text }),
 });

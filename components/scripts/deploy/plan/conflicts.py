@@ -6,14 +6,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from data.mounts import DISPOSABLE_LABEL
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.model.spec import Port, ServiceSpec, VolumeDeclaration
-from deploy.model.swarm import Swarm
+from deploy.model.swarm import Node, Swarm
 from deploy.plan.capacity import RESOURCES
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
 from shared.service_labels import OWNER_LABEL, STACK_LABEL
 
-# Older engines ignore a subpath, and mount the whole volume.
-SUBPATH_VERSION = 28
+# Older engines silently ignore these fields of a spec. Without a subpath, they mount the whole volume.
+SUBPATH_VERSION, START_INTERVAL_VERSION = 28, 25
 
 
 def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
@@ -29,7 +29,12 @@ def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
 
 def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
     for draft in drafts:
-        reasons = [*invalid(request, draft), *unschedulable(swarm, draft.spec), *unchangeable(swarm, draft)]
+        reasons = [
+            *invalid(request, draft),
+            *unsupported(swarm, draft.spec),
+            *unschedulable(swarm, draft.spec),
+            *unchangeable(swarm, draft),
+        ]
         yield from (f"services.{draft.key}{reason}" for reason in reasons)
     yield from taken_ports(request, swarm, drafts)
     for kind in CONTENT_KINDS:
@@ -56,14 +61,21 @@ def invalid(request: Request, draft: Draft) -> Iterator[str]:
             yield f".deploy.{key}: a job has no updates; remove it"
 
 
-def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+def unsupported(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
     if any(mount.kind == "image" or mount.subpath for mount in spec.template.mounts):
-        versions = [node.engine_version for node in swarm.nodes if node.engine_version[:2].isdigit()]
-        if versions and int(min(versions)[:2]) < SUBPATH_VERSION:
-            yield (
-                f".volumes: a subpath or an image as a mount needs Docker {SUBPATH_VERSION}, and a node has"
-                f" {min(versions)}; raise the cluster's dockerVersion"
-            )
+        yield from too_old(swarm.nodes, SUBPATH_VERSION, ".volumes: a subpath or an image as a mount")
+    if (spec.template.container.get("Healthcheck") or {}).get("StartInterval"):
+        managers = swarm.fitting(["node.role==manager"])
+        yield from too_old(managers, START_INTERVAL_VERSION, ".healthcheck: `start_interval`")
+
+
+def too_old(nodes: Sequence[Node], major: int, feature: str) -> Iterator[str]:
+    oldest = min((node.engine_version for node in nodes if node.engine_version[:2].isdigit()), default="")
+    if oldest and int(oldest[:2]) < major:
+        yield f"{feature} needs Docker {major}, and a node has {oldest}; raise the cluster's dockerVersion"
+
+
+def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
     if spec.replicas == 0:
         return
     fitting = swarm.fitting(spec.own_constraints)

@@ -37,7 +37,7 @@ export function translate(name: string, service: Service, isAwaited: boolean, re
   for (const key of ["pull_policy", "depends_on", "links", "oom_score_adj", "build"] as const)
     Reflect.deleteProperty(kept, key);
   if (service.oom_score_adj)
-    reading.note(`${at}.oom_score_adj`, "is left out, as `docker stack deploy` does not pass it on");
+    reading.note(`${at}.oom_score_adj`, "is left out, as a stack does not pass it on");
   if (kept.ports) kept.ports = publishedPorts(name, kept.ports, reading);
   // A swarm takes an empty list for none, and runs the image's entrypoint.
   if (kept.entrypoint?.length === 0) kept.entrypoint = [""];
