@@ -10,6 +10,7 @@ from deploy.apply.monitor import Health, Monitor
 from deploy.model.service import Lifecycle, State
 from deploy.model.spec import Scale
 from deploy.plan.operations import Action, Condition, Plan, ServicePlan
+from shared.progress import wait_until
 from shared.service_labels import LIFECYCLE_LABEL
 
 
@@ -147,16 +148,33 @@ class Stages:
                 continue
             exits = self.monitor.unexpected_exits(name)
             if len({task.replica for task in exits if task.state is State.COMPLETE}) >= service.wanted > 0:
-                labels = {LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}
-                self.client.update(name, lambda spec: spec.stopped(Scale.COMPLETED).with_labels(labels))
+                self.park(name)
                 self.client.console.say(
                     f"{name} has exited with status 0, so it is a one-off and runs again only if it changes."
                     " To keep its log, give it `restart: on-failure` and no health check"
                 )
-                self.monitor.poll()
                 watched.lifecycle = Lifecycle.ONE_OFF
                 if name in self.monitor.services:
                     watched.spec = self.monitor.services[name].spec
+
+    def park(self, name: str) -> None:
+        """The swarm fails to remove the next task if that reports its state at the same moment, and would
+        start it. It tries again only after another update."""
+        labels = {LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}
+
+        def stop() -> None:
+            self.client.update(name, lambda spec: spec.stopped(Scale.COMPLETED).with_labels(labels))
+
+        def has_stopped() -> bool:
+            self.monitor.poll()
+            service = self.monitor.services.get(name)
+            if service and any(task.is_wanted for task in service.tasks):
+                stop()
+                return False
+            return True
+
+        stop()
+        wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
 
     def label_lifecycles(self) -> None:
         """Notes on the undecided services what their tasks have shown. A label restarts no task."""
