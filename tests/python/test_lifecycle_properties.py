@@ -133,6 +133,16 @@ def test_known_waits_come_on_top_of_the_timeout(grace, replicas, is_chain):
     assert cluster.plan(asked("app:2")).extra_seconds == grace * replicas * (2 if is_chain else 1)
 
 
+def test_a_writer_that_is_stopped_first_delays_the_waits_of_other_services():
+    def asked(image):
+        slow = {"image": image, "stop_grace_period": "80s"}
+        return request({"db": service("rows", **slow), "web": service(**slow)})
+
+    cluster = Cluster()
+    cluster.deploy(asked("app:1"))
+    assert cluster.plan(asked("app:2")).extra_seconds == 160
+
+
 @given(st.booleans())
 def test_a_service_that_is_only_starting_is_waited_for(has_failed):
     cluster, asked = Cluster(), request({"db": service(healthcheck={"test": "true"})})

@@ -6,14 +6,11 @@ from typing import Optional
 
 from deploy.apply.client import StackClient
 from deploy.apply.monitor import Monitor
-from deploy.model.service import Lifecycle, Service
-from deploy.model.spec import Mode, Scale, ServiceSpec
+from deploy.model.service import Lifecycle
+from deploy.model.spec import Scale, ServiceSpec
+from deploy.plan.order import outlasts_update
 from shared.engine import EngineError
 from shared.progress import wait_until
-
-# The swarm starts a new task after a minute, even if the old one has not stopped:
-# https://github.com/moby/swarmkit/blob/v2.0.0/manager/orchestrator/restart/restart.go
-SWARM_WAITS_SECONDS = 55
 
 
 def release_for(
@@ -34,7 +31,7 @@ def release_for(
         lost_ports = (ports & port_names(service.spec)) - port_names(kept)
         # A service that marks its mounts as disposable shares them on purpose.
         passing[name] = data - (kept.mounted if kept else frozenset()) - service.spec.disposable
-        if name in replaced and outlasts_update(service, replaced[name]):
+        if name in replaced and outlasts_update(service.spec, replaced[name]):
             passing[name] |= service.spec.data & replaced[name].data
         lost_data = service.spec.data & written_by(monitor, name) & passing[name]
         if service.lifecycle is not Lifecycle.ONE_OFF and (lost_ports or lost_data):
@@ -53,13 +50,6 @@ def release_for(
 
     if not is_released() and not wait_until(client.who, seconds, "old tasks to release their volumes", poll):
         raise EngineError(0, f"A task that writes to {', '.join(sorted(data))} has not stopped.")
-
-
-def outlasts_update(service: Service, successor: ServiceSpec) -> bool:
-    """Returns whether the swarm might start a new task while the old one is still stopping."""
-    spec = service.spec
-    is_replaced = spec.mode is Mode.REPLICATED and spec.template.container != successor.template.container
-    return is_replaced and spec.template.stop_seconds > SWARM_WAITS_SECONDS and not successor.starts_first
 
 
 def written_by(monitor: Monitor, name: str) -> frozenset[str]:

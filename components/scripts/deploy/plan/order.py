@@ -5,12 +5,15 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Optional
 
 from deploy.model.request import Request
-from deploy.model.spec import NANOSECONDS, ServiceSpec
+from deploy.model.spec import NANOSECONDS, Mode, ServiceSpec
 from deploy.model.swarm import Swarm
 from deploy.plan.operations import Condition, Needs, Notice, ServicePlan
 
 # components/stack/deploy.ts allows for this in the script's time limit.
 MOST_EXTRA_SECONDS = 3600
+# The swarm starts a new task after a minute, even if the old one has not stopped:
+# https://github.com/moby/swarmkit/blob/v2.0.0/manager/orchestrator/restart/restart.go
+SWARM_WAITS_SECONDS = 55
 
 
 def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[Notice]]:
@@ -62,15 +65,30 @@ def post_order(graph: Mapping[str, Iterable[str]], root: str, seen: set[str]) ->
 
 
 def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: Sequence[str]) -> float:
-    """Adds up the known waits along the longest chain of dependencies."""
+    """Adds up the known waits along the longest chain of dependencies. A writer that is stopped before its
+    update holds up all services, so its wait comes on top."""
     ends: dict[str, float] = {}
+    handovers = 0.0
     for [name] in components({name: service.needs for name, service in services.items()}):
         service, running = services[name], swarm.services.get(name)
         own = known_wait(service.spec, running.spec if running else None, len(swarm.nodes))
         start = max((ends[other] for other in service.needs), default=0)
         ends[name] = start + (own if service.action.changes_tasks else 0)
+        if running and service.action.changes_tasks and releases_data(running.spec, service.spec):
+            handovers += running.spec.template.stop_seconds
     removal = max((swarm.services[name].spec.template.stop_seconds for name in removals), default=0)
-    return min(max(ends.values(), default=0) + removal, MOST_EXTRA_SECONDS)
+    return min(max(ends.values(), default=0) + handovers + removal, MOST_EXTRA_SECONDS)
+
+
+def releases_data(before: ServiceSpec, after: ServiceSpec) -> bool:
+    """Returns whether a service may have to stop before a new task gets its data: apply/handover.py."""
+    return bool(before.data if outlasts_update(before, after) else before.data - after.mounted)
+
+
+def outlasts_update(before: ServiceSpec, after: ServiceSpec) -> bool:
+    """Returns whether the swarm might start a new task while the old one is still stopping."""
+    is_replaced = before.mode is Mode.REPLICATED and before.template.container != after.template.container
+    return is_replaced and before.template.stop_seconds > SWARM_WAITS_SECONDS and not after.starts_first
 
 
 def known_wait(spec: ServiceSpec, before: Optional[ServiceSpec], nodes: int) -> float:
