@@ -19,6 +19,7 @@ function setFates({ engine }: FakeHost, fates: Readonly<Record<string, Fate>>): 
 
 test.each<[string, object]>([
   ["without `restart`", {}],
+  ["with `restart: on-failure`", { restart: "on-failure" }],
   ["that inherits a health check", { ...HEALTHY, restart: "no" }],
 ])("a new service %s that exits with 0 runs once, and again only if it changes", async (_, more) => {
   const host = swarmWith();
@@ -29,8 +30,8 @@ test.each<[string, object]>([
     ["seed:2", 2],
     ["seed:2", 2],
   ] as const) {
-    expect(await deploy(host, file(image))).toMatchObject({ code: 0 });
-    expect(startsOf(host, "seed")).toBe(starts);
+    const { code, stderr } = await deploy(host, file(image));
+    expect([code, stderr.includes("warning"), startsOf(host, "seed")]).toEqual([0, false, starts]);
   }
 });
 

@@ -64,7 +64,7 @@ class Deployment:
             self.give_up(failures, errors)
         UNPROVEN.replace([])
         UNFINISHED.replace([])
-        self.stages.label_lifecycles()
+        self.stages.label_servers()
         self.clean_up(self.plan.removals, kept=())
         if self.proxy:
             self.proxy.await_certificates(self.plan.routes)
@@ -78,7 +78,9 @@ class Deployment:
         for network in self.plan.networks_to_create:
             self.client.create_network(network)
         self.client.create_contents(self.plan.contents, self.swarm.external_contents)
-        return self.stages.run()
+        failures = self.stages.run()
+        self.stages.label_one_offs()
+        return failures
 
     def verify(self) -> list[str]:
         """Returns what the deployment should have brought about and has not. It warns of other violations."""
@@ -94,7 +96,7 @@ class Deployment:
         explained = {warning.service for warning in self.plan.warnings}
         for violation in violations(swarm, list(swarm.services_of(self.request.name).values())):
             name = violation.service
-            if self.is_broken_promise(violation):
+            if self.is_broken_promise(swarm, violation):
                 errors.append(f"{violation.what}.")
             elif (
                 violation.rule is Rule.RUNNING
@@ -108,12 +110,13 @@ class Deployment:
                 self.console.warn(f"{violation.what}. {violation.todo}")
         return errors
 
-    def is_broken_promise(self, violation: Violation) -> bool:
+    def is_broken_promise(self, swarm: Swarm, violation: Violation) -> bool:
         service = self.plan.services.get(violation.service)
         if service is None or service.was_failing:
             return False
         if violation.rule is Rule.RUNNING:
-            return self.monitor.watched[service.name].lifecycle is Lifecycle.SERVER
+            is_server = self.monitor.watched[service.name].lifecycle is Lifecycle.SERVER
+            return is_server and not swarm.active_tasks(swarm.services[service.name])
         return violation.rule is Rule.CO_LOCATION and violation.volume in service.spec.pins
 
     def give_up(self, failures: Sequence[Failure], errors: Sequence[str]) -> NoReturn:

@@ -176,18 +176,21 @@ class Stages:
         stop()
         wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
 
-    def label_lifecycles(self) -> None:
-        """Notes on the undecided services what their tasks have shown. A label restarts no task."""
+    def label_one_offs(self) -> None:
         for name, watched in self.monitor.watched.items():
-            lifecycle = watched.lifecycle
-            if (
-                lifecycle is Lifecycle.UNDECIDED
-                and watched.exits
-                and self.monitor.health(name) is Health.COMPLETED
-            ):
-                lifecycle = Lifecycle.ONE_OFF
-            if watched.spec.label(LIFECYCLE_LABEL) == Lifecycle.UNDECIDED.value != lifecycle.value:
-                self.client.update(name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value}))
+            if watched.exits and self.monitor.health(name) is Health.COMPLETED:
+                self.label(name, Lifecycle.ONE_OFF)
+
+    def label_servers(self) -> None:
+        """This waits until no rollback can follow, because the swarm remembers only one previous spec."""
+        for name, watched in self.monitor.watched.items():
+            if watched.lifecycle is Lifecycle.SERVER:
+                self.label(name, Lifecycle.SERVER)
+
+    def label(self, name: str, lifecycle: Lifecycle) -> None:
+        """Notes on an undecided service what its tasks have shown. A label restarts no task."""
+        if self.monitor.watched[name].spec.label(LIFECYCLE_LABEL) == Lifecycle.UNDECIDED.value:
+            self.client.update(name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value}))
 
 
 def check_and_resume(

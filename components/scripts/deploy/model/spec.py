@@ -291,8 +291,7 @@ class ServiceSpec:
         return self.changed(TaskTemplate=template.body)
 
     def with_labels(self, labels: Mapping[str, str]) -> "ServiceSpec":
-        """Returns the spec with more labels. Empty values are left out."""
-        return self.changed(Labels={**self.labels, **{key: value for key, value in labels.items() if value}})
+        return self.changed(Labels={**self.labels, **labels})
 
     def with_constraints(self, constraints: Sequence[str]) -> "ServiceSpec":
         placement = {**self.template.placement, "Constraints": list(constraints)}

@@ -146,8 +146,8 @@ class CopyFinder:
             is_loose = is_unknown and draft.spec.replicas > 1 and not self.lasts_somewhere(draft, name)
             return "it has several replicas, and each may have its own copy" if is_loose else ""
         is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
-        if name in self.spread or (is_split and not self.is_pinned_to(draft, name)):
-            return "the services that write there run on several nodes"
+        if (name in self.spread or is_split) and not self.is_pinned_to(draft, name):
+            return "the services that write there may run on several nodes"
         return ""
 
     def lasts_somewhere(self, draft: Draft, name: str) -> bool:
@@ -158,8 +158,8 @@ class CopyFinder:
         copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in holders if nodes)
         return Notice(
             f"services.{draft.key} is not pinned to {', '.join(names)}, because {reason}. Each node has its"
-            f" own copy, which begins empty.{copies} To share the files, use NFS, or run one replica until"
-            f" `digitalocean-swarm volumes` lists the copy that you want as the one in use. {IF_A_CACHE}",
+            f" own copy, which begins empty.{copies} To share the files, use NFS. Or keep the writers on one"
+            f" node: deploy them with one replica, and then scale up without spreading them. {IF_A_CACHE}",
             draft.name,
         )
 
@@ -245,7 +245,8 @@ class CopyFinder:
         before = draft.running.spec if draft.running else None
         if before is None:
             return False
-        return name in before.pins or (bool(before.pinned_to) and is_path(name) and name in before.data)
+        is_data = name in before.data or (name in before.mounted and self.swarm.has_data(name))
+        return name in before.pins or (bool(before.pinned_to) and is_path(name) and is_data)
 
     def searched(self, name: str) -> Sequence[Node]:
         search = self.searches.get(name)

@@ -87,7 +87,8 @@ def releases_data(before: ServiceSpec, after: ServiceSpec) -> bool:
 
 def outlasts_update(before: ServiceSpec, after: ServiceSpec) -> bool:
     """Returns whether the swarm might start a new task while the old one is still stopping."""
-    is_replaced = before.mode is Mode.REPLICATED and before.template.container != after.template.container
+    old, new = (spec.template.changed(Placement=None) for spec in (before, after))
+    is_replaced = before.mode is Mode.REPLICATED and old != new
     return is_replaced and before.template.stop_seconds > SWARM_WAITS_SECONDS and not after.starts_first
 
 

@@ -197,4 +197,5 @@ def as_placed(draft: Draft) -> ServiceSpec:
     before = draft.running.spec
     pins = [text for text in before.template.constraints if text not in before.own_constraints]
     constraints = list(dict.fromkeys([*draft.spec.template.constraints, *pins]))
-    return draft.spec.with_constraints(constraints).with_labels({PINNED_LABEL: before.pinned_to})
+    labels = {PINNED_LABEL: before.pinned_to} if before.pinned_to else {}
+    return draft.spec.with_constraints(constraints).with_labels(labels)
