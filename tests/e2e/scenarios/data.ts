@@ -118,7 +118,7 @@ export const DATA: readonly Scenario[] = [
     async world => {
       const services = {
         nameless: keeper("", { volumes: ["/data"] }),
-        many: keeper("uploads", { deploy: { replicas: 2 } }),
+        many: keeper("uploads", { deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } } }),
         db: keeper("rows"),
         reader: keeper("", { volumes: ["rows:/data:ro"] }),
         path: keeper("/srv"),
@@ -129,7 +129,7 @@ export const DATA: readonly Scenario[] = [
         log,
         /warning: services.nameless has a volume without a name at \/data, which each update empties/,
       );
-      assert.match(log, /warning: services.many has several replicas, so it cannot be pinned/);
+      assert.match(log, /warning: services.many is not pinned to shop_uploads, because it asks to be spread/);
       for (const service of ["shop_db", "shop_path"]) await write(world, service);
       await hasFile(world, "shop_reader");
       const rolled = { ...cluster(), ...app, daemon: { labels: { rack: "a" } } };

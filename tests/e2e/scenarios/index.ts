@@ -51,6 +51,7 @@ import { DOCKER_API } from "./security-docker-api";
 import { LIFETIME } from "./security-lifetime";
 import { PLANES } from "./security-planes";
 import { SECRETS } from "./security-secrets";
+import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
@@ -84,6 +85,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   RELEASES,
   RELEASE_FAILURES,
   STACK_CHANGES,
+  SPECS,
   LOCAL_PATHS,
   ...inParts(UPGRADE, 3),
   ...inParts(DATA, 1),

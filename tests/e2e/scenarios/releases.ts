@@ -190,7 +190,7 @@ export const RELEASES: readonly Scenario[] = [
           .slice(log.indexOf("Diagnostics:"))
           .split("\n")
           .filter(line => /shop_|^ +(\||The |Nothing)/.test(line));
-        const progress = log.match(/(?<=creating.* )stack shop: (deploys|goes).*/g) ?? [];
+        const progress = log.match(/(?<=creating.* )stack shop: (deploys|rolls).*/g) ?? [];
         say(
           `     ${title}: ${lines.join("; ")}\n${[...progress, ...printed.slice(0, 20)].map(line => `       ${line.trim()}`).join("\n")}`,
         );

@@ -137,7 +137,10 @@ export const STACKS: readonly Scenario[] = [
         sleeper({ image: "nowhere/none:1", deploy: QUICKLY }),
         /shop_one cannot be started: No such image/,
       );
-      await fails(sleeper({ command: "true", deploy: QUICKLY }), /has exited 5 times: its command ends/);
+      await fails(
+        sleeper({ command: "true", restart: "always", deploy: QUICKLY }),
+        /has exited 5 times: it is a server, and its command exits with status 0/,
+      );
       await fails(
         crashing({ restart: "no" }),
         /has failed, and is not started again: task: non-zero exit \(3\)/,
