@@ -1,44 +1,18 @@
 /**
- * The scripts travel to a host as one tar file. The provider copies the files of a folder one after the other, with three round
+ * The scripts are uploaded to a host as one tar file. The provider copies the files of a folder one after the other, with three round
  * trips for each, which takes a distant host many seconds.
  */
-import { createHash, randomUUID } from "node:crypto";
-import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { renameSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { createTar } from "nanotar";
 
-/** Folder of the scripts that run on hosts. */
-export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
-/** Name of the tar file on a host. */
-export const ARCHIVE = "scripts.tar";
+import { BYTES, COPY, EDITION } from "./script-archive";
 
-/** The files in a tar file. The same scripts give the same bytes on every machine. */
-const FILES = createTar(
-  readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
-    .filter(file => /\.(sh|py|pl)$/.test(file))
-    .map(file => file.replaceAll(path.sep, "/"))
-    .sort()
-    .map(name => ({ name, data: readFileSync(path.join(SCRIPTS, name)) })),
-  { attrs: { mode: "644", uid: 0, gid: 0, mtime: 0 } },
-);
-/** tar warns unless the file ends in two empty blocks, which nanotar leaves out at some sizes. */
-const BYTES = Buffer.concat([FILES, Buffer.alloc(1024)]);
-
-/** Names this edition of the scripts by a hash of their content. */
-const EDITION = createHash("sha256").update(BYTES).digest("hex").slice(0, 7);
-
-/** Folder of the scripts on a host, below the home folder of the user who logs in. */
-export const FOLDER = "swarm-steps";
-/** Folder of this edition on a host. Each edition has its own, because a script of another one may be running. */
-export const PLACE = `${FOLDER}/${EDITION}`;
-/** Path that this edition is copied to. */
-export const COPY = `${PLACE}/${ARCHIVE}`;
-/** Unpacks a new copy in its folder. The lock is for the other Commands that start on the host at the same time. */
-export const UNPACK = `flock -w 60 . sh -c '[ ! -e ${ARCHIVE} ] || tar -xmf ${ARCHIVE} && rm -f ${ARCHIVE}'`;
+export { ARCHIVE, COPY, PLACE, SCRIPTS } from "./script-archive";
 
 /** Arguments of {@link copyScripts}. */
 export interface CopyArgs {

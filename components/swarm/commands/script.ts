@@ -1,6 +1,6 @@
 import type { Availability } from "../../nodes/args";
 import type { Role } from "../../nodes/node";
-import { FOLDER, PLACE, UNPACK } from "./script-copy";
+import { FOLDER, PLACE, UNPACK } from "./script-archive";
 
 /** Certificates and private key for a manager's Docker API, as the scripts take them. Secret. */
 export interface ServerFiles {
