@@ -6,11 +6,16 @@ import type { Cluster } from "../cluster";
 import { eachOf, messageOf } from "../process";
 import type { Ssh } from "../ssh";
 import { CONTROL } from "../ssh-files";
+import { type Inventory, inventoryIn } from "../volumes/inventory";
 import { type DataView, lookAtData } from "../volumes/list";
 import type { EngineInfo, EngineNetwork, EngineNode, EngineService, EngineTask } from "./engine-objects";
 import { tasksIn, type TaskView } from "./listeners";
 
-const SCRIPT = ["../../components/scripts/shared/whole.sh", "scripts/look.sh"]
+const SCRIPT = [
+  "../../components/scripts/shared/whole.sh",
+  "../volumes/scripts/inventory.sh",
+  "scripts/look.sh",
+]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))
   .join("");
 /** The longest wait for a host's answers. A manager without a leader needs 20 s for each question to say so. */
@@ -29,9 +34,7 @@ export interface SwarmView {
   readonly tasks: readonly EngineTask[];
   /** The range of the ingress network: `10.192.0.0/20`. Missing if somebody removed the network. */
   readonly ingress?: string;
-  /** The tasks that have ended. Empty if all nodes are up, and every service always starts its tasks again. */
-  readonly ended: readonly EngineTask[];
-  /** Where data is. */
+  /** Where data is, and what the checks of a deployment find. */
   readonly data: Seen<DataView>;
   /** The time by which there must be another backup: two turns of the schedule after the last one. Missing without backups. */
   readonly backupDue?: Date;
@@ -53,6 +56,7 @@ export interface HostView {
   readonly memory: Share;
   /** The containers of its tasks. */
   readonly tasks: readonly TaskView[];
+  readonly inventory: Inventory;
   /** The host's fault, as the end of a sentence about it. Empty if it is whole. */
   readonly lacking: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
@@ -87,19 +91,16 @@ export async function look(cluster: Cluster, ssh: Ssh): Promise<Look> {
 }
 
 /** Asks the control endpoint about the swarm. If it does not answer, all managers are asked. */
-export async function lookAtSwarm(
-  { nodes }: Cluster,
-  ssh: Ssh,
-): Promise<Pick<Look, "swarm" | "controlFault">> {
-  const first = await seen(askManager(ssh, CONTROL));
+export async function lookAtSwarm(cluster: Cluster, ssh: Ssh): Promise<Pick<Look, "swarm" | "controlFault">> {
+  const first = await seen(askManager(cluster, ssh, CONTROL));
   if ("view" in first) return { swarm: first };
-  const managers = nodes.filter(({ role }) => role === "manager");
-  const others = await eachOf(managers, managers.length, ({ name }) => seen(askManager(ssh, name)));
+  const managers = cluster.nodes.filter(({ role }) => role === "manager");
+  const others = await eachOf(managers, managers.length, ({ name }) => seen(askManager(cluster, ssh, name)));
   return { swarm: others.find(other => "view" in other) ?? first, controlFault: first.fault };
 }
 
-async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
-  const told = await ask(ssh, from, "swarm");
+async function askManager(cluster: Cluster, ssh: Ssh, from: string): Promise<SwarmView> {
+  const told = fieldsIn(await ask(ssh, from, "swarm"));
   const engine = json(told, "info") as EngineInfo | undefined;
   if (!engine?.Swarm) throw new Error("its Docker engine does not answer");
   const { LocalNodeState: state, ControlAvailable, Cluster } = engine.Swarm;
@@ -120,8 +121,7 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
     nodes: list("nodes") as readonly EngineNode[],
     services: list("services") as readonly EngineService[],
     tasks: list("tasks") as readonly EngineTask[],
-    ended: told.has("ended") ? (list("ended") as readonly EngineTask[]) : [],
-    data: await seen(lookAtData(ssh, from)),
+    data: await seen(lookAtData({ cluster, ssh, report: () => undefined }, from)),
     ingress: ingress?.IPAM?.Config?.[0]?.Subnet,
     ...(due ? { backupDue: new Date(due) } : {}),
     ...(snapshotsDue ? { snapshotsDue: new Date(snapshotsDue) } : {}),
@@ -129,7 +129,8 @@ async function askManager(ssh: Ssh, from: string): Promise<SwarmView> {
 }
 
 async function lookAtHost(ssh: Ssh, name: string): Promise<HostView> {
-  const told = await ask(ssh, name, "host");
+  const printed = await ask(ssh, name, "host");
+  const told = fieldsIn(printed);
   const share = (key: string): Share => shareOf((told.get(key) ?? "").trim().split(/\s+/));
   const mounts = (told.get("mounts") ?? "")
     .split(";")
@@ -146,6 +147,7 @@ async function lookAtHost(ssh: Ssh, name: string): Promise<HostView> {
     })),
     memory: share("memory"),
     tasks: tasksIn(told.get("tasks") ?? ""),
+    inventory: inventoryIn(printed),
     lacking: told.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
   };
@@ -155,10 +157,14 @@ function shareOf([total = "0", free = "0"]: readonly string[]): Share {
   return { total: Number(total) * 1024, free: Number(free) * 1024 };
 }
 
-async function ask(ssh: Ssh, host: string, about: "host" | "swarm"): Promise<ReadonlyMap<string, string>> {
+async function ask(ssh: Ssh, host: string, about: "host" | "swarm"): Promise<string> {
   const { code, stdout, stderr } = await ssh.bash(host, SCRIPT, [about], { seconds: SECONDS });
   if (code !== 0) throw new Error(stderr.trim());
-  const lines = stdout.split("\n");
+  return stdout;
+}
+
+function fieldsIn(printed: string): ReadonlyMap<string, string> {
+  const lines = printed.split("\n");
   return new Map(lines.map(line => [line.split("\t", 1)[0] ?? "", line.slice(line.indexOf("\t") + 1)]));
 }
 

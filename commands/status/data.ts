@@ -1,7 +1,11 @@
 /** Finds what is wrong with a cluster's data. */
+import { basename } from "node:path/posix";
+
+import type { Cluster } from "../cluster";
 import type { HostView, Look, SwarmView } from "../look/look";
-import type { Copy } from "../volumes/list";
-import { isShort, percentUsed } from "./facts";
+import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../volumes/inventory";
+import { type Copy, nodeName } from "../volumes/list";
+import { isShort, percentUsed, stackOf } from "./facts";
 import type { Finding } from "./finding";
 
 /** The least part of a block volume that must be free. */
@@ -10,6 +14,56 @@ const LEAST_FREE = 0.1;
 /** Returns all copies of data; none if the manager could not tell. */
 export function copiesOf({ data }: SwarmView): readonly Copy[] {
   return "view" in data ? data.view.copies : [];
+}
+
+/** Returns the volumes of the hosts that have answered. */
+export function inventoriesOf({ nodes }: Cluster, { hosts }: Look): Inventories {
+  return new Map(
+    nodes.flatMap(({ name, hostname }) => {
+      const host = hosts.get(name);
+      return host && "view" in host ? [[hostname, host.view.inventory] as const] : [];
+    }),
+  );
+}
+
+/** Returns the anonymous volumes with files; none if the manager could not tell which services matter. */
+export function anonymousOf(cluster: Cluster, look: Look): AnonymousVolume[] {
+  const data = "view" in look.swarm ? look.swarm.view.data : look.swarm;
+  return "view" in data ? anonymousVolumes(data.view, inventoriesOf(cluster, look)) : [];
+}
+
+/** Makes a finding for each path at which a service has files in anonymous volumes. */
+export function ofAnonymous(cluster: Cluster, look: Look): Finding[] {
+  if (!("view" in look.swarm) || !("view" in look.swarm.view.data)) return [];
+  const [{ services }, checked] = [look.swarm.view, look.swarm.view.data.view.services];
+  const all = anonymousOf(cluster, look);
+  return all.flatMap(volume => {
+    const { name, service, path, container } = volume;
+    const same = all.filter(other => other.service === service && other.path === path);
+    if (same[0] !== volume) return [];
+    const nodes = [...new Set(same.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
+    const save = `\`digitalocean-swarm volumes export ${name.slice(0, 12)} >data.tar\``;
+    if (!volume.isCurrent && checked.find(found => found.name === service)?.namedPaths.includes(path))
+      return {
+        about: service,
+        what: `an earlier task of the service ${service} has left files at ${path} in an anonymous volume on ${nodes.join(", ")}, which the swarm deletes with that task`,
+        todo: `If you need them, save them: ${save}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
+      };
+    const listed = services.find(({ Spec }) => Spec.Name === service);
+    const stack = listed && stackOf(listed);
+    const key = `${stack ? service.slice(stack.length + 1) : service}-${basename(path)}`.replaceAll(
+      /[^\w.-]/g,
+      "-",
+    );
+    const mount = stack
+      ? `add \`- ${key}:${path}\` to its \`volumes\`, and \`${key}:\` to those of the file`
+      : `run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
+    return {
+      about: service,
+      what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty one`,
+      todo: `To keep them, run ${save} and \`digitalocean-swarm volumes import ${stack ? `${stack}_` : ""}${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then ${mount}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
+    };
+  });
 }
 
 /** Checks the block volumes of a host. */
@@ -32,14 +86,7 @@ export function ofBlockVolumes(about: string, { mounts }: HostView): Finding[] {
 
 /** Checks the swarm's records of data. */
 export function ofData({ data }: SwarmView): Finding[] {
-  if ("fault" in data)
-    return [
-      {
-        about: "swarm",
-        what: `the manager could not tell where data is: ${data.fault}`,
-        todo: "It needs Python 3.9 or newer. `digitalocean-swarm volumes` asks again",
-      },
-    ];
+  if ("fault" in data) return [];
   const { copies, missed } = data.view;
   return [
     ...missed.map(({ name, services }) => ({

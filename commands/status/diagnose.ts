@@ -2,10 +2,10 @@
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, SwarmView } from "../look/look";
-import { copiesOf, ofBlockVolumes, ofData } from "./data";
+import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
 import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";
-import { ofServices, ofStacks } from "./services";
+import { ofChecks, ofStacks } from "./services";
 
 /** The least part that must be free, or for a certificate, the least part of its lifetime that must be left. */
 const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;
@@ -57,7 +57,8 @@ export function diagnose(
           ...ofRemovedVoters(cluster, swarm, look),
           ...foreign(cluster, swarm),
           ...ofData(swarm),
-          ...ofServices(swarm),
+          ...ofChecks(swarm),
+          ...ofAnonymous(cluster, look),
           ...ofStacks(swarm),
         ]
       : []),

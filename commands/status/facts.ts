@@ -35,29 +35,18 @@ export function removedVoters(
 }
 
 /**
- * Returns how many tasks a service is to run now. Tasks that have done their work and are not started again do not count, such as
- * those of a job or a migration.
+ * Returns how many tasks a service runs, and how many it is to run, as the checks of a deployment count them. If those could not
+ * run, the engine's numbers are used, in which no service but a job is ever done.
  */
-export function tasksToRun(service: EngineService, swarm: SwarmView): number {
+export function taskCounts(service: EngineService, swarm: SwarmView): { running: number; desired: number } {
   const { Spec, ServiceStatus } = service;
-  if (!ServiceStatus) return 0;
-  if ("ReplicatedJob" in Spec.Mode || "GlobalJob" in Spec.Mode) return tasksRunning(service, swarm);
-  const { Condition = "any" } = Spec.TaskTemplate?.RestartPolicy ?? {};
-  const done = latestTasks(service, swarm).filter(({ Status }) => Status.State === "complete");
-  return ServiceStatus.DesiredTasks - (Condition === "any" ? 0 : done.length);
-}
-
-/** Returns how many tasks a service runs. The swarm goes on counting those of a node that is down. */
-export function tasksRunning(
-  { ID, ServiceStatus }: EngineService,
-  { nodes, tasks, ended }: SwarmView,
-): number {
-  const down = new Set(nodes.filter(({ Status }) => Status.State !== "ready").map(node => node.ID));
-  const lost = [...tasks, ...ended].filter(
-    ({ ServiceID, NodeID = "", Status }) =>
-      ServiceID === ID && Status.State === "running" && down.has(NodeID),
-  );
-  return Math.max(0, (ServiceStatus?.RunningTasks ?? 0) - lost.length);
+  const checked = "view" in swarm.data && swarm.data.view.services.find(({ name }) => name === Spec.Name);
+  if (checked) return { running: checked.running, desired: checked.desired };
+  const { RunningTasks = 0, DesiredTasks = 0 } = ServiceStatus ?? {};
+  if ("ReplicatedJob" in Spec.Mode || "GlobalJob" in Spec.Mode)
+    return { running: RunningTasks, desired: RunningTasks };
+  // The swarm goes on counting the tasks of a node that is down.
+  return { running: liveTasks(service, swarm).length, desired: DesiredTasks };
 }
 
 /** Returns the tasks of a service that run on a node that is ready. */
@@ -72,17 +61,6 @@ export function liveTasks({ ID }: EngineService, { nodes, tasks }: SwarmView): E
 /** Returns the name of the stack that a service belongs to, if there is one. */
 export function stackOf({ Spec }: EngineService): string | undefined {
   return Spec.Labels?.["com.docker.stack.namespace"];
-}
-
-/** Returns the newest task of each replica of a service, or of each node if the service is global. */
-export function latestTasks({ ID }: EngineService, { tasks, ended }: SwarmView): EngineTask[] {
-  const latest = new Map<unknown, EngineTask>();
-  for (const task of [...tasks, ...ended].filter(({ ServiceID }) => ServiceID === ID)) {
-    const place = task.Slot ?? task.NodeID;
-    const other = latest.get(place);
-    if (!other || other.CreatedAt < task.CreatedAt) latest.set(place, task);
-  }
-  return [...latest.values()];
 }
 
 /**

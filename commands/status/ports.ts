@@ -10,7 +10,7 @@ import type { EngineService } from "../look/engine-objects";
 import type { Listener } from "../look/listeners";
 import type { Look, SwarmView } from "../look/look";
 import { eachOf } from "../process";
-import { liveTasks, tasksRunning } from "./facts";
+import { liveTasks, taskCounts } from "./facts";
 import type { Finding } from "./finding";
 
 /** A firewall drops a packet without an answer, so only time tells. */
@@ -122,7 +122,7 @@ function causesOf(
   if (answersOn?.length === 0 && access === "some")
     note(true, "is open only to those that `firewall.inbound` names", open);
 
-  if (tasksRunning(service, swarm) === 0)
+  if (taskCounts(service, swarm).running === 0)
     // A service that lacks tasks has a finding of its own.
     note(
       true,

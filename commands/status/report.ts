@@ -3,21 +3,12 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { Look, SwarmView } from "../look/look";
 import { table } from "../table";
-import { type Copy, dataTable } from "../volumes/list";
+import { type AnonymousVolume, withRealNames } from "../volumes/inventory";
+import { anonymousTable, type Copy, dataTable } from "../volumes/list";
 import type { AccountLook } from "./account";
-import { copiesOf, fullnessOf } from "./data";
+import { anonymousOf, copiesOf, fullnessOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
-import {
-  backupOf,
-  percentUsed,
-  type Raft,
-  raftOf,
-  removedVoters,
-  span,
-  stackOf,
-  tasksRunning,
-  tasksToRun,
-} from "./facts";
+import { backupOf, percentUsed, type Raft, raftOf, removedVoters, span, stackOf, taskCounts } from "./facts";
 import type { Finding } from "./finding";
 import type { PortStatus } from "./ports";
 
@@ -61,6 +52,8 @@ export interface StatusReport {
   readonly ports: readonly PortStatus[];
   /** The volumes and paths with data. `disk` is the part of their file system that is in use: `12 %`. */
   readonly data: readonly (Copy & { readonly disk: string })[];
+  /** The anonymous volumes of tasks that have files. */
+  readonly anonymous: readonly AnonymousVolume[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
@@ -90,10 +83,11 @@ export function reportOn(
     nodes,
     services: swarm ? servicesOf(swarm) : [],
     ports,
-    data: (swarm ? copiesOf(swarm) : []).map(copy => ({
+    data: withRealNames(swarm ? copiesOf(swarm) : [], inventoriesOf(cluster, look)).map(copy => ({
       ...copy,
       disk: fullnessOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, look),
     })),
+    anonymous: anonymousOf(cluster, look),
     ...(swarm
       ? {
           raft: raftOf(swarm, removedVoters(cluster, swarm, look).length),
@@ -108,13 +102,8 @@ export function reportOn(
 
 function servicesOf(swarm: SwarmView): ServiceStatus[] {
   return swarm.services
-    .map(one => ({
-      name: one.Spec.Name,
-      stack: stackOf(one),
-      running: tasksRunning(one, swarm),
-      desired: tasksToRun(one, swarm),
-    }))
-    .sort((one, other) => one.name.localeCompare(other.name));
+    .map(service => ({ name: service.Spec.Name, stack: stackOf(service), ...taskCounts(service, swarm) }))
+    .sort((first, second) => first.name.localeCompare(second.name));
 }
 
 function statusOf(
@@ -177,6 +166,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     ...(report.data.length > 0
       ? [dataTable(nodes, { copies: report.data, missed: [] }, ["DISK", ({ disk }) => disk]), ""]
       : []),
+    ...(report.anonymous.length > 0 ? [anonymousTable(nodes, report.anonymous), ""] : []),
     ...(engines.length > 1 ? [`The nodes run different engines: ${engines.join(", ")}.`, ""] : []),
     ...(runtimes.size > 1
       ? [

@@ -1,25 +1,18 @@
 /** Finds what is wrong with the services of a swarm. */
 import type { SwarmView } from "../look/look";
-import { latestTasks, stackOf, tasksRunning, tasksToRun } from "./facts";
+import { stackOf } from "./facts";
 import type { Finding } from "./finding";
 
-/** Finds the services that lack tasks. */
-export function ofServices(swarm: SwarmView): Finding[] {
-  return swarm.services.flatMap(service => {
-    const { Name: name } = service.Spec;
-    const stack = stackOf(service);
-    const [running, wanted] = [tasksRunning(service, swarm), tasksToRun(service, swarm)];
-    if (running >= wanted) return [];
-    const why = latestTasks(service, swarm)
-      .filter(({ Status }) => Status.State !== "running")
-      .flatMap(({ Status }) => Status.Err ?? [])
-      .at(0);
-    return {
-      about: name,
-      what: `the service ${name}${stack ? ` of the stack ${stack}` : ""} runs ${running} of ${wanted} tasks${why ? `: ${why}` : ""}`,
-      todo: `\`docker service ps --no-trunc ${name}\` on a manager says more`,
-    };
-  });
+/** Returns the rules that the services violate. components/scripts/deploy/verify/checks.py finds them, as it does for `pulumi up`. */
+export function ofChecks({ data }: SwarmView): readonly Finding[] {
+  if ("view" in data) return data.view.violations;
+  return [
+    {
+      about: "swarm",
+      what: `the manager could not check the services and their data: ${data.fault}`,
+      todo: "It needs Python 3.9 or newer, and room in /tmp. `docker service ls` on it shows which services lack tasks",
+    },
+  ];
 }
 
 /** Finds the services that a `SwarmStack` has deployed, and that are gone. Its other services have their names in a label. */

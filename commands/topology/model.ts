@@ -2,7 +2,7 @@
 import type { Cluster } from "../cluster";
 import type { EngineNode, EnginePort, EngineService, EngineTask } from "../look/engine-objects";
 import type { SwarmView } from "../look/look";
-import { hostnameOf, stackOf, tasksToRun } from "../status/facts";
+import { hostnameOf, stackOf, taskCounts } from "../status/facts";
 
 /** The content of a picture of a cluster. */
 export interface Topology {
@@ -98,7 +98,7 @@ function serviceOf(service: EngineService, swarm: SwarmView): ServicePicture {
     stack: stackOf(service),
     image: imageName(Spec.TaskTemplate?.ContainerSpec?.Image ?? ""),
     running: ServiceStatus?.RunningTasks ?? 0,
-    desired: tasksToRun(service, swarm),
+    desired: taskCounts(service, swarm).desired,
     ports: (Endpoint?.Ports ?? []).map(portOf),
   };
 }

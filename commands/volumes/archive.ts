@@ -5,8 +5,9 @@ import { createGunzip } from "node:zlib";
 
 import { nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
-import { Disk, type Session } from "./disk";
-import { Manager } from "./manager";
+import { Disk, FilesChanged, type Session } from "./disk";
+import { ANONYMOUS, findAnonymous } from "./list";
+import { awaitStop, type Hold, Manager, reportCompleted } from "./manager";
 import { transfer } from "./transfer";
 
 /** A tar file ends with so many zeros. tar itself takes one that was cut between two files for complete. */
@@ -24,33 +25,37 @@ export interface ExportOptions {
 /** Writes a volume or a path as tar. */
 export async function exportData(
   session: Session,
-  name: string,
+  asked: string,
   { from, stop = false }: ExportOptions,
   out: Writable,
 ): Promise<void> {
-  const { cluster, ssh, report } = session;
-  const source = from === undefined ? "" : nodeOf(cluster, from).hostname;
-  await Manager.with(ssh, { action: "export", name, source, stop }, async manager => {
-    const {
-      from: hostname,
-      running,
-      stopped,
-    } = await manager.answer<{ from: string; running: string[]; stopped?: string[] }>();
-    const origin = new Disk(session, hostname);
-    if (stopped) {
-      report(`stopping ${stopped.join(", ")}`);
-      await origin.run("await_stop", name, ...stopped);
-    } else if (running.length > 0)
+  const { cluster, report } = session;
+  const hostname = from === undefined ? "" : nodeOf(cluster, from).hostname;
+  const { name, hostname: source } = (await findAnonymous(session, asked, hostname)) ?? {
+    name: asked,
+    hostname,
+  };
+  await Manager.with(session, { action: "export", name, source, stop }, async manager => {
+    const plan = await manager.answer<{ from: string; writers: string[]; hold?: Hold }>();
+    const { writers, hold } = plan;
+    const origin = new Disk(session, plan.from);
+    if (hold) await awaitStop(session, origin, [name], hold);
+    if (writers.length > 0)
       report(
-        `warning: ${running.join(", ")} may write to ${name} meanwhile. For a database, add --stop or make a dump`,
+        `warning: ${writers.join(", ")} may write to ${asked} meanwhile. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
       );
     const stdin = new PassThrough();
     stdin.pipe(out, { end: false });
     const to = { stdin, done: finished(stdin), kill: () => undefined };
-    await transfer(origin.start("send", name), to, bytes =>
-      report(`exporting ${name} from ${origin.name}: ${bytes}`),
+    const sending = origin.start("send", name);
+    const done = sending.done.catch((error: unknown) => {
+      if (stop || !(error instanceof FilesChanged)) throw error;
+      report(`warning: ${error.message}, so the archive may have them in an inconsistent state`);
+    });
+    await transfer({ ...sending, done }, to, bytes =>
+      report(`exporting ${asked} from ${origin.name}: ${bytes}`),
     );
-    if (stopped) await manager.finish();
+    if (hold) await manager.finish();
   });
 }
 
@@ -61,7 +66,7 @@ export async function importData(
   to: string | undefined,
   input: Readable,
 ): Promise<void> {
-  const { cluster, ssh, report } = session;
+  const { cluster, report } = session;
   if (!/^(\/.|[a-z\d][\w.-]+$)/i.test(name))
     throw new CommandFailed(`"${name}" is neither a path nor a volume's name, such as shop_rows`);
   const request = {
@@ -69,11 +74,10 @@ export async function importData(
     name,
     to: to === undefined ? "" : nodeOf(cluster, to).hostname,
   } as const;
-  await Manager.with(ssh, request, async manager => {
-    const plan = await manager.answer<{ to: string; overwrites: string[] }>();
+  await Manager.with(session, request, async manager => {
+    const plan = await manager.answer<{ to: string }>();
     const target = new Disk(session, plan.to);
-    if (plan.overwrites.length === 0) await target.run("require_empty", name);
-    await manager.answer("go");
+    reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
     const stdout = Readable.from(wholeTar(input), { objectMode: false });
     const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
     await transfer(from, target.start("receive", name), bytes =>

@@ -47,7 +47,7 @@ export function addVolumes(program: Command, clusterOf: () => Promise<Cluster>):
   volumes
     .command("export")
     .description("prints data as a tar file")
-    .argument(...NAME)
+    .argument(NAME[0], "a volume, a path, or an anonymous volume as `volumes` lists it", NAME[2])
     .option("--stop", "stop its services meanwhile, as the files of a database need")
     .option(...FROM)
     .action(async (name: string, options: ExportOptions) => {

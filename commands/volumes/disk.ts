@@ -7,8 +7,27 @@ import { text } from "node:stream/consumers";
 import { type Cluster, nodeOf } from "../cluster";
 import { CommandFailed, ended } from "../process";
 import type { Ssh } from "../ssh";
+import { type Inventory, inventoryIn } from "./inventory";
 
-const SCRIPT = readFileSync(path.join(__dirname, "scripts/disk.sh"), "utf8");
+const SCRIPT = ["scripts/inventory.sh", "scripts/disk.sh"]
+  .map(file => readFileSync(path.join(__dirname, file), "utf8"))
+  .join("");
+/** The script's exit status if a file has changed while tar read it. */
+const CHANGED = 75;
+/** The time limit for adding up the files of one volume. After it, a move goes on without knowing the size. */
+const MEASURE_SECONDS = 120;
+
+/** The error of an archive that is complete, but may be inconsistent. */
+export class FilesChanged extends CommandFailed {}
+
+/** What a host has under the name of a volume or path, as components/scripts/volumes/dialog.py takes it. */
+export interface OnDisk {
+  readonly content: string;
+  readonly size?: number;
+  readonly fileSystem: string;
+  readonly free: number;
+  readonly containers: { readonly name: string; readonly service: string; readonly writes: boolean }[];
+}
 
 /** A cluster, the way to its hosts, and a place for progress. */
 export interface Session {
@@ -42,6 +61,7 @@ export class Disk {
   public start(...args: readonly string[]): Running {
     const child = this.session.ssh.start(this.name, ["bash", "--norc", "-c", SCRIPT, "disk", ...args]);
     const done = ended(child).then(({ code, stderr }) => {
+      if (code === CHANGED) throw new FilesChanged(`${this.name}: files have changed while they were read`);
       if (code !== 0) throw new CommandFailed(`${this.name}: ${stderr || "the connection was lost"}`);
     });
     return { stdin: child.stdin, stdout: child.stdout, done, kill: () => void child.kill() };
@@ -53,5 +73,27 @@ export class Disk {
     stdin.end();
     const [printed] = await Promise.all([text(stdout), done]);
     return printed.trim();
+  }
+
+  public async inventory(): Promise<Inventory> {
+    return inventoryIn(await this.run("volume_inventory"));
+  }
+
+  /** @param measure - Whether the sizes are needed. */
+  public async inspect(names: readonly string[], measure: boolean): Promise<Record<string, OnDisk>> {
+    const printed = await this.run("inspect", String(measure ? MEASURE_SECONDS : 0), ...names);
+    const found: [string, OnDisk][] = [];
+    for (const [kind, name = "", ...fields] of printed.split("\n").map(line => line.split("\t"))) {
+      if (kind === "data") {
+        const [content = "", size = "", space = ""] = fields;
+        const [, free, fileSystem = ""] = /(\d+) +(.*)/.exec(space) ?? [];
+        const measured = /^\d+$/.test(size) ? { size: Number(size) } : {};
+        found.push([name, { content, ...measured, fileSystem, free: Number(free), containers: [] }]);
+      } else if (kind === "container") {
+        const [writes, container = "", service = ""] = fields;
+        found.at(-1)?.[1].containers.push({ name: container.slice(1), service, writes: writes === "true" });
+      }
+    }
+    return Object.fromEntries(found);
   }
 }

@@ -19,7 +19,7 @@ export async function loadsOf(
   state: readonly StateResource[],
   nodes: readonly Replacement[],
 ): Promise<Load[]> {
-  const { copies } = await inSession(cluster, ({ ssh }) => lookAtData(ssh));
+  const { copies } = await inSession(cluster, lookAtData);
   return nodes.flatMap(node => {
     const hostname = dropletOf(state, node.dropletId)?.outputs?.name;
     return copies.filter(copy => copy.holdsNode && copy.hostname === hostname).map(copy => ({ node, copy }));

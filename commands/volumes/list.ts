@@ -1,13 +1,16 @@
 /** Finds out where a cluster's data is. */
-import type { Cluster } from "../cluster";
-import { eachOf, messageOf } from "../process";
-import type { Ssh } from "../ssh";
+import { type Cluster, hostsOf } from "../cluster";
+import { CommandFailed, eachOf, messageOf } from "../process";
+import type { Finding } from "../status/finding";
 import { bytesText, table } from "../table";
 import { Disk, type Session } from "./disk";
+import { type AnonymousVolume, anonymousVolumes, type Inventory, withRealNames } from "./inventory";
 import { Manager } from "./manager";
 
 /** The number of hosts that are asked at the same time. */
 const AT_A_TIME = 24;
+/** The name of an anonymous volume, or the start of it that the tables show. */
+export const ANONYMOUS = /^[\da-f]{12,64}$/;
 
 /** A volume or a path on one node. */
 export interface Copy {
@@ -26,6 +29,22 @@ export interface Copy {
   readonly holdsNode: boolean;
   /** Whether `deleteData` names it. */
   readonly mayBeDeleted: boolean;
+  /** If its name is a template: a regular expression for the real names, by service. */
+  readonly patterns?: Readonly<Record<string, string>>;
+}
+
+/** A service, as the checks of a deployment see it. */
+export interface CheckedService {
+  readonly name: string;
+  /** The number of its tasks that run, and that are to run. Only a one-off is ever done. */
+  readonly running: number;
+  readonly desired: number;
+  /** False for a one-off, and for a service with the disposable label. */
+  readonly keepsFiles: boolean;
+  /** The paths in its containers that have a named volume or a path of the host. */
+  readonly namedPaths: readonly string[];
+  /** Those that have a tmpfs or a disposable volume. */
+  readonly disposablePaths: readonly string[];
 }
 
 /** The data of a swarm, as its managers know it. */
@@ -33,52 +52,105 @@ export interface DataView {
   readonly copies: readonly Copy[];
   /** The data that services wait for, as no node has it. */
   readonly missed: readonly { readonly name: string; readonly services: readonly string[] }[];
+  readonly services: readonly CheckedService[];
+  /** The rules of a deployment that the services violate. */
+  readonly violations: readonly Finding[];
 }
 
-/** A copy with what its host says of it. */
-export interface MeasuredCopy extends Copy {
-  /** Its bytes on the disk, or why they are not known. */
-  readonly size: number | string;
+/** Something with its bytes on the disk, or with the reason why they are not known. */
+type Measured<Data> = Data & { readonly size: number | string };
+
+/** What `volumes` prints. */
+export interface DataList extends Pick<DataView, "missed"> {
+  readonly copies: readonly Measured<Copy>[];
+  readonly anonymous: readonly Measured<AnonymousVolume>[];
 }
 
 /** Asks a manager, by default the one at the control endpoint. */
-export function lookAtData(ssh: Ssh, host?: string): Promise<DataView> {
-  return Manager.with(ssh, { action: "look" }, manager => manager.answer<DataView>(), host);
+export function lookAtData(session: Session, host?: string): Promise<DataView> {
+  return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>(), host);
 }
 
-/** Asks the hosts for the sizes, too. */
-export async function listData(
-  session: Session,
-): Promise<DataView & { readonly copies: readonly MeasuredCopy[] }> {
-  const { copies, missed } = await lookAtData(session.ssh);
-  const sizes = new Map<Copy, number | string>();
-  await eachOf([...new Set(copies.map(({ hostname }) => hostname))], AT_A_TIME, async hostname => {
-    const here = copies.filter(copy => copy.hostname === hostname);
+/** Asks the hosts for their volumes and the sizes, too. */
+export async function listData(session: Session): Promise<DataList> {
+  const [view, inventories] = await Promise.all([lookAtData(session), inventoriesOf(session)]);
+  const [copies, anonymous] = [withRealNames(view.copies, inventories), anonymousVolumes(view, inventories)];
+  const sizes = new Map<Copy | AnonymousVolume, number | string>();
+  await eachOf([...inventories.keys()], AT_A_TIME, async hostname => {
+    const here = [...copies, ...anonymous].filter(data => data.hostname === hostname);
+    if (here.length === 0) return;
     try {
-      const lines = (await new Disk(session, hostname).run("sizes", ...here.map(({ name }) => name))).split(
-        "\n",
-      );
-      here.forEach((copy, i) =>
-        sizes.set(copy, /^\d+$/.test(lines[i] ?? "") ? Number(lines[i]) : (lines[i] ?? "")),
-      );
+      const printed = await new Disk(session, hostname).run("sizes", ...here.map(({ name }) => name));
+      const lines = printed.split("\n").map(line => (/^\d+$/.test(line) ? Number(line) : line));
+      here.forEach((data, i) => sizes.set(data, lines[i] ?? "unknown"));
     } catch (error) {
       session.report(`warning: ${messageOf(error)}`);
     }
   });
-  return { copies: copies.map(copy => ({ ...copy, size: sizes.get(copy) ?? "unknown" })), missed };
+  const measured = <Data extends Copy | AnonymousVolume>(data: Data) => ({
+    ...data,
+    size: sizes.get(data) ?? "unknown",
+  });
+  return { copies: copies.map(measured), missed: view.missed, anonymous: anonymous.map(measured) };
+}
+
+/** Returns the volumes of the hosts that answer, by hostname. */
+async function inventoriesOf(
+  session: Session,
+  hostnames = hostsOf(session.cluster).map(({ hostname }) => hostname),
+): Promise<Map<string, Inventory>> {
+  const inventories = new Map<string, Inventory>();
+  await eachOf(hostnames, AT_A_TIME, async hostname => {
+    try {
+      inventories.set(hostname, await new Disk(session, hostname).inventory());
+    } catch (error) {
+      session.report(`warning: ${messageOf(error)}`);
+    }
+  });
+  return inventories;
+}
+
+/**
+ * Finds the anonymous volume whose name begins with a text.
+ * @param from - The hostname of its node; empty to ask all.
+ */
+export async function findAnonymous(
+  session: Session,
+  start: string,
+  from: string,
+): Promise<{ name: string; hostname: string } | undefined> {
+  if (!ANONYMOUS.test(start)) return undefined;
+  const found = [...(await inventoriesOf(session, from ? [from] : undefined))].flatMap(
+    ([hostname, { volumes }]) =>
+      volumes
+        .filter(name => /^[\da-f]{64}$/.test(name) && name.startsWith(start))
+        .map(name => ({ name, hostname })),
+  );
+  if (found.length > 1)
+    throw new CommandFailed(
+      `several volumes begin with ${start}: give the whole name, and its node by --from`,
+    );
+  return found[0];
+}
+
+type Nodes = readonly Pick<Cluster["nodes"][number], "name" | "hostname">[];
+
+/** Returns the name of a node, or its hostname if the program does not have it. */
+export function nodeName(nodes: Nodes, hostname: string): string {
+  return nodes.find(node => node.hostname === hostname)?.name ?? hostname;
 }
 
 const STATES = { current: "", held: "being copied", old: "old copy", incomplete: "incomplete copy" };
 
 /** Formats data as a table. @param measure - The head and the cells of a column on its size. */
-export function dataTable<One extends Copy>(
-  nodes: readonly Pick<Cluster["nodes"][number], "name" | "hostname">[],
-  { copies, missed }: { readonly copies: readonly One[]; readonly missed: DataView["missed"] },
-  [head, measure]: readonly [string, (copy: One) => string],
+export function dataTable<Listed extends Copy>(
+  nodes: Nodes,
+  { copies, missed }: { readonly copies: readonly Listed[]; readonly missed: DataView["missed"] },
+  [head, measure]: readonly [string, (copy: Listed) => string],
 ): string {
   const rows = copies.map(copy => [
     copy.name,
-    nodes.find(({ hostname }) => hostname === copy.hostname)?.name ?? copy.hostname,
+    nodeName(nodes, copy.hostname),
     measure(copy),
     copy.services.join(", "),
     copy.outlivesNode ? "yes" : "no",
@@ -95,11 +167,31 @@ export function dataTable<One extends Copy>(
   return table(["DATA", "NODE", head, "SERVICES", "OUTLIVES NODE", "NOTE"], [...rows, ...gone]);
 }
 
-/** Formats what `volumes` prints. */
-export function listText(
-  { nodes }: Cluster,
-  data: { readonly copies: readonly MeasuredCopy[] } & Pick<DataView, "missed">,
+/** Formats anonymous volumes as a table. Without sizes it has no such column. */
+export function anonymousTable(
+  nodes: Nodes,
+  volumes: readonly (AnonymousVolume & { readonly size?: number | string })[],
 ): string {
-  if (data.copies.length + data.missed.length === 0) return "No service has data on a node.\n";
-  return `${dataTable(nodes, data, ["SIZE", ({ size }) => (typeof size === "number" ? bytesText(size) : size)])}\n`;
+  const rows = volumes.map(({ name, hostname, size = "", service, path, isCurrent }) => [
+    name.slice(0, 12),
+    nodeName(nodes, hostname),
+    sizeText(size),
+    service,
+    path,
+    isCurrent ? "current" : "earlier",
+  ]);
+  return table(["ANONYMOUS VOLUME", "NODE", "SIZE", "SERVICE", "PATH", "TASK"], rows);
+}
+
+const sizeText = (size: number | string) => (typeof size === "number" ? bytesText(size) : size);
+
+/** Formats what `volumes` prints. */
+export function listText({ nodes }: Cluster, data: DataList): string {
+  const tables = [
+    ...(data.copies.length + data.missed.length > 0
+      ? [dataTable(nodes, data, ["SIZE", ({ size }) => sizeText(size)])]
+      : []),
+    ...(data.anonymous.length > 0 ? [anonymousTable(nodes, data.anonymous)] : []),
+  ];
+  return `${tables.join("\n\n") || "No service has data on a node."}\n`;
 }

@@ -1,13 +1,13 @@
-/** `volumes move`: copies data to another node while its services are stopped. scripts/moving.py keeps the records. */
+/** `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks it, and keeps the records. */
 import { nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
 import { Disk, type Session } from "./disk";
-import { Manager } from "./manager";
+import { awaitStop, type Hold, Manager } from "./manager";
 import { transfer } from "./transfer";
 
 type Plan =
   | { readonly isThere: true; readonly old: readonly string[] }
-  | { readonly from: string; readonly names: readonly string[]; readonly overwrites: readonly string[] };
+  | { readonly from: string; readonly names: readonly string[]; readonly uncreated: readonly string[] };
 
 interface Outcome {
   /** The services that may not run on the new node. */
@@ -24,11 +24,11 @@ interface Outcome {
  * @throws CommandFailed that says on which copy the services run.
  */
 export async function move(session: Session, name: string, to: string, from?: string): Promise<void> {
-  const { cluster, ssh, report } = session;
+  const { cluster, report } = session;
   const target = new Disk(session, nodeOf(cluster, to).hostname);
   const source = from === undefined ? "" : nodeOf(cluster, from).hostname;
   const old = await Manager.with(
-    ssh,
+    session,
     { action: "move", name, to: target.hostname, source },
     async manager => {
       const plan = await manager.answer<Plan>();
@@ -37,22 +37,26 @@ export async function move(session: Session, name: string, to: string, from?: st
         return plan.old.map(hostname => ({ name, disk: new Disk(session, hostname) }));
       }
       const origin = new Disk(session, plan.from);
-      const { names, overwrites } = plan;
-      for (const one of names.filter(one => !overwrites.includes(one)))
-        await target.run("require_empty", one);
-      const { stopped } = await manager.answer<{ stopped: string[] }>("go");
+      const { names, uncreated } = plan;
+      const hold = await manager.answer<Hold>("go");
+      const { stopped } = hold;
       try {
-        if (stopped.length > 0) report(`stopping ${stopped.join(", ")}`);
-        await origin.run("await_stop", ...names, ...stopped);
-        for (const one of names) await copy(session, one, origin, target);
+        await awaitStop(session, origin, [...names, ...uncreated], hold);
+        // A task may have created one since the check, and its files would be left behind.
+        const found = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};
+        for (const [absent, { content }] of Object.entries(found)) {
+          if (content !== "missing") throw new CommandFailed(`${absent} was just created: run this again`);
+          report(`${absent} was never created on ${origin.name}, so only its record moves`);
+        }
+        for (const copied of names) await copy(session, copied, origin, target);
       } catch (error) {
         throw new CommandFailed(
           `${messageOf(error)}\n${name} stays on ${origin.name}, and its services start there again`,
         );
       }
       if (stopped.length > 0) report(`starting ${stopped.join(", ")}`);
-      const isDone = judge(session, await manager.answer<Outcome>("done"), name, origin, target);
-      return isDone ? names.map(one => ({ name: one, disk: origin })) : [];
+      const isDone = reportOutcome(session, await manager.answer<Outcome>("done"), name, origin, target);
+      return isDone ? names.map(copied => ({ name: copied, disk: origin })) : [];
     },
   );
   for (const copy of old) await removeCopy(session, copy.name, copy.disk);
@@ -67,13 +71,13 @@ async function copy({ report }: Session, name: string, origin: Disk, target: Dis
     report(`copying ${name} to ${target.name}: ${bytes}`),
   );
   report(`comparing both copies of ${name}`);
-  const [one, other] = await Promise.all([origin, target].map(disk => disk.run("digest", name)));
-  if (one !== other)
+  const [original, copied] = await Promise.all([origin, target].map(disk => disk.run("digest", name)));
+  if (original !== copied)
     throw new CommandFailed(`the copy of ${name} differs: something has written to it meanwhile`);
 }
 
 /** Says what came of a move, and returns whether the old copy may go. @throws CommandFailed if a service has failed. */
-function judge(
+function reportOutcome(
   { report }: Session,
   { excluded, failures, wentBack }: Outcome,
   name: string,
@@ -85,26 +89,35 @@ function judge(
       ? `${name} stays on ${origin.name}, and its services start there again`
       : `Other services have started on the new copy, so ${name} is on ${target.name} now. The old copy stays on ${origin.name}`;
     throw new CommandFailed(
-      [`not all services run on ${target.name}:`, ...failures.map(one => `  ${one}`), now].join("\n"),
+      [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), now].join("\n"),
     );
   }
   report(`${name} is on ${target.name}`);
   if (excluded.length > 0)
     report(
-      `${excluded.join(", ")} stays stopped: its constraints exclude ${target.name}, or that node is not active. Change that, and run \`pulumi up\`. The old copy stays on ${origin.name}; run this command again afterwards to remove it`,
+      `${excluded.join(", ")} stays stopped: its constraints exclude ${target.name}. Change them, and run \`pulumi up\`. The old copy stays on ${origin.name}; run this command again afterwards to remove it`,
     );
   return excluded.length === 0;
 }
 
 /** Removes an old copy. A path stays, as other programs of the host may use it. Neither keeps its node from leaving. */
-async function removeCopy({ ssh, report }: Session, name: string, disk: Disk): Promise<void> {
+async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
+  const { report } = session;
   if (name.startsWith("/")) {
     report(`the old ${name} stays on ${disk.name}: remove it there when you like`);
     return;
   }
-  await disk.run("remove", name).catch((error: unknown) => {
+  const users = await disk.run("remove", name).catch((error: unknown) => {
     throw new CommandFailed(`${name} was moved, but its old copy could not be removed: ${messageOf(error)}`);
   });
-  await Manager.with(ssh, { action: "forget", name, hostname: disk.hostname }, manager => manager.answer());
+  if (users !== "") {
+    report(
+      `the old ${name} stays on ${disk.name}, as ${users.split("\n").join(", ")} still has it mounted. Stop that container, and run this command again`,
+    );
+    return;
+  }
+  await Manager.with(session, { action: "forget", name, hostname: disk.hostname }, manager =>
+    manager.answer(),
+  );
   report(`removed the old copy on ${disk.name}`);
 }

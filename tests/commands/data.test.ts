@@ -2,8 +2,9 @@ import type { StateResource } from "../../commands/state";
 import { diagnose } from "../../commands/status/diagnose";
 import { reportOn, textOf } from "../../commands/status/report";
 import { withUnlisted } from "../../commands/unlisted-nodes";
-import type { Copy } from "../../commands/volumes/list";
-import { CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
+import { inventoryIn } from "../../commands/volumes/inventory";
+import type { CheckedService, Copy } from "../../commands/volumes/list";
+import { checked, CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const ROWS: Copy = {
@@ -18,7 +19,7 @@ const ROWS: Copy = {
   mayBeDeleted: false,
 };
 const having = (changes: Partial<Copy> = {}) => ({
-  data: { view: { copies: [{ ...ROWS, ...changes }], missed: [] } },
+  data: checked({ copies: [{ ...ROWS, ...changes }] }),
 });
 const mounted = (free?: number) => ({
   "web-0": { ...HOST, mounts: [{ folder: "/mnt/data", ...(free ? { share: { total: 100, free } } : {}) }] },
@@ -45,10 +46,10 @@ test.each([
   [found(having({ state: "held" })), /are stopped while it is copied/],
   [found(having({ mayBeDeleted: true })), /`deleteData` lets any edit delete it/],
   [
-    found({ data: { view: { copies: [], missed: [{ name: "shop_rows", services: ["shop_db"] }] } } }),
+    found({ data: checked({ missed: [{ name: "shop_rows", services: ["shop_db"] }] }) }),
     /waits for shop_rows.*volumes import/,
   ],
-  [found({ data: { fault: "no Python" } }), /could not tell where data is: no Python/],
+  [found({ data: { fault: "no Python" } }), /could not check the services and their data: no Python/],
   [
     found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
     /has data: shop_rows.*volumes move shop_rows/,
@@ -67,7 +68,7 @@ test("a task of a node that is down does not count, and that node is not to be r
   const swarm = {
     nodes,
     services: [service("db", 1, 1)],
-    ended: [task("db", "running", { NodeID: "id-of-web-0" })],
+    tasks: [task("db", "running", { NodeID: "id-of-web-0" })],
     ...having(),
   };
   const { services, findings } = reportOn(CLUSTER, found(swarm, { "web-0": "timeout" }), NOW);
@@ -75,6 +76,71 @@ test("a task of a node that is down does not count, and that node is not to be r
     0,
     "Switch its droplet on: it has data that no other node has",
   ]);
+});
+
+const [CURRENT, EARLIER] = ["a".repeat(64), "b".repeat(64)];
+
+/** Returns the report on a service that has files at /state in the anonymous volumes of containers with these states. */
+function withAnonymous(states: readonly string[], changes: Partial<CheckedService> = {}) {
+  const lines = states.map(
+    state => `anonymous\t${state === "running" ? CURRENT : EARLIER}\tc0ffee\t${state}\tshop_db\t/state`,
+  );
+  const db = service("shop_db", 1, 1);
+  const view = {
+    name: "shop_db",
+    running: 1,
+    desired: 1,
+    keepsFiles: true,
+    namedPaths: [],
+    disposablePaths: [],
+  };
+  const swarm = {
+    services: [{ ...db, Spec: { ...db.Spec, Labels: { "com.docker.stack.namespace": "shop" } } }],
+    data: checked({ services: [{ ...view, ...changes }] }),
+  };
+  return reportOn(
+    CLUSTER,
+    found(swarm, { "web-0": { ...HOST, inventory: inventoryIn(lines.join("\n")) } }),
+    NOW,
+  );
+}
+
+test("anonymous volumes with files are listed, and the one finding of their path has the line to add", () => {
+  const report = withAnonymous(["exited", "running", "created"]);
+  expect(textOf(report, NOW)).toMatch(
+    /TASK\na{12} +web-0 +shop_db +\/state +current\nb{12} +web-0 +shop_db +\/state +earlier\n\n/,
+  );
+  expect(report.findings.map(({ todo }) => todo)).toEqual([
+    expect.stringMatching(/export a{12} .*import shop_db-state web-0 .*add `- db-state:\/state`/),
+  ]);
+});
+
+test("once the path has a volume, the advice is to save or remove what earlier tasks have left", () => {
+  expect(withAnonymous(["exited"], { namedPaths: ["/state"] }).findings.map(({ todo }) => todo)).toEqual([
+    expect.stringMatching(/export b{12} .*`docker rm --volumes c0ffee` on web-0/),
+  ]);
+});
+
+test.each([{ keepsFiles: false }, { disposablePaths: ["/state"] }])(
+  "the anonymous volumes of a service with %j do not matter",
+  changes => {
+    expect(withAnonymous(["running"], changes)).toMatchObject({ healthy: true, anonymous: [] });
+  },
+);
+
+test("a volume with a template is listed under the names that its host has", () => {
+  const template = having({
+    name: "{{.Service.Name}}-{{.Task.Slot}}",
+    patterns: { shop_db: "^shop_db-\\d+$" },
+  });
+  const names = (volumes: string[]) =>
+    reportOn(
+      CLUSTER,
+      found(template, { "web-0": { ...HOST, inventory: { volumes, anonymous: [] } } }),
+      NOW,
+    ).data.map(({ name }) => name);
+  expect(names(["shop_db-10", "other-1", "shop_db-2"])).toEqual(["shop_db-2", "shop_db-10"]);
+  expect(names([])).toEqual(["{{.Service.Name}}-{{.Task.Slot}}"]);
 });
 
 test("droplets that only the state has are found with their host keys, by hostname if their name is taken", () => {

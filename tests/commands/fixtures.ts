@@ -2,6 +2,7 @@
 import { readCluster } from "../../commands/cluster";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/look/engine-objects";
 import type { HostView, Look, SwarmView } from "../../commands/look/look";
+import type { DataView } from "../../commands/volumes/list";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");
 export const KEY = [
@@ -75,7 +76,10 @@ export const task = (of: string, State: string, changes: Partial<EngineTask> = {
   ...changes,
 });
 
-export const NO_DATA: SwarmView["data"] = { view: { copies: [], missed: [] } };
+/** Returns the answer of the manager's script. */
+export const checked = (view: Partial<DataView> = {}): SwarmView["data"] => ({
+  view: { copies: [], missed: [], services: [], violations: [], ...view },
+});
 
 export const HOST: HostView = {
   engine: { ServerVersion: "28.5.2", Swarm: { LocalNodeState: "active" } },
@@ -84,6 +88,7 @@ export const HOST: HostView = {
   mounts: [],
   tasks: [],
   memory: { total: 4e9, free: 3e9 },
+  inventory: { volumes: [], anonymous: [] },
   lacking: "",
   certificate: { from: new Date("2026-05-01T00:00:00Z"), to: new Date("2026-07-30T00:00:00Z") },
 };
@@ -103,8 +108,7 @@ export function found(
         nodes,
         services: [],
         tasks: [],
-        ended: [],
-        data: NO_DATA,
+        data: checked(),
         ...swarm,
       },
     },

@@ -1,9 +1,8 @@
-import type { EngineTask } from "../../commands/look/engine-objects";
 import { diagnose } from "../../commands/status/diagnose";
 import { raftOf } from "../../commands/status/facts";
 import { reportOn, textOf } from "../../commands/status/report";
 import { topologyOf } from "../../commands/topology/model";
-import { CLUSTER, engineNode, found, HOST, NO_DATA, NOW, service, task } from "./fixtures";
+import { checked, CLUSTER, engineNode, found, HOST, NOW, service } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const withNode = (name: string, changes: Parameters<typeof engineNode>[1]) => ({
@@ -142,13 +141,14 @@ test.each([
     /restart docker/,
   ],
   [
-    "a service that lacks tasks",
+    "a violation that the checks of a deployment find",
     found({
-      services: [service("api", 1, 2)],
-      tasks: [task("api", "pending", { Status: { State: "pending", Err: "no suitable node" } })],
+      data: checked({
+        violations: [{ about: "api", what: "api runs 1 of 2 tasks", todo: "See `docker service ps`" }],
+      }),
     }),
     "api",
-    /^the service api runs 1 of 2 tasks: no suitable node/,
+    /^api runs 1 of 2 tasks$/,
     /service ps/,
   ],
   [
@@ -179,28 +179,23 @@ test("a backup counts as missed as soon as its due time has passed", () => {
   expect(missed(1)).toEqual(["two turns of the backups' schedule went by without a backup: none is known"]);
 });
 
-test("a service that has ended is a finding only if its last task failed, or if it should always run", () => {
-  const wrong = (Condition: "any" | "on-failure" | "none", ...ended: EngineTask[]) => {
-    const { Spec, ...rest } = service("migration", 0, 1);
-    const once = { ...rest, Spec: { ...Spec, TaskTemplate: { RestartPolicy: { Condition } } } };
-    const look = found({ services: [once], ended });
-    // The topology picture agrees with the findings.
+test("the table and the picture count tasks as the checks do; without the checks nothing is done, and all is not well", () => {
+  const counts = (data: ReturnType<typeof checked>) => {
+    const look = found({ services: [service("migration", 0, 1)], data });
     const [drawn] = "view" in look.swarm ? topologyOf(CLUSTER, look.swarm.view).services : [];
-    const findings = diagnose(CLUSTER, look, NOW);
-    expect(drawn?.desired).toBe(findings.length);
-    return findings.map(({ what }) => what);
+    const { services, healthy } = reportOn(CLUSTER, look, NOW);
+    return [services[0]?.desired, drawn?.desired, healthy];
   };
-  const complete = task("migration", "complete");
-  const failed = task("migration", "failed", {
-    CreatedAt: "2026-06-01T10:00:00Z",
-    Status: { State: "failed", Err: "task: non-zero exit (1)" },
-  });
-  expect(wrong("none", complete)).toEqual([]);
-  expect(wrong("on-failure", complete)).toEqual([]);
-  expect(wrong("any", complete)).toEqual(["the service migration runs 0 of 1 tasks"]);
-  expect(wrong("none", failed, complete)).toEqual([
-    "the service migration runs 0 of 1 tasks: task: non-zero exit (1)",
-  ]);
+  const done = {
+    name: "migration",
+    running: 0,
+    desired: 0,
+    keepsFiles: false,
+    namedPaths: [],
+    disposablePaths: [],
+  };
+  expect(counts(checked({ services: [done] }))).toEqual([0, 0, true]);
+  expect(counts({ fault: "no Python" })).toEqual([1, 1, false]);
 });
 
 test("a swarm without a leader is reported with the managers that are down; if no host answers, `looked` is false", () => {
@@ -234,7 +229,7 @@ test.each([
     }),
   );
   expect(
-    raftOf({ from: "", clusterId: "", services: [], tasks: [], ended: [], data: NO_DATA, nodes }, 0),
+    raftOf({ from: "", clusterId: "", services: [], tasks: [], data: checked(), nodes }, 0),
   ).toMatchObject({
     voters,
     mayFail,

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source tools/python/tools.sh
-export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts:commands/volumes/scripts
+export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts
 
 files() { git ls-files --cached --others --exclude-standard "$@"; }
 checked() { files "$@" | { grep --invert-match --line-regexp --fixed-strings --file $HERE/unchecked.txt || true; }; }
@@ -16,5 +16,5 @@ fi
 files 'components/*.py' | xargs pyflakes
 checked '*.py' | xargs -r ruff check --quiet --config $HERE/ruff.toml
 checked '*.py' | xargs -r ruff format --quiet --config $HERE/ruff.toml --diff
-checked 'components/*.py' 'commands/*.py' |
+checked 'components/*.py' |
   xargs -r mypy --strict --python-version 3.9 --explicit-package-bases --follow-imports silent --no-error-summary

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Prints the state of a host or of the swarm. Each line has a name, a tab and a value. Values in JSON are answers of the Docker
-# engine, each put on one line. whole.sh has to stand before this text.
+# engine, each put on one line. whole.sh and inventory.sh have to stand before this text.
 #
 # $1: "host" for the host itself, or "swarm" for the swarm, which only a manager knows.
 
@@ -48,6 +48,7 @@ tell_host() {
   tell mounts "$(block_volumes | tr '\n' ';')"
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   tell tasks "$([ -z "$1" ] || listeners 2>/dev/null)"
+  [ -z "$1" ] || volume_inventory
   tell lacking "$(what_is_lacking)"
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
@@ -72,7 +73,7 @@ tell_due() {
 }
 
 main() {
-  local info nodes services
+  local info nodes
   info=$(ask /info)
   tell info "$info"
   if [ "$1" = host ]; then
@@ -84,17 +85,9 @@ main() {
   tell_due "$nodes" backup
   tell_due "$nodes" snapshots
   tell ingress "$(ask /networks/ingress)"
-  services=$(ask '/services?status=true')
-  tell services "$services"
+  tell services "$(ask '/services?status=true')"
   # Only the tasks that are to run. The filter is {"desired-state":["running"]}.
   tell tasks "$(ask '/tasks?filters=%7B%22desired-state%22%3A%5B%22running%22%5D%7D')"
-  # The list of ended tasks can be long. It only matters if a service does not always start its tasks again, or if a node is
-  # down: the swarm has given up its tasks, and still counts them as running.
-  case $services$nodes in
-  *'"Condition":"none"'* | *'"Condition":"on-failure"'* | *'"State":"down"'* | *'"State":"unknown"'*)
-    tell ended "$(ask '/tasks?filters=%7B%22desired-state%22%3A%5B%22shutdown%22%5D%7D')"
-    ;;
-  esac
 }
 
 main "$@" </dev/null

@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import Optional
 
 from data import labels
-from data.labels import HERE, INCOMING, MOVED, is_pinned, key_of, mark_of, pinned_to, pins_of, records_of
+from data.labels import HERE, MOVED, is_pinned, key_of, mark_of, pinned_to, pins_of, records_of
 from data.mounts import data_of, disposable_of, marked_disposable, mounted_by, replicas_of
 from shared.engine import Json, ask
 from shared.listing import hostname_of
@@ -131,7 +131,7 @@ class Survey:
                 # The old copy is needed until a service has shown that the new one is good.
                 writers = self.writers(name)
                 return not self.holders(name) or (bool(writers) and not any(map(self.is_running, writers)))
-            return value not in (INCOMING, labels.MEMORY) and not self.is_disposable(name)
+            return labels.mark_in(value) not in (None, labels.MEMORY) and not self.is_disposable(name)
 
         records = sorted(records_of(node).items())
         return [name for name, value in records if counts(name, value) and not self.lasts(node, name)]

@@ -57,6 +57,7 @@ import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
 import { STOCK_CLUSTERS } from "./stock-clusters";
 import { UPGRADE } from "./upgrade";
+import { VOLUME_COMMANDS } from "./volume-commands";
 import { VOLUME_SNAPSHOTS } from "./volume-snapshots";
 import { VOLUMES } from "./volumes";
 import { WALKS } from "./walks";
@@ -90,6 +91,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(UPGRADE, 3),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
+  ...inParts(VOLUME_COMMANDS, 1),
   ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE, ...ADVICE], 1),
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,

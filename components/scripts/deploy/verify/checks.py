@@ -7,12 +7,14 @@ from enum import Enum
 
 from data.mounts import DISPOSABLE_LABEL, is_path
 from deploy.model.service import Lifecycle, Service, State
+from deploy.model.spec import Scale
 from deploy.model.swarm import Node, Swarm, titles
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     LIFECYCLE_LABEL,
     OWNER_LABEL,
     PRE_START_PENDING_LABEL,
+    SCALE_LABEL,
 )
 
 REDEPLOY = "give its `SwarmStack` another value of `redeploy`, and run `pulumi up`"
@@ -27,6 +29,8 @@ class Rule(Enum):
     ONE_OWNER = "one-owner"
     # A service lacks tasks.
     RUNNING = "running"
+    # A deployment has stopped a service, and has neither removed it nor started it again.
+    HANDED_OVER = "handed-over"
     # A service has exited with 0, and may have been a server.
     UNKNOWN_LIFECYCLE = "unknown-lifecycle"
     # A server has a restart policy that can leave it stopped.
@@ -55,8 +59,13 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     spec, lifecycle = service.spec, service.lifecycle
     if spec.mode.is_job or spec.is_step:
         return
-    # The swarm goes on counting the tasks of a node that is down.
-    running = [task for task in service.replicas if task.is_running and swarm.is_up(task.node_id)]
+    if spec.label(SCALE_LABEL) == Scale.STOPPED.value and not spec.replicas:
+        yield Violation(
+            Rule.HANDED_OVER,
+            spec.name,
+            f"{title_of(service)} has no task, as a deployment has passed its data to another service",
+            f"If it is still needed, {REDEPLOY}. Otherwise remove it: `docker service rm {spec.name}`",
+        )
     completed = [task for task in service.stopped_replicas if task.state is State.COMPLETE]
     if completed and lifecycle is Lifecycle.UNDECIDED:
         yield Violation(
@@ -66,25 +75,44 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
             f"If it is a server, give it `restart: always`. If it is a one-off, add `{LIFECYCLE_LABEL}:"
             " one-off` to its `deploy.labels`",
         )
-    wanted = wanted_tasks(swarm, service) - (0 if lifecycle is Lifecycle.SERVER else len(completed))
-    if len(running) >= wanted:
+    running, wanted = task_counts(swarm, service)
+    if running + (len(completed) if lifecycle is Lifecycle.UNDECIDED else 0) >= wanted:
         return
     errors = [task.error for task in reversed(service.tasks) if task.error]
-    why = "it is a server, and has exited with status 0" if completed else next(iter(errors), "")
+    why = next(iter(errors), "")
+    if completed and lifecycle is Lifecycle.SERVER:
+        why = "it is a server, and has exited with status 0"
     todo = f"`docker service ps --no-trunc {spec.name}` on a manager says more"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
         todo = f"The swarm does not start it again. To start it, {REDEPLOY}"
-    what = f"{title_of(service)} runs {len(running)} of {wanted} tasks"
+    what = f"{title_of(service)} runs {running} of {wanted} tasks"
     yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, todo)
 
 
+def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
+    """Returns how many tasks a service runs, and how many it is to run. Only a one-off is ever done."""
+    if service.spec.mode.is_job or service.spec.is_step:
+        active = len(swarm.active_tasks(service))
+        return active, active
+    # The swarm goes on counting the tasks of a node that is down.
+    running = sum(task.is_running and swarm.is_up(task.node_id) for task in service.replicas)
+    completed = sum(task.state is State.COMPLETE for task in service.stopped_replicas)
+    done = completed if service.lifecycle is Lifecycle.ONE_OFF else 0
+    return running, max(0, wanted_tasks(swarm, service) - done)
+
+
 def wanted_tasks(swarm: Swarm, service: Service) -> int:
-    """A global service needs a task on each active node that fits, and a server needs at least one."""
+    """A global service needs a task on each active node that fits, and at least one if it is a server,
+    or if all nodes that fit are drained or down."""
     spec = service.spec
     if not spec.mode.is_global or spec.is_parked:
         return spec.replicas
     on_live_nodes = sum(swarm.is_up(task.node_id) for task in service.replicas)
-    return max(on_live_nodes, service.lifecycle is Lifecycle.SERVER)
+    fitting = swarm.fitting(spec.template.constraints)
+    is_stranded = bool(fitting) and not any(node.takes_tasks for node in fitting)
+    if service.lifecycle is Lifecycle.ONE_OFF:
+        return on_live_nodes
+    return max(on_live_nodes, int(service.lifecycle is Lifecycle.SERVER or is_stranded))
 
 
 def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:

@@ -1,0 +1,75 @@
+/** Adds what only the hosts know to the swarm's records: anonymous volumes, and the real names of volumes with a template. */
+import type { Copy, DataView } from "./list";
+
+/** A volume without a name that a task's container has, and that has files. Docker deletes it with that container. */
+export interface AnonymousVolume {
+  /** The name that Docker has given it. */
+  readonly name: string;
+  readonly hostname: string;
+  readonly service: string;
+  /** Its path in the container. */
+  readonly path: string;
+  /** The ID of the container. */
+  readonly container: string;
+  /** Whether that container still runs. */
+  readonly isCurrent: boolean;
+}
+
+/** The volumes of one host. */
+export interface Inventory {
+  /** The names of all of them. */
+  readonly volumes: readonly string[];
+  readonly anonymous: readonly Omit<AnonymousVolume, "hostname">[];
+}
+
+/** The inventories of the hosts that have answered, by hostname. */
+export type Inventories = ReadonlyMap<string, Inventory>;
+
+/** Reads the output of scripts/inventory.sh. Other lines are ignored. */
+export function inventoryIn(printed: string): Inventory {
+  const rows = printed.split("\n").map(line => line.split("\t"));
+  return {
+    volumes: rows.flatMap(([kind, name]) => (kind === "volume" && name ? [name] : [])),
+    // A container that was only created has nothing but the files of its image.
+    anonymous: rows.flatMap(([kind, name = "", container = "", state, service = "", path = ""]) =>
+      kind === "anonymous" && state !== "created"
+        ? [{ name, service, path, container, isCurrent: state === "running" || state === "paused" }]
+        : [],
+    ),
+  };
+}
+
+/** Returns the anonymous volumes whose files may matter. Of each path, those of current tasks come first. */
+export function anonymousVolumes(
+  { services, copies }: DataView,
+  inventories: Inventories,
+): AnonymousVolume[] {
+  const matters = ({ name, service, path }: AnonymousVolume) => {
+    const checked = services.find(found => found.name === service);
+    const isNamed = copies.some(copy => copy.name === name);
+    return checked?.keepsFiles && !checked.disposablePaths.includes(path) && !isNamed;
+  };
+  const order = ({ service, path, isCurrent, hostname }: AnonymousVolume) =>
+    [service, path, isCurrent ? 0 : 1, hostname].join(" ");
+  return [...inventories]
+    .flatMap(([hostname, { anonymous }]) => anonymous.map(volume => ({ ...volume, hostname })))
+    .filter(matters)
+    .sort((first, second) => order(first).localeCompare(order(second)));
+}
+
+/** Replaces each copy whose name is a template by the volumes that its host has. If there are none, the template stays. */
+export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
+  return copies.flatMap(({ patterns = {}, ...copy }) => {
+    const recorded = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);
+    const volumes = inventories.get(copy.hostname)?.volumes.filter(name => !recorded.includes(name)) ?? [];
+    const real = volumes.flatMap(name => {
+      const services = Object.entries(patterns).flatMap(([service, pattern]) =>
+        new RegExp(pattern).test(name) ? [service] : [],
+      );
+      return services.length > 0 ? [{ ...copy, name, services: services.filter(Boolean) }] : [];
+    });
+    return real.length > 0
+      ? real.sort((first, second) => first.name.localeCompare(second.name, "en", { numeric: true }))
+      : [copy];
+  });
+}

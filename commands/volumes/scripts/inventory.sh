@@ -1,0 +1,24 @@
+# shellcheck shell=bash
+
+# Prints a line for each anonymous volume of a task's container that has files: its name, the container's ID and state, the service,
+# and the path in the container. Empty folders do not count, as Docker creates those for the mounts below that path.
+anonymous_volumes() {
+  local name folder details
+  local -r mounts='{{range .Mounts}}{{if and (eq .Type "volume") .RW}}{{printf "%s\t%s\t%.12s\t%s\t%s\t%s\n" .Name .Source $.ID $.State.Status (index $.Config.Labels "com.docker.swarm.service.name") .Destination}}{{end}}{{end}}'
+  # A container may be gone before it is inspected.
+  timeout 25 docker ps --all --quiet --filter label=com.docker.swarm.service.name |
+    { xargs -r timeout 25 docker inspect --format "$mounts" 2>/dev/null || true; } |
+    while IFS=$'\t' read -r name folder details; do
+      if [[ $name =~ ^[0-9a-f]{64}$ && $(timeout 5 find "$folder" \( -type f -o -type l \) -print -quit 2>/dev/null) ]]; then
+        printf '%s\t%s\n' "$name" "$details"
+      fi
+    done
+}
+
+# Prints the lines `volume NAME` for all volumes of the host, and `anonymous ...` for those above, with tabs.
+volume_inventory() {
+  local names
+  names=$(timeout 25 docker volume ls --format $'volume\t{{.Name}}') || return
+  echo "$names"
+  [[ ! $names =~ [0-9a-f]{64} ]] || anonymous_volumes | sed 's/^/anonymous\t/'
+}

@@ -1,0 +1,159 @@
+"""The records and the checks for `volumes export` and `volumes import`."""
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Optional
+
+from data.labels import INCOMING, MOVED, RETIRING_LABEL, key_of
+from data.mounts import is_path
+from data.pins import best_of, nodes_for, pin_services
+from data.survey import Survey
+from deploy.inspect.swarm import inspect_swarm
+from deploy.model.swarm import Node, Swarm
+from shared.swarm import labels_of, membership_lock
+from volumes import obstacles
+from volumes.dialog import COMMAND, Content, OnDisk, Refusal, expect, inspect_disk, tell
+from volumes.group import group_to_export, pinned_group
+from volumes.hold import held, prepare, restart
+from volumes.records import LISTED, find_node, find_origin, listed, refuse_tmpfs, set_records
+from volumes.templates import is_template, template_of
+
+
+def export(name: str, source: str, stop: bool) -> None:
+    """Tells where data is. stop: whether its services are stopped until the command is done."""
+    if not stop:
+        node, found = locate(inspect_swarm(Survey(COMMAND).record_services()), name, source)
+        writers = {writer.service or writer.name for writer in found.writers}
+        tell({"from": node.hostname, "writers": sorted(writers)})
+        return
+    with membership_lock(COMMAND):
+        survey = Survey(COMMAND).record_services()
+        swarm = inspect_swarm(survey)
+        node, found = locate(swarm, name, source)
+        record = name if name in node.records else template_of(swarm, node, name) or name
+        group = group_to_export(survey, swarm, node, record)
+        obstacles.refuse(against_stop(node, name, found))
+        obstacles.refuse(
+            obstacles.against_stopping(swarm, group), obstacles.against_a_stopped_copy(group, {name: found})
+        )
+        if group.due:
+            with held(survey, group) as hold:
+                tell({"from": node.hostname, "writers": [], "hold": hold.announcement})
+                expect("done")
+            return
+    tell({"from": node.hostname, "writers": []})
+
+
+def against_stop(node: Node, name: str, found: OnDisk) -> Iterator[str]:
+    for service in (writer.service for writer in found.writers if writer.service):
+        if re.fullmatch("[0-9a-f]{64}", name):
+            yield (
+                f"{name[:12]} is an anonymous volume, so {service} would start again with an empty one."
+                " Export it without --stop, or make a dump"
+            )
+        elif is_path(name) and node.lasts(name):
+            yield (
+                f"{name} is on a block volume, whose services are not stopped for you."
+                f" {obstacles.scale_down(service)}, and scale it up again after the export"
+            )
+
+
+def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
+    """Returns the copy to export. On a node that is named, it needs no record."""
+    refuse_tmpfs(swarm, name)
+    if is_template(name):
+        raise Refusal(f"{name} is a template; {LISTED} of its volumes")
+    if source:
+        nodes = [find_node(swarm, source)]
+    else:
+        nodes = [node for node in swarm.nodes if node.is_ready and template_of(swarm, node, name)]
+        if swarm.holders(name) or not nodes:
+            nodes = [find_origin(swarm, name, source)]
+    inspected = [(node, inspect_disk(node, [name])[name]) for node in nodes]
+    copies = [(node, found) for node, found in inspected if found.content is not Content.MISSING]
+    if not copies:
+        places = " or ".join(node.title for node in nodes)
+        raise Refusal(f"{name} does not exist on {places}, so there is nothing to export; {LISTED}")
+    if len(copies) > 1:
+        places = " and on ".join(node.title for node, _ in copies)
+        raise Refusal(f"there is a {name} on {places}; name one by --from")
+    node, found = copies[0]
+    if node.records.get(name) == INCOMING:
+        raise Refusal(f"the {name} on {node.title} is an incomplete copy; name another node by --from")
+    if found.content is Content.DEVICE and not found.containers:
+        raise Refusal(f"{name} on {node.title} has a driver or a device, and no container has it mounted")
+    obstacles.refuse(obstacles.against_reading(node, {name: found}))
+    return node, found
+
+
+def receive(name: str, to: str) -> None:
+    """Records data that the command brings, once it is complete. Services that wait for it start then."""
+    with membership_lock(COMMAND):
+        survey = Survey(COMMAND).record_services()
+        swarm = inspect_swarm(survey)
+        if any(name in service.spec.in_memory for service in swarm.users(name)):
+            refuse_tmpfs(swarm, name)
+        replaced = replaced_records(survey, swarm, name)
+        # In the survey alone, until the import is complete: their services are to get the new copy.
+        for node, value in replaced.items():
+            survey.label(listed(survey, node), key_of(name), value)
+        waiting = [mark for other, mark in survey.missed() if other == name]
+        target = find_node(swarm, to) if to else choose_node(survey, swarm, name)
+        found = inspect_disk(target, [name])[name]
+        is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
+        if found.writers:
+            raise Refusal(f"{found.writers[0].title} writes to {name} on {target.title}. Stop it first")
+        if not found.is_vacant and not is_leftover:
+            raise Refusal(obstacles.occupied(target, name))
+        groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
+        obstacles.refuse(*(obstacles.against_stopping(swarm, group) for group in groups))
+        tell({"to": target.hostname})
+        expect("go")
+        marking = Survey(COMMAND)
+        completed = [service for group in groups for service in prepare(marking, group)]
+        set_records(marking, target, {name: INCOMING})
+        for group in (group for group in groups if group.node is not target):
+            set_records(marking, group.node, {name: None})
+        survey.label(listed(survey, target), key_of(name), INCOMING)
+        tell({"completed": completed})
+        expect("done")
+        if len(waiting) == 1:
+            survey.label(listed(survey, target), key_of(name), waiting[0])
+        survey.record(listed(survey, target), name)
+        pin_services(survey)
+        restart(survey, [service for group in groups for service in group.due])
+        tell({})
+
+
+def replaced_records(survey: Survey, swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
+    """Returns the new values of the records that are no obstacle to an import: those of a node that was
+    given up, and those without files. Refuses the import if there is any other."""
+    values: dict[Node, Optional[str]] = {}
+    for node in swarm.holders(name):
+        if not node.is_ready and RETIRING_LABEL in labels_of(listed(survey, node)["Spec"]):
+            values[node] = MOVED
+        elif node.is_ready and inspect_disk(node, [name])[name].is_vacant:
+            values[node] = None
+        else:
+            raise Refusal(
+                f"there is a {name} on {node.title} already, and nothing is overwritten. Import under another"
+                " name, and give the volume that `name` in the compose file"
+            )
+    return values
+
+
+def choose_node(survey: Survey, swarm: Swarm, name: str) -> Node:
+    """Of the nodes that fit the waiting services, it prefers one that has a record already. For a path, the
+    next best is one that has it on a block volume."""
+    waiting = [service for (other, _), found in survey.missed().items() if other == name for service in found]
+    fitting = nodes_for(survey, waiting)
+    recorded = {node.id for node in swarm.holders(name)}
+    best = (
+        best_of(survey, (node for node in fitting if node["ID"] in recorded))
+        or best_of(survey, (node for node in fitting if is_path(name) and survey.lasts(node, name)))
+        or best_of(survey, fitting)
+    )
+    target = swarm.node(best["ID"]) if best else None
+    if not target:
+        raise Refusal(f"no active node fits the services of {name}; name the node after the volume")
+    return target

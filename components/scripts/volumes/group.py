@@ -1,0 +1,108 @@
+"""Finds the services that must stop while some data of a node is copied."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from data.labels import MEMORY
+from data.survey import Survey
+from deploy.model.service import Lifecycle, Service, State, Task
+from deploy.model.swarm import Node, Swarm
+
+
+@dataclass(frozen=True)
+class Group:
+    node: Node
+    # The marks of its records on that node, by name. These include shared tmpfs volumes.
+    marks: Mapping[str, str]
+    services: Sequence[Service]
+
+    @property
+    def data(self) -> list[str]:
+        """The volumes and paths that have their files on a disk."""
+        return [name for name, mark in self.marks.items() if mark != MEMORY]
+
+    @property
+    def due(self) -> list[Service]:
+        """The services that are stopped, and must start again."""
+        return [
+            service
+            for service in self.services
+            if service.lifecycle is not Lifecycle.ONE_OFF and live_tasks(service)
+        ]
+
+    def lacks_pin(self, service: Service) -> bool:
+        return any(name in service.spec.mounted and name not in service.spec.pins for name in self.marks)
+
+
+def group_to_export(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
+    """Readers need not stop, but those that are pinned to the record do."""
+    mark = node.mark(name)
+    if mark is None or survey.is_disposable(name):
+        return Group(node, {}, [])
+    users = users_of(swarm, node, name)
+    writers = [service for service in users if name in service.spec.data and live_tasks(service)]
+    if not writers:
+        return Group(node, {}, [])
+    return Group(node, {name: mark}, [user for user in users if name in user.spec.pins or user in writers])
+
+
+def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
+    """Returns the services that the swarm stops when a node's record changes."""
+    pinned = [service for service in users_of(swarm, node, name) if name in service.spec.pins]
+    return Group(node, {name: node.mark(name) or ""}, pinned)
+
+
+def group_to_move(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
+    """Returns some data with its services, their other data on the node, the services of that, and so on."""
+    marks = {
+        other: mark
+        for other in node.records
+        if (mark := node.mark(other)) and (other == name or not survey.is_disposable(other))
+    }
+    names = [name]
+    services: dict[str, Service] = {}
+    for linked in names:
+        for service in [] if survey.is_disposable(linked) else users_of(swarm, node, linked):
+            spec = service.spec
+            if linked in spec.pins or linked in spec.data or live_tasks(service):
+                services[spec.name] = service
+                names += sorted(((spec.mounted | spec.pins.keys()) & marks.keys()) - set(names))
+    return Group(
+        node, {linked: marks[linked] for linked in names}, [services[key] for key in sorted(services)]
+    )
+
+
+def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
+    """Returns the services that read or write a node's copy, apart from global and disposable ones."""
+
+    def uses(service: Service) -> bool:
+        spec = service.spec
+        if name in spec.pins:
+            return spec.pins[name] == node.mark(name)
+        if name not in spec.mounted or not spec.may_have_data:
+            return False
+        is_assigned = any(task.node_id == node.id for task in live_tasks(service))
+        return is_assigned or node in swarm.nodes_used(service, next(iter(spec.pins), name))
+
+    return sorted(filter(uses, swarm.users(name)), key=lambda service: service.name)
+
+
+def live_tasks(service: Service) -> list[Task]:
+    """Returns the tasks that run, or are about to."""
+    return [task for task in service.replicas if task.is_wanted and not task.has_exited]
+
+
+def would_run_again(group: Group, service: Service) -> bool:
+    """Returns whether a change of the records would repeat a task that is over. The swarm rejects even the
+    completed tasks of a job when their node no longer fits. For another service it replaces such a task if
+    the constraints have changed since it ran."""
+    spec = service.spec
+    if spec.mode.is_job:
+        is_done = any(task.state is State.COMPLETE for task in service.replicas)
+        return spec.replicas > 0 and (is_done or group.lacks_pin(service))
+    if service.lifecycle is Lifecycle.SERVER or live_tasks(service):
+        return False
+    return any(
+        group.lacks_pin(service) or task.template.constraints != spec.template.constraints
+        for task in service.stopped_replicas
+    )

@@ -1,0 +1,28 @@
+"""Runs one request. The first line of stdin has it as JSON: `action`, and the arguments of that function."""
+
+import json
+import sys
+from collections.abc import Callable
+
+from shared.engine import EngineError, Json
+from shared.progress import fail
+from volumes.archive import export, receive
+from volumes.dialog import COMMAND, Refusal
+from volumes.look import look
+from volumes.move import forget, move
+
+ACTIONS: dict[str, Callable[..., None]] = {
+    "look": look,
+    "move": move,
+    "export": export,
+    "import": receive,
+    "forget": forget,
+}
+
+
+def main() -> None:
+    request: Json = json.loads(sys.stdin.readline())
+    try:
+        ACTIONS[request.pop("action")](**request)
+    except (EngineError, Refusal) as error:
+        fail(COMMAND, str(error))

@@ -1,0 +1,193 @@
+"""Moves the records of data to another node, once the command has copied it there."""
+
+import time
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field
+
+from data.labels import HELD, HERE, INCOMING, MOVED
+from data.survey import Survey
+from deploy.inspect.swarm import inspect_swarm
+from deploy.model.service import Service, Task
+from deploy.model.spec import Restart
+from deploy.model.swarm import Node, Swarm
+from shared.engine import Json
+from shared.swarm import membership_lock
+from shared.tasks import STEADY_SECONDS
+from volumes import obstacles
+from volumes.dialog import COMMAND, Content, Refusal, expect, inspect_disk, tell
+from volumes.group import Group, group_to_move, live_tasks
+from volumes.hold import held, poll, restart
+from volumes.records import find_node, find_origin, listed, refuse_tmpfs, set_records
+from volumes.templates import template_of
+
+# How long the services have to become healthy on the new node, which may have to pull their images.
+START_SECONDS = 600
+# A service has failed on the new node if so many tasks of one replica have.
+MOST_FAILURES = 3
+
+
+def move(name: str, to: str, source: str) -> None:
+    with membership_lock(COMMAND):
+        survey = Survey(COMMAND).record_services()
+        swarm = inspect_swarm(survey)
+        refuse_tmpfs(swarm, name)
+        if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
+            raise Refusal(obstacles.template_refusal(name))
+        target = find_node(swarm, to)
+        origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
+        adopt(survey, swarm, origin, name)
+        if origin is target:
+            stale = [node for node in swarm.nodes if node.records.get(name) in (MOVED, INCOMING)]
+            old = [node.hostname for node in stale if name not in survey.at_stake(listed(survey, node))]
+            tell({"isThere": True, "old": old})
+            return
+        swarm = inspect_swarm(survey)
+        origin, target = find_node(swarm, origin.hostname), find_node(swarm, to)
+        group = group_to_move(survey, swarm, origin, name)
+        copied = check(swarm, group, target)
+        uncreated = [other for other in group.data if other not in copied]
+        tell({"from": origin.hostname, "names": copied, "uncreated": uncreated})
+        expect("go")
+        set_records(survey, target, dict.fromkeys(copied, INCOMING))
+        with held(survey, group) as hold:
+            tell(hold.announcement)
+            expect("done")
+            hold.stays = False
+            tell(switch(survey, group, target, copied))
+
+
+def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
+    """Returns whether a move to a node only chooses the copy that it has."""
+    others = [holder for holder in swarm.holders(name) if holder is not node]
+    if not node.mark(name) or any(is_in_use(swarm, other, name) for other in others):
+        return False
+    return not others or inspect_disk(node, [name])[name].content is not Content.MISSING
+
+
+def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
+    pins = (user.spec.pins.get(name) for user in swarm.users(name))
+    return node in swarm.nodes_written(name) or node.mark(name) in pins
+
+
+def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
+    """Makes a node's copy the one for the services that wait for such data, and for new ones. This also
+    releases the copies that are still held, as they are if the manager was lost during a move."""
+    marks = dict(group_to_move(survey, swarm, node, name).marks)
+    missed = [mark for other, mark in survey.missed() if other == name]
+    if not is_in_use(swarm, node, name):
+        if len(missed) == 1:
+            marks[name] = missed[0]
+        elif not swarm.writers(name) and not swarm.holder(name, HERE):
+            marks[name] = HERE
+    set_records(survey, node, marks)
+
+
+def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
+    """Refuses a move that cannot finish. Returns the data to copy: a record may have no volume yet."""
+    obstacles.refuse(
+        obstacles.against_moving(group),
+        obstacles.against_stopping(swarm, group),
+        obstacles.against_target(swarm, group, target),
+    )
+    source = inspect_disk(group.node, group.data, measure=True)
+    obstacles.refuse(
+        obstacles.against_reading(group.node, source),
+        obstacles.against_a_stopped_copy(group, source),
+        obstacles.against_overwriting(target, source, inspect_disk(target, group.data, measure=True)),
+    )
+    return [name for name in group.data if source[name].content is not Content.MISSING]
+
+
+def switch(survey: Survey, group: Group, target: Node, copied: Collection[str]) -> Json:
+    """Gives the new copy the marks, and returns what came of it. If no task that writes becomes healthy
+    there, the old copy gets them back. If one does, it may have written there, and the data stays."""
+    due = [service for service in group.due if obstacles.may_run_on(target, service)]
+    earlier = {task.id for service in poll(survey, due) for task in service.tasks if task.node_id}
+    give_marks(survey, group, target, group.node, copied)
+    restart(survey, due)
+    awaited = [service for service in due if not was_failing(service)]
+    start = await_start(survey, target, awaited, earlier)
+    writers = [service for service in awaited if service.spec.data & group.marks.keys()]
+    goes_back = bool(start.failures) and not any(
+        service.name in start.healthy for service in writers or awaited
+    )
+    if goes_back:
+        give_marks(survey, group, group.node, target, copied)
+        restart(survey, group.due)
+    return {
+        "excluded": [service.name for service in group.due if service not in due],
+        "failures": start.failures,
+        "wentBack": goes_back,
+    }
+
+
+def was_failing(service: Service) -> bool:
+    """Returns whether a service was between two failures before the move, which cannot be blamed then."""
+    return all(
+        not task.is_running and not task.has_no_node and service.follows_failure(task)
+        for task in live_tasks(service)
+    )
+
+
+def give_marks(survey: Survey, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
+    """Changes both records. At no moment do both fit a pin, and at no moment is the data without a record."""
+    set_records(survey, other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()})
+    set_records(survey, to, group.marks)
+    set_records(survey, other, {name: MOVED if name in copied else None for name in group.marks})
+
+
+@dataclass
+class Start:
+    # The services that have had a healthy task.
+    healthy: set[str] = field(default_factory=set)
+    # The services that have failed, each with the reason.
+    failures: list[str] = field(default_factory=list)
+
+
+def await_start(survey: Survey, node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
+    """Waits until each service runs all its replicas steadily on a node, or has failed. earlier: the IDs of
+    the tasks from before the move."""
+    start, began, left = Start(), time.monotonic(), list(services)
+    since: dict[str, float] = {}
+    while left:
+        now, polled, left = time.monotonic(), poll(survey, left), []
+        for service in polled:
+            tasks = [task for task in service.tasks if task.node_id == node.id and task.id not in earlier]
+            running = [task for task in tasks if task.is_running]
+            steady = [task for task in running if now - since.setdefault(task.id, now) >= STEADY_SECONDS]
+            if steady:
+                start.healthy.add(service.name)
+            if len(steady) >= service.spec.replicas:
+                continue
+            if has_given_up(service, tasks) or now - began >= START_SECONDS:
+                start.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
+            else:
+                left.append(service)
+        time.sleep(0.25)
+    return start
+
+
+def has_given_up(service: Service, tasks: Sequence[Task]) -> bool:
+    template = service.spec.template
+    attempts = (template.body.get("RestartPolicy") or {}).get("MaxAttempts") or MOST_FAILURES
+    limit = 1 if template.restart is Restart.NONE else min(attempts, MOST_FAILURES)
+    exits = [task.replica for task in tasks if task.has_exited]
+    is_complete = service.may_exit and any(task.has_exited and not task.has_failed for task in tasks)
+    return is_complete or any(exits.count(replica) >= limit for replica in exits)
+
+
+def failure_reason(service: Service, tasks: Sequence[Task]) -> str:
+    exited = [task for task in tasks if task.has_exited]
+    if exited:
+        return exited[-1].error or "it has exited with status 0"
+    errors = (task.error for task in live_tasks(service) if task.error)
+    return next(errors, f"it is not healthy after {START_SECONDS} s")
+
+
+def forget(name: str, hostname: str) -> None:
+    """Removes the record of an old or incomplete copy that the command has deleted."""
+    survey = Survey(COMMAND)
+    node = find_node(inspect_swarm(survey), hostname)
+    if node.records.get(name) in (MOVED, INCOMING):
+        set_records(survey, node, {name: None})
+    tell({})

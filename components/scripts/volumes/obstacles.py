@@ -1,0 +1,178 @@
+"""Finds the reasons why a copy could not be finished. These functions change nothing."""
+
+import shlex
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from data.labels import unpinned_constraints
+from data.mounts import is_path
+from deploy.model.service import Lifecycle, Service, State
+from deploy.model.spec import ServiceSpec
+from deploy.model.swarm import Availability, Node, Swarm, titles
+from deploy.plan.capacity import exceeded, reservations
+from volumes.dialog import Content, OnDisk, Refusal
+from volumes.group import Group, live_tasks, would_run_again
+from volumes.templates import is_template
+
+MIB = 2**20
+# What must stay free on the target's disk, as the services need room to start.
+SPARE_BYTES = 16 * MIB
+
+
+def refuse(*found: Iterable[str]) -> None:
+    """Raises a Refusal with all reasons, if there are any."""
+    reasons = list(dict.fromkeys(reason for reasons in found for reason in reasons))
+    if reasons:
+        raise Refusal("nothing was stopped or copied:" + "".join(f"\n  - {reason}" for reason in reasons))
+
+
+def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
+    node = group.node
+    if group.due and node.availability is Availability.PAUSE:
+        yield f"{node.title} is paused, and the swarm stops no task there: make it active first"
+    for service in group.services:
+        name, tasks = service.name, live_tasks(service)
+        has_begun = any(task.node_id or task.state is State.COMPLETE for task in service.replicas)
+        is_one_off = service.lifecycle is Lifecycle.ONE_OFF
+        if is_one_off and tasks and has_begun:
+            yield (
+                f"{name} is a one-off that is still running, and it would be killed. Wait until"
+                f" `docker service ps {name}` on a manager shows that it has completed"
+            )
+        elif would_run_again(group, service) and not (is_one_off and may_be_scaled_down(service)):
+            yield f"{name} has exited, and the swarm would run it again. {scale_down(name)}"
+        elif tasks and group.lacks_pin(service):
+            yield from against_pinning(swarm, group, service)
+
+
+def may_be_scaled_down(service: Service) -> bool:
+    """A deployment runs a job anyway, but it would take any other one-off without replicas for completed."""
+    return service.spec.mode.is_job or service.has_completed
+
+
+def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[str]:
+    spec = service.spec
+    node_ids = {task.node_id for task in live_tasks(service)}
+    others = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
+    has_template = spec.replicas > 1 and any(map(is_template, spec.mounted))
+    if others or spec.asks_to_be_spread or has_template:
+        name = min(spec.mounted & group.marks.keys())
+        why = f"it also runs on {titles(others)}" if others else "its replicas may run on several nodes"
+        yield f"{spec.name} mounts {name}, and is not pinned to it: {why}. {scale_down(spec.name)}"
+
+
+def scale_down(service: str) -> str:
+    return f"Run `docker service scale {service}=0` on a manager first"
+
+
+def against_reading(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
+    for name, found in disk.items():
+        if found.content is Content.SINGLE_FILE:
+            yield f"{name} on {node.title} is a single file, and only folders are copied: copy it by hand"
+
+
+def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator[str]:
+    """disk: what the group's node has."""
+    stopped, node = {service.name for service in group.services}, group.node.title
+    for name, found in disk.items():
+        if found.content is Content.DEVICE:
+            yield (
+                f"{name} on {node} has a driver or a device, so its files are not there while its services"
+                " are stopped. Export it without --stop, or make a dump"
+            )
+        for writer in found.writers:
+            if writer.service not in stopped:
+                how = "Stop it, or mount the data read-only"
+                yield f"{writer.title} writes to {name} on {node}, and this command cannot stop it. {how}"
+
+
+def against_moving(group: Group) -> Iterator[str]:
+    first = next(iter(group.marks))
+    for name in group.data:
+        subject = name if name == first else f"{first} is used with {name}, which"
+        if is_template(name):
+            yield template_refusal(subject)
+        elif is_path(name) and group.node.lasts(name):
+            yield (
+                f"{subject} is on a block volume and stays with its node. Use `volumes export` and `volumes"
+                " import`, and change the compose file"
+            )
+
+
+def template_refusal(subject: str) -> str:
+    return (
+        f"{subject} is named by a template, so each task may have its own. Use `volumes export` and `volumes"
+        " import`, and give the volume a fixed `name` in the compose file"
+    )
+
+
+def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
+    if group.due and not target.takes_tasks:
+        yield (
+            f"{target.title} takes no tasks, as its availability is {target.availability.value}. Make it"
+            " active, or choose another node"
+        )
+    for name in group.marks:
+        mark = target.mark(name)
+        users = [user.name for user in swarm.users(name) if mark and user.spec.pins.get(name) == mark]
+        if users:
+            yield f"{target.title} has a {name} of its own, which {users[0]} uses. Choose another node"
+    specs = [service.spec for service in group.due if may_run_on(target, service)]
+    for reason in shortages(swarm, group, specs, target):
+        yield f"the tasks do not fit on {target.title}: {reason}. Choose another node, or make room there"
+
+
+def may_run_on(node: Node, service: Service) -> bool:
+    return node.meets(unpinned_constraints(service.spec.body))
+
+
+def shortages(swarm: Swarm, group: Group, specs: Sequence[ServiceSpec], target: Node) -> Iterator[str]:
+    moving = {service.name for service in group.services}
+    neighbours = [
+        service.spec.with_template(task.template).with_replicas(1)
+        for service in swarm.services.values()
+        for task in live_tasks(service)
+        if task.node_id == target.id and service.name not in moving
+    ]
+    taken = {port.name: spec.name for spec in neighbours for port in spec.ports if port.is_on_host}
+    for spec in specs:
+        if 0 < spec.template.placement.get("MaxReplicas", 0) < spec.replicas:
+            yield f"{spec.name} has more replicas than its `max_replicas_per_node`"
+        for port in (port.name for port in spec.ports if port.is_on_host):
+            if port in taken or spec.replicas > 1:
+                yield f"{spec.name} needs the port {port}, as {taken.get(port, 'its other replica')} does"
+            taken[port] = spec.name
+    needed = +reservations(specs)
+    together = needed + reservations(neighbours)
+    for resource in exceeded({key: together[key] for key in needed}, target):
+        yield f"{', '.join(spec.name for spec in specs)} would reserve more {resource} than is left"
+
+
+def against_overwriting(
+    target: Node, source: Mapping[str, OnDisk], disk: Mapping[str, OnDisk]
+) -> Iterator[str]:
+    """source and disk: what the origin and the target have."""
+    needed: Counter[str] = Counter()
+    for name, found in disk.items():
+        # An old or incomplete copy may be replaced, but not by nothing.
+        is_leftover = name in target.records and not target.mark(name) and found.content is Content.FILES
+        if found.writers:
+            yield f"{found.writers[0].title} writes to another {name} on {target.title}. Stop it first"
+        elif not found.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):
+            yield occupied(target, name)
+        needed[found.file_system] += (source[name].size or 0) - (found.size or 0)
+    for found in disk.values():
+        if 0 < needed[found.file_system] > found.free - SPARE_BYTES:
+            yield (
+                f"the copy needs {(needed[found.file_system] + SPARE_BYTES) // MIB} MiB, and {target.title}"
+                f" has {found.free // MIB} MiB free at {found.file_system}. Make room there, or choose"
+                " another node"
+            )
+
+
+def occupied(node: Node, name: str) -> str:
+    word = shlex.quote(name)
+    return (
+        f"{node.title} has a {name} with files already, and nothing is overwritten. `digitalocean-swarm"
+        f" volumes export {word} --from {node.hostname}` saves them. If nobody needs them, remove them there"
+    )

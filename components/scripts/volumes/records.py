@@ -1,0 +1,55 @@
+"""Finds the node that a request means, and changes its records."""
+
+from collections.abc import Mapping
+from typing import Optional
+
+from data.labels import HERE, MEMORY, key_of
+from data.survey import Survey
+from deploy.model.swarm import Node, Swarm
+from shared.engine import Json
+from volumes.dialog import Refusal
+
+LISTED = "`digitalocean-swarm volumes` lists the names"
+
+
+def find_node(swarm: Swarm, hostname: str) -> Node:
+    nodes = [node for node in swarm.nodes if node.hostname == hostname and node.is_ready]
+    if not nodes:
+        raise Refusal(f"{hostname} is down, or not in the swarm: bring it back first")
+    return nodes[-1]
+
+
+def find_origin(swarm: Swarm, name: str, source: str) -> Node:
+    """Returns the node whose copy is meant: the one that is named, in use, the first, or the only one."""
+    holders = swarm.holders(name)
+    if not holders:
+        raise Refusal(f"no node has a record of {name}; {LISTED}")
+    if source:
+        holders = [node for node in holders if node.hostname == source]
+        if not holders:
+            raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` says where it is")
+    in_use = [node for node in holders if node in swarm.nodes_written(name)]
+    meant = in_use or [node for node in holders if node.mark(name) == HERE] or holders
+    if len(meant) > 1:
+        places = " and on ".join(node.title for node in meant)
+        raise Refusal(f"there is a {name} on {places}; name one by --from")
+    return find_node(swarm, meant[0].hostname)
+
+
+def refuse_tmpfs(swarm: Swarm, name: str) -> None:
+    is_recorded = any(node.mark(name) == MEMORY for node in swarm.holders(name))
+    is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
+    if (is_recorded or is_mounted) and not swarm.has_data(name):
+        raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LISTED} of the data")
+
+
+def listed(survey: Survey, node: Node) -> Json:
+    """Returns a node as the survey has it."""
+    return next(found for found in survey.nodes if found["ID"] == node.id)
+
+
+def set_records(survey: Survey, node: Node, values: Mapping[str, Optional[str]]) -> None:
+    """Changes records in the swarm, all at once. None removes one."""
+    for name, value in values.items():
+        survey.label(listed(survey, node), key_of(name), value)
+    survey.save()

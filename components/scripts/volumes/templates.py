@@ -1,0 +1,52 @@
+"""A volume's name may be a template, such as `{{.Service.Name}}-{{.Task.Slot}}`. Its record has the template,
+and the nodes have volumes with the names that the tasks made of it.
+
+https://docs.docker.com/reference/cli/docker/service/create/#create-services-using-templates
+"""
+
+import re
+from collections.abc import Mapping
+from typing import Optional
+
+from deploy.model.service import Service
+from deploy.model.swarm import Node, Swarm
+
+ID = "[a-z0-9]{25}"
+ANY = r"[\w.-]+"
+
+
+def is_template(name: str) -> bool:
+    return "{{" in name
+
+
+def patterns_of(swarm: Swarm, node: Node, template: str) -> Mapping[str, str]:
+    """Returns a regular expression for the real names, by service. If the services are gone, it has one for
+    the empty name. JavaScript reads these expressions too."""
+    found = {service.name: pattern_of(template, node, service) for service in swarm.writers(template)}
+    return found or {"": pattern_of(template, node, None)}
+
+
+def pattern_of(template: str, node: Node, service: Optional[Service]) -> str:
+    name = re.escape(service.name) if service else ANY
+    fields = {
+        ".Service.Name": name,
+        ".Service.ID": ID,
+        ".Node.ID": ID,
+        ".Node.Hostname": re.escape(node.hostname),
+        ".Task.ID": ID,
+        ".Task.Slot": r"\d+",
+        ".Task.Name": rf"{name}\.\d+\.{ID}",
+    }
+    parts = re.split(r"\{\{-? *(.*?) *-?\}\}", template)
+    if any(re.match(r"(if|range|with)\b", action) for action in parts[1::2]):
+        return f"^{re.escape(parts[0])}.*$"
+    pieces = (fields.get(part, ".*") if i % 2 else re.escape(part) for i, part in enumerate(parts))
+    return f"^{''.join(pieces)}$"
+
+
+def template_of(swarm: Swarm, node: Node, name: str) -> Optional[str]:
+    """Returns the template that a node has a record of, and that a real name fits."""
+    for template in filter(is_template, node.records):
+        if any(re.match(pattern, name) for pattern in patterns_of(swarm, node, template).values()):
+            return template
+    return None
