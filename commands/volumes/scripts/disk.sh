@@ -62,7 +62,7 @@ inspect() {
     elif [[ ! -e $folder ]]; then
       content=missing
     elif [[ ! -d $folder ]]; then
-      content=file
+      content='file'
     elif [[ $(find "$folder/" -mindepth 1 -print -quit) ]]; then
       content=files
       (($1 == 0)) || size=$(bytes_in "$folder" "$1")

@@ -101,7 +101,7 @@ def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
 def switch(survey: Survey, group: Group, target: Node, copied: Collection[str]) -> Json:
     """Gives the new copy the marks, and returns what came of it. If no task that writes becomes healthy
     there, the old copy gets them back. If one does, it may have written there, and the data stays."""
-    due = [service for service in group.due if obstacles.may_run_on(target, service)]
+    due = [service for service in group.due if obstacles.may_run_on(target, group, service)]
     earlier = {task.id for service in poll(survey, due) for task in service.tasks if task.node_id}
     give_marks(survey, group, target, group.node, copied)
     restart(survey, due)

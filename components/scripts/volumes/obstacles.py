@@ -117,13 +117,17 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
         users = [user.name for user in swarm.users(name) if mark and user.spec.pins.get(name) == mark]
         if users:
             yield f"{target.title} has a {name} of its own, which {users[0]} uses. Choose another node"
-    specs = [service.spec for service in group.due if may_run_on(target, service)]
+    specs = [service.spec for service in group.due if may_run_on(target, group, service)]
     for reason in shortages(swarm, group, specs, target):
         yield f"the tasks do not fit on {target.title}: {reason}. Choose another node, or make room there"
 
 
-def may_run_on(node: Node, service: Service) -> bool:
-    return node.meets(unpinned_constraints(service.spec.body))
+def may_run_on(node: Node, group: Group, service: Service) -> bool:
+    """Returns whether a node meets a service's constraints once it has the group's records."""
+    has_the_rest = all(
+        name in group.marks or node.mark(name) == mark for name, mark in service.spec.pins.items()
+    )
+    return has_the_rest and node.meets(unpinned_constraints(service.spec.body))
 
 
 def shortages(swarm: Swarm, group: Group, specs: Sequence[ServiceSpec], target: Node) -> Iterator[str]:
