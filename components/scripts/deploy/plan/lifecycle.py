@@ -50,6 +50,12 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
     return spec.with_template(template).with_labels(labels)
 
 
+def has_one_try(spec: ServiceSpec, release: Release) -> bool:
+    """Returns whether the swarm must not restart a one-off, which may fail while no deployment watches it.
+    One with a host path needs restarts, because they find the node that has the path."""
+    return bool(release.get("once")) and not any(mount.kind == "bind" for mount in spec.template.mounts)
+
+
 def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Service]) -> bool:
     """Returns whether an exit with 0 makes a service a one-off although the swarm would restart it. A worker
     that the swarm has been restarting stays one."""
