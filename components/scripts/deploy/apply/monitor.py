@@ -12,7 +12,8 @@ from deploy.model.spec import ServiceSpec
 from deploy.plan.operations import Action, ServicePlan
 from shared.tasks import STEADY_SECONDS
 
-POLL_SECONDS = 0.2
+# The pause between two polls. It grows with the time that a poll takes, to leave a busy manager some room.
+SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.2, 1.0, 4
 # How long the swarm has to begin an update that changes no container, such as that of a port.
 BEGIN_SECONDS = 2
 SINCE_BEFORE = float("-inf")
@@ -60,6 +61,7 @@ class Monitor:
     def __init__(self, who: str, stack: str) -> None:
         self.who = who
         self.stack = stack
+        self.pause = SHORTEST_PAUSE
         self.watched: dict[str, Watched] = {}
         # When each task was first seen to run.
         self.running_since: dict[str, float] = {}
@@ -82,11 +84,13 @@ class Monitor:
         return [*self.orphans, *(task for service in self.services.values() for task in service.tasks)]
 
     def poll(self) -> None:
+        start = time.monotonic()
         self.swarm, self.orphans = poll_stack(self.who, self.stack)
         self.note()
+        self.pause = min(max(SHORTEST_PAUSE, PAUSE_FACTOR * (time.monotonic() - start)), LONGEST_PAUSE)
 
     def pause_and_poll(self) -> None:
-        time.sleep(POLL_SECONDS)
+        time.sleep(self.pause)
         self.poll()
 
     def note(self) -> None:
