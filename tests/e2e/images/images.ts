@@ -16,13 +16,15 @@ import { hostMirror, hostProxyOptions } from "../../../lab/image/mirror";
 import { recipeHash } from "../../../lab/image/recipe";
 import { poll } from "../poller";
 import { Skipped } from "../scenario";
-import type { World } from "../world";
+import type { OutputNode, World } from "../world";
 
 const BUILD_MS = 10 * 60_000;
 
 /** The parts of an image. */
 interface Recipe {
   readonly packages: readonly string[];
+  /** An earlier release of Debian, for packages that the current one no longer has. @default none */
+  readonly earlierRelease?: string;
   /** Programs that Debian does not package. They are copied from this machine's PATH. @default none */
   readonly programs?: readonly string[];
   /** A folder beside this file, whose files are copied over those of the packages. @default none */
@@ -42,6 +44,14 @@ const IMAGES = {
     entrypoint: "/entrypoint.sh",
     command: "postgres",
   },
+  "postgres-upgrade": {
+    packages: ["postgresql-15", "postgresql-17", "tzdata", "util-linux"],
+    earlierRelease: "bookworm",
+    files: "postgres-upgrade",
+    entrypoint: "/entrypoint.sh",
+    command: "postgres",
+  },
+  nginx: { packages: ["nginx"], files: "nginx", entrypoint: "/usr/sbin/nginx" },
   shop: { packages: ["python3", "python3-psycopg2"], files: "shop", entrypoint: "/shop.py" },
   registry: { packages: ["docker-registry"], files: "registry", entrypoint: "/entrypoint.sh" },
   "prom/prometheus": { packages: ["prometheus"], entrypoint: "/usr/bin/prometheus" },
@@ -68,13 +78,31 @@ export type ImageName = keyof typeof IMAGES;
  * @throws Skipped if the image cannot be built, because this machine reaches no Debian mirror, say.
  */
 export async function provide(world: World, name: ImageName, tag: string, only = /^/): Promise<void> {
-  const building = builds.get(`${name}:${tag}`) ?? build(world, name, tag);
-  builds.set(`${name}:${tag}`, building);
-  const archive = await building.catch((error: unknown) => {
-    throw new Skipped(`the image ${name} could not be built here: ${String(error)}`);
-  });
+  const archive = await archiveOf(world, name, tag);
   onEachDroplet(world, async hostname => {
     if (only.test(hostname)) await load(world, hostname, archive);
+  });
+}
+
+/** Loads an image into the engines of some nodes that run, unless they have it. @throws Skipped as {@link provide} does. */
+export async function loadImage(
+  world: World,
+  name: ImageName,
+  tag: string,
+  nodes: readonly OutputNode[] = world.nodes,
+): Promise<void> {
+  const archive = await archiveOf(world, name, tag);
+  for (const node of nodes) {
+    const { code } = await world.inside(node, `docker image inspect ${name}:${tag}`);
+    if (code !== 0) await load(world, node.hostname, archive);
+  }
+}
+
+function archiveOf(world: World, name: ImageName, tag: string): Promise<string> {
+  const building = builds.get(`${name}:${tag}`) ?? build(world, name, tag);
+  builds.set(`${name}:${tag}`, building);
+  return building.catch((error: unknown) => {
+    throw new Skipped(`the image ${name} could not be built here: ${String(error)}`);
   });
 }
 
@@ -129,7 +157,8 @@ async function load(world: World, hostname: string, archive: string): Promise<vo
 
 /** Returns the path of an image's archive for `docker load`. It is built once for each recipe. */
 async function build(world: World, name: ImageName, tag: string): Promise<string> {
-  const { packages, programs = [], files, isSystem, entrypoint, command }: Recipe = IMAGES[name];
+  const recipe: Recipe = IMAGES[name];
+  const { packages, earlierRelease, programs = [], files, isSystem, entrypoint, command } = recipe;
   const directory = path.join(enginePaths().directory, "images");
   const archive = path.join(directory, `${path.basename(name)}-${tag}-${await recipeHash(__dirname)}.tar`);
   const there = await access(archive).then(
@@ -148,6 +177,7 @@ async function build(world: World, name: ImageName, tag: string): Promise<string
   try {
     const mirror = (await hostMirror()) ?? "";
     const options = (await hostProxyOptions()).split("\n").filter(option => option !== "");
+    const sourceOf = (release: string) => `deb ${mirror || "http://deb.debian.org/debian"} ${release} main`;
     await runBuild({
       command: [
         "mmdebstrap",
@@ -168,7 +198,7 @@ async function build(world: World, name: ImageName, tag: string): Promise<string
             ]),
         "trixie",
         `${partial}.root`,
-        ...(mirror === "" ? [] : [mirror]),
+        ...(earlierRelease ? [earlierRelease, "trixie"].map(sourceOf) : mirror === "" ? [] : [mirror]),
       ],
       environment: { LAB_MIRROR: mirror },
       timeoutMs: BUILD_MS,

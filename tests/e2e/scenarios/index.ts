@@ -29,6 +29,7 @@ import { INTERRUPTED_BOOTS } from "./interrupted-boots";
 import { KILLS } from "./kills";
 import { LAST_STATE } from "./last-state";
 import { LEDGERS } from "./ledgers";
+import { LIFECYCLE_RULES } from "./lifecycle-rules";
 import { LOAD_BALANCERS } from "./load-balancers";
 import { LOCAL_PATHS } from "./local-paths";
 import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
@@ -43,6 +44,7 @@ import { RELEASE_FAILURES } from "./release-failures";
 import { RELEASES } from "./releases";
 import { ROLLOUTS } from "./rollouts";
 import { ROTATIONS } from "./rotations";
+import { RULES_IN_PULUMI } from "./rules-in-pulumi";
 import { SECURITY } from "./security";
 import { CONTAINERS } from "./security-containers";
 import { CONTROL_PLANE } from "./security-control-plane";
@@ -58,6 +60,7 @@ import { STOCK } from "./stock";
 import { STOCK_CLUSTERS } from "./stock-clusters";
 import { UPGRADE } from "./upgrade";
 import { VOLUME_COMMANDS } from "./volume-commands";
+import { VOLUME_RULES } from "./volume-rules";
 import { VOLUME_SNAPSHOTS } from "./volume-snapshots";
 import { VOLUMES } from "./volumes";
 import { WALKS } from "./walks";
@@ -77,6 +80,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,
+  [...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
   ...inParts([FIRST_SHOP, ...FIRST_HOUR], 1),
   ERRORS,
   CHANGES,

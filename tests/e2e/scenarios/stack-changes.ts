@@ -1,10 +1,8 @@
 import * as assert from "node:assert/strict";
 
 import { eachOf } from "../../../commands/process";
-import { PLACE } from "../../../components/swarm/commands/script-copy";
-import { ssh, type SshResult } from "../../../lab/ssh";
 import { type Change, CHANGES, DECLARED, SERVICE_VALUES } from "../../stack-changes";
-import { stackInput } from "../../stack-input";
+import { deployDirectly } from "../direct-stack";
 import { provideBusybox } from "../images/images";
 import { say } from "../make-world";
 import { lastOfItsCluster, type Scenario } from "../scenario";
@@ -27,7 +25,9 @@ export const STACK_CHANGES: readonly Scenario[] = [
       for (const [i, a] of [none, service(0), service(1), none].entries()) {
         const file = { services: { a }, ...DECLARED };
         const names = ["changed", `new${i}`];
-        for (const { code, stderr } of await Promise.all(names.map(name => deploy(world, name, file))))
+        for (const { code, stderr } of await Promise.all(
+          names.map(name => deployDirectly(world, name, file)),
+        ))
           assert.equal(code, 0, stderr);
         const [changed, fresh] = await Promise.all(names.map(name => specOf(world, name)));
         assert.deepEqual(changed, fresh);
@@ -60,7 +60,7 @@ async function follow(
   { from, to, refused, wayOn = [], says = /^/, args }: Change,
 ): Promise<void> {
   const succeeds = async (file: object, said = /^/) => {
-    const { code, stdout, stderr } = await deploy(world, name, file, args);
+    const { code, stdout, stderr } = await deployDirectly(world, name, file, args);
     assert.equal(code, 0, stderr);
     assert.match(stderr, said);
     const services = (JSON.parse(stdout) as { name: string }[]).map(one => one.name.slice(name.length + 1));
@@ -73,17 +73,12 @@ async function follow(
       `docker stack ps --quiet ${name}; docker service inspect --format '{{json .Spec}}' ${name}_a`,
     );
   const before = await state();
-  const { code, stderr } = await deploy(world, name, to, args);
+  const { code, stderr } = await deployDirectly(world, name, to, args);
   assert.equal(code, 1, "it is not refused");
   assert.match(stderr, /nothing was changed/);
   assert.match(stderr, refused);
   assert.equal(await state(), before);
   for (const file of wayOn) await succeeds(file);
-}
-
-function deploy(world: World, name: string, file: object, args?: object): Promise<SshResult> {
-  const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${PLACE}/deploy-stack.py ${name}`;
-  return ssh(world.target(), line, stackInput(name, file, args));
 }
 
 /** Returns the spec of the service `a`, without all that is its stack's own: names, IDs, hashes, and the pin. */

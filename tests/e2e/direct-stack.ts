@@ -1,0 +1,140 @@
+/** Deploys stacks with the script of a `SwarmStack`, but without starting Pulumi. */
+import * as assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+
+import { eachOf } from "../../commands/process";
+import { PLACE } from "../../components/swarm/commands/script-copy";
+import { ssh, type SshResult } from "../../lab/ssh";
+import { stackInput } from "../stack-input";
+import { containerOf, containersOf, inContainer } from "./data";
+import { say } from "./make-world";
+import type { Scenario } from "./scenario";
+import { managers, workers } from "./scenarios/configs";
+import type { World } from "./world";
+
+/** Enough for a deployment and its rollback. */
+const LONGEST_SECONDS = 900;
+const AT_A_TIME = 4;
+
+export const THREE_NODES = { managers: managers(1), workers: workers(2) };
+
+/** @param args - Replaces some values of the script's input. */
+export function deployDirectly(world: World, name: string, file: object, args?: object): Promise<SshResult> {
+  const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${PLACE}/deploy-stack.py ${name}`;
+  return ssh(world.target(), line, stackInput(name, file, args), LONGEST_SECONDS);
+}
+
+/** A stack on the world's cluster. Its methods take the keys of services. */
+export class DirectStack {
+  public constructor(
+    public readonly world: World,
+    public readonly name: string,
+  ) {}
+
+  /** Runs a deployment that must succeed, and returns its log. */
+  public deploy(file: object, args?: object): Promise<string> {
+    return this.run(0, file, args);
+  }
+
+  /** Runs a deployment that must begin and then fail, and returns its log. */
+  public async fails(file: object, args?: object): Promise<string> {
+    const log = await this.run(1, file, args);
+    assert.match(log, /the deployment failed/);
+    return log;
+  }
+
+  /** Asserts that a deployment is refused for a reason and changes nothing. Returns its log. */
+  public async refuses(file: object, reason: RegExp): Promise<string> {
+    const before = await this.state();
+    const log = await this.run(1, file);
+    assert.match(log, /nothing was changed/);
+    assert.match(log, reason);
+    assert.equal(await this.state(), before);
+    return log;
+  }
+
+  /** Runs a script in the only container of a service, and returns its output. */
+  public exec(service: string, script: string): Promise<string> {
+    return inContainer(this.world, `${this.name}_${service}`, script);
+  }
+
+  /** Runs a script in each container of a service, and returns their outputs. */
+  public async execInAll(service: string, script: string): Promise<string[]> {
+    const outputs = (await this.containers(service)).map(async ({ hostname, id }) => {
+      const { stdout, stderr } = await this.world.lab.exec(hostname, [
+        "docker",
+        "exec",
+        id,
+        "sh",
+        "-c",
+        script,
+      ]);
+      return (stdout + stderr).trim();
+    });
+    return Promise.all(outputs);
+  }
+
+  /** Waits for the only container of a service. */
+  public container(service: string): ReturnType<typeof containerOf> {
+    return containerOf(this.world, `${this.name}_${service}`);
+  }
+
+  public containers(service: string): ReturnType<typeof containersOf> {
+    return containersOf(this.world, `${this.name}_${service}`);
+  }
+
+  /** Returns the stack's tasks, specs, networks, configs and secrets, and the nodes' records of its volumes. */
+  public state(): Promise<string> {
+    const own = `--quiet --filter label=com.docker.stack.namespace=${this.name}`;
+    return this.world.onControl(
+      [
+        `docker service ls ${own} | sort | xargs -r docker service inspect --format '{{json .Spec}}'`,
+        `docker service ls ${own} | xargs -r docker service ps --quiet | sort`,
+        ...["network", "config", "secret"].map(kind => `docker ${kind} ls ${own} | sort`),
+        `docker node ls --quiet | xargs docker node inspect | sed -n '/volume\\.${this.name}[_-]/{s/,$//;p}'`,
+      ].join(" && "),
+    );
+  }
+
+  private async run(status: number, file: object, args?: object): Promise<string> {
+    const { code, stderr } = await deployDirectly(this.world, this.name, file, args);
+    this.world.report(stderr);
+    assert.equal(code, status, `${this.name} exited with ${code}:\n${stderr}`);
+    return stderr;
+  }
+}
+
+/** Returns a scenario on a cluster of three nodes, which the next such scenario uses as it is. */
+export function onThreeNodes(name: string, run: Scenario["run"]): Scenario {
+  return {
+    name,
+    async run(world) {
+      if (!isDeepStrictEqual(world.askedFor, world.config(THREE_NODES))) await world.up(THREE_NODES);
+      await run(world);
+      await world.onControl("docker service ls --quiet | xargs -r docker service rm");
+    },
+  };
+}
+
+/** Runs independent cases, each on a stack that is named by its key, and reports all that fail. */
+export async function sideBySide(
+  world: World,
+  cases: Readonly<Record<string, (stack: DirectStack) => Promise<void>>>,
+): Promise<void> {
+  const failures = await eachOf(Object.entries(cases), AT_A_TIME, async ([name, run]) => {
+    try {
+      await run(new DirectStack(world, name));
+      say(`     ${name}: ok`);
+      return [];
+    } catch (error) {
+      say(`     ${name}: FAILS\n${error instanceof Error ? error.stack : String(error)}`);
+      return [name];
+    }
+  });
+  assert.deepEqual(failures.flat(), [], `these cases fail: ${failures.flat().join(", ")}`);
+}
+
+/** Returns the first group of a pattern in a log: the part of some advice that a user copies. */
+export function advised(log: string, pattern: RegExp): string {
+  return pattern.exec(log)?.[1] ?? assert.fail(`nothing matches ${String(pattern)}:\n${log}`);
+}
