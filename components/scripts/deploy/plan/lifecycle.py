@@ -37,8 +37,7 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
             spec = spec.changed(
                 UpdateConfig={"Parallelism": 1, **spec.update_config, "FailureAction": "continue"}
             )
-            # It takes several tries to find the node that has a host path.
-            if release.get("once") and all(mount.kind != "bind" for mount in template.mounts):
+            if has_one_try(spec, release):
                 template = template.with_restart(Restart.NONE)
             elif template.restart is Restart.ANY and not is_explicit:
                 template = template.with_restart(Restart.ON_FAILURE)
