@@ -144,12 +144,18 @@ test("all data of the services goes along, and a service that was made by hand i
   expect(host.engine.specs.placesOf("own")).toEqual(["web-1"]);
 });
 
+test("a volume that was made by hand is moved, although it has no record yet", async () => {
+  const host = swarmWith();
+  expect(await talk(host, MOVE, "go", "done")).toMatchObject({ code: 0 });
+  expect(records(host)).toEqual(["web-0 shop_rows=moved", "web-1 shop_rows=here"]);
+});
+
 test.each<[string, Record<string, NodeState>, object, RegExp]>([
   ["an unknown name", {}, { name: "rows" }, /no node has a record of rows/],
   ["a node that is down", { "web-1": { State: "down" } }, {}, /host-web-1 is down/],
   ["a node without the data", {}, { source: "host-manager-0" }, /host-manager-0 has no shop_rows/],
 ])("a move is refused for %s", async (_, nodes, more, reason) => {
-  const host = withDatabase([], nodes);
+  const host = withDisks(withDatabase([], nodes), { "web-0": { content: "missing" } });
   expect((await talk(host, { ...MOVE, ...more }, "go", "done")).stderr).toMatch(reason);
   expect(host.engine.changes).toEqual([]);
 });

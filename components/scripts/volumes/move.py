@@ -5,11 +5,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 from data.labels import HELD, HERE, INCOMING, MOVED
+from data.mounts import is_path
 from data.survey import Survey
 from deploy.inspect.swarm import inspect_swarm
 from deploy.model.service import Service, Task
 from deploy.model.spec import Restart
-from deploy.model.swarm import Node, Swarm
+from deploy.model.swarm import Node, Swarm, titles
 from shared.engine import Json
 from shared.swarm import membership_lock
 from shared.tasks import STEADY_SECONDS
@@ -33,6 +34,10 @@ def move(name: str, to: str, source: str) -> None:
         refuse_tmpfs(swarm, name)
         if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(obstacles.template_refusal(name))
+        is_lost = any(name in user.spec.pins for user in swarm.users(name))
+        if not swarm.holders(name) and not is_path(name) and not is_lost:
+            record_if_made_by_hand(survey, swarm, name, source)
+            swarm = inspect_swarm(survey)
         target = find_node(swarm, to)
         origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
         adopt(survey, swarm, origin, name)
@@ -54,6 +59,17 @@ def move(name: str, to: str, source: str) -> None:
             expect("done")
             hold.stays = False
             tell(switch(survey, group, target, copied))
+
+
+def record_if_made_by_hand(survey: Survey, swarm: Swarm, name: str, source: str) -> None:
+    """An external volume has no record until a service has mounted it."""
+    nodes = [node for node in swarm.nodes if node.is_ready and source in ("", node.hostname)]
+    unrecorded = (node for node in nodes if name not in node.records)
+    found = [node for node in unrecorded if inspect_disk(node, [name])[name].content is not Content.MISSING]
+    if len(found) > 1:
+        raise Refusal(f"there is a {name} on {titles(found)}; name one by --from")
+    for node in found:
+        survey.record(listed(survey, node), name)
 
 
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
