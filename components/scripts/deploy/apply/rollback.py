@@ -93,7 +93,7 @@ class Rollback:
     ) -> list[str]:
         """Returns why the restored services are not healthy."""
         client, services = self.client, self.failed.services
-        changed = {name: spec for name, spec in sorted(restored.items()) if spec != services[name].spec}
+        changed = {name: spec for name, spec in sorted(restored.items()) if self.is_changed(spec)}
         if changed or removed:
             client.console.say("rolls back")
         # This comes first, because the swarm would start them again within seconds.
@@ -120,6 +120,12 @@ class Rollback:
                     " data that the new one has changed."
                 )
         return errors
+
+    def is_changed(self, spec: ServiceSpec) -> bool:
+        """Labels alone are not restored while a task waits for a node: see plan/actions.py."""
+        service = self.failed.services[spec.name]
+        has_same_tasks = self.as_plan(spec, service.spec).action is Action.KEEP
+        return spec != service.spec and not (has_same_tasks and service.has_unscheduled_task)
 
     def as_plan(self, spec: ServiceSpec, failed: ServiceSpec) -> ServicePlan:
         is_same = (spec.template, spec.replicas, spec.ports) == (

@@ -133,7 +133,7 @@ class Stages:
         sent = []
         try:
             for service in stage:
-                if service.action is not Action.ADOPT:
+                if not service.is_skipped:
                     self.client.deploy(service)
                 sent.append(self.waiting.pop(service.name))
         finally:

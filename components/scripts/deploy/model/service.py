@@ -186,6 +186,10 @@ class Service:
         return [task for task in self.replicas if is_short and not task.is_wanted]
 
     @property
+    def has_unscheduled_task(self) -> bool:
+        return any(task.is_wanted and not task.node_id for task in self.replicas)
+
+    @property
     def node_ids(self) -> Sequence[str]:
         """The nodes on which its containers run, or else the node of its last container."""
         running = [task.node_id for task in self.tasks if task.has_process and task.is_wanted]

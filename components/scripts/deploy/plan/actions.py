@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from enum import Enum, auto
 from typing import Optional
 
 from deploy.model.facts import Facts
@@ -16,6 +17,16 @@ from deploy.plan.placement import Placement
 
 # A host name in a URL or before a port, and the value of a variable such as DB_HOST.
 HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTNAME|SERVER|ADDR)=([\w.-]+)$")
+
+
+class Unscheduled(Enum):
+    """The scheduler forgets a task that waits for a node if its service is updated in a way that keeps the
+    task, even by a label. It then stays pending when the node is back. See noSuitableNode in
+    https://github.com/moby/swarmkit/blob/master/manager/scheduler/scheduler.go"""
+
+    NOT_AFFECTED = auto()
+    SKIP_UPDATE = auto()
+    REPLACE = auto()
 
 
 def plan_service(
@@ -38,14 +49,15 @@ def plan_service(
         and running is not None
         and running.is_failing(lifecycle, swarm.now)
     )
+    is_retried = running is not None and action is Action.RESTART and needs_another_try(facts, draft, running)
+    unscheduled = handle_unscheduled(swarm, spec, running, action)
     return ServicePlan(
         spec,
         action,
         lifecycle,
         needs,
-        is_forced=running is not None
-        and action is Action.RESTART
-        and needs_another_try(facts, draft, running),
+        is_forced=is_retried or unscheduled is Unscheduled.REPLACE,
+        is_skipped=action is Action.ADOPT or unscheduled is Unscheduled.SKIP_UPDATE,
         runs_once=bool(request.release_of(draft.key).get("once")),
         may_be_one_off=action.changes_tasks and may_be_one_off(spec, lifecycle, running),
         gets_login=running is None or not draft.is_unchanged or survives_new_login(running, spec),
@@ -76,6 +88,20 @@ def needs_another_try(facts: Facts, draft: Draft, running: Service) -> bool:
     if draft.lifecycle is Lifecycle.ONE_OFF or draft.name in facts.unproven:
         return bool(unfinished)
     return any(not task.has_failed for task in unfinished)
+
+
+def handle_unscheduled(
+    swarm: Swarm, spec: ServiceSpec, running: Optional[Service], action: Action
+) -> Unscheduled:
+    if running is None or action not in (Action.KEEP, Action.SCALE) or not running.has_unscheduled_task:
+        return Unscheduled.NOT_AFFECTED
+    if spec.template.constraints != running.spec.template.constraints:
+        return Unscheduled.NOT_AFFECTED
+    # If it could run, an earlier update may have made the scheduler forget it.
+    could_run = any(node.takes_tasks for node in swarm.fitting(spec.template.constraints))
+    if not swarm.active_tasks(running) and (could_run or action is Action.SCALE):
+        return Unscheduled.REPLACE
+    return Unscheduled.SKIP_UPDATE if action is Action.KEEP else Unscheduled.NOT_AFFECTED
 
 
 def misplaced_tasks(

@@ -48,6 +48,8 @@ class ServicePlan:
     needs: Needs = field(default_factory=dict)
     # Whether it needs new tasks even if its spec stays the same.
     is_forced: bool = False
+    # Whether the service is left exactly as it is, without an update.
+    is_skipped: bool = False
     # Whether a one-off gets no second try.
     runs_once: bool = False
     # Whether it is stopped if it exits with 0, because the swarm would start it again.

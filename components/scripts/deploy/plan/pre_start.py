@@ -66,7 +66,17 @@ def plan_steps(
         if earlier and earlier.spec.label(VERSION_LABEL) == version:
             spec, action = earlier.spec, Action.ADOPT
         is_forced = action is Action.RESTART
-        steps.append(ServicePlan(spec, action, Lifecycle.ONE_OFF, needs, is_forced, runs_once=True))
+        steps.append(
+            ServicePlan(
+                spec,
+                action,
+                Lifecycle.ONE_OFF,
+                needs,
+                is_forced,
+                is_skipped=action is Action.ADOPT,
+                runs_once=True,
+            )
+        )
         needs = {spec.name: Condition.COMPLETED}
     return steps
 
