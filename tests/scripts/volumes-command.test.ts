@@ -396,12 +396,24 @@ test.each<[string, ServiceState, number, RegExp | undefined]>([
     undefined,
   ],
   [
+    "a server that was scaled to 0 by hand",
+    { stack: "shop", ports: [80], mode: replicas(0) },
+    0,
+    /is a server, and is scaled to 0/,
+  ],
+  [
+    "a server whose file has no replicas",
+    { stack: "shop", ports: [80], labels: { "digitalocean-swarm.scale": "file" }, mode: replicas(0) },
+    0,
+    undefined,
+  ],
+  [
     "a server that has handed its data over",
     { ports: [80], labels: { "digitalocean-swarm.scale": "stopped" }, mode: replicas(0) },
     0,
     /has passed its data to another service/,
   ],
-])("a look counts the tasks of %s that has exited with 0", async (_, user, desired, what) => {
+])("a look counts the tasks of %s, once none runs", async (_, user, desired, what) => {
   const host = swarmWith();
   addUser(
     host,

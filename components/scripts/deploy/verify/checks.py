@@ -31,6 +31,8 @@ class Rule(Enum):
     RUNNING = "running"
     # A deployment has stopped a service, and has neither removed it nor started it again.
     HANDED_OVER = "handed-over"
+    # A server was scaled to 0 by hand.
+    SCALED_TO_ZERO = "scaled-to-zero"
     # A service has exited with 0, and may have been a server.
     UNKNOWN_LIFECYCLE = "unknown-lifecycle"
     # A server has a restart policy that can leave it stopped.
@@ -51,21 +53,43 @@ class Violation:
 
 
 def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
-    checks = (missing_tasks, restart_policy, skipped_pre_start, misplaced_tasks, several_owners)
+    checks = (
+        scaled_to_zero,
+        missing_tasks,
+        restart_policy,
+        skipped_pre_start,
+        misplaced_tasks,
+        several_owners,
+    )
     return [violation for service in services for check in checks for violation in check(swarm, service)]
 
 
-def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
-    spec, lifecycle = service.spec, service.lifecycle
-    if spec.mode.is_job or spec.is_step:
+def scaled_to_zero(_: Swarm, service: Service) -> Iterator[Violation]:
+    """Finds the services without replicas whose compose file does not ask for that."""
+    spec, scale = service.spec, service.spec.label(SCALE_LABEL)
+    if spec.replicas:
         return
-    if spec.label(SCALE_LABEL) == Scale.STOPPED.value and not spec.replicas:
+    if scale == Scale.STOPPED.value:
         yield Violation(
             Rule.HANDED_OVER,
             spec.name,
             f"{title_of(service)} has no task, as a deployment has passed its data to another service",
             f"If it is still needed, {REDEPLOY}. Otherwise remove it: `docker service rm {spec.name}`",
         )
+    elif not scale and spec.label(OWNER_LABEL) and service.lifecycle is Lifecycle.SERVER:
+        yield Violation(
+            Rule.SCALED_TO_ZERO,
+            spec.name,
+            f"{title_of(service)} is a server, and is scaled to 0",
+            f"Run `docker service scale {spec.name}=1` on a manager. If it is meant to stay stopped, give it"
+            " `replicas: 0` in the compose file",
+        )
+
+
+def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    spec, lifecycle = service.spec, service.lifecycle
+    if spec.mode.is_job or spec.is_step:
+        return
     completed = [task for task in service.stopped_replicas if task.state is State.COMPLETE]
     if completed and lifecycle is Lifecycle.UNDECIDED:
         yield Violation(
