@@ -106,6 +106,9 @@ class Deployment:
                 self.console.warn(
                     f"{name} is unchanged, and fails as it did before: see 'docker service ps {name}'"
                 )
+            elif violation.rule is Rule.SCALED_TO_ZERO:
+                # The plan has warned of it.
+                continue
             elif name not in explained or violation.rule not in (Rule.CO_LOCATION, Rule.ONE_COPY):
                 self.console.warn(f"{violation.what}. {violation.todo}")
         return errors
