@@ -11,6 +11,7 @@ import { hasReleased } from "../../upgrade/released-program";
 import { swarm } from "../commands";
 import {
   command,
+  containerOf,
   containersOf,
   hasFile,
   inContainer,
@@ -200,19 +201,22 @@ async function findsViolations(world: World): Promise<void> {
   const earlier = { scripts: EARLIER_PLACE };
   const volumes = { rows: { name: "shared-rows" } };
   const server = {
-    ...running("trap 'exit 0' TERM; sleep 100000 & wait"),
+    ...running("trap 'exit 0' TERM; httpd -f -p 80 & wait"),
     volumes: [],
     restart: "on-failure",
     ports: [{ target: 80, published: 8080, mode: "host" }],
   };
   const services = {
-    db: keeper("rows", onNode("worker-0")),
+    db: keeper("rows"),
+    job: keeper("rows", { ...running("echo job >>/data/runs"), deploy: { mode: "replicated-job" } }),
     reader: keeper("", { volumes: ["rows:/data:ro"], deploy: { replicas: 3 } }),
     server: keeper("", { ...server, ...onNode("worker-1") }),
   };
   await deploy(world, "prod", { services, volumes }, earlier);
   await deploy(world, "staging", { services: { db: keeper("rows") }, volumes }, earlier);
   await write(world, "prod_db");
+  const [origin, target] = await placesOf(world, "prod_db");
+  const move = `volumes move shared-rows ${target.name}`;
   await must(world, world.node("worker-1"), "docker stop $(docker ps --quiet --filter name=prod_server)");
   await world.eventually(60, "status to report all three", async () => {
     const said = await command(world, "status", 1);
@@ -229,12 +233,29 @@ async function findsViolations(world: World): Promise<void> {
   const readers = await containersOf(world, "prod_reader");
   assert.equal(await fileIn((await exported(world, "--stop shared-rows")).archive, "file"), "orders");
   assert.match(
-    await command(world, "volumes move shared-rows worker-1", 2),
+    await command(world, move, 2),
     /nothing was stopped[^]*prod_reader mounts shared-rows, and is not pinned/,
   );
   assert.deepEqual(await containersOf(world, "prod_reader"), readers);
   await world.onControl("docker service scale --detach prod_reader=0");
-  await hasFile(world, "prod_db");
+  const once = `--label digitalocean-swarm.lifecycle=one-off --restart-condition none --constraint node.id==${origin.nodeId} --mount source=shared-rows,target=/data`;
+  await world.onControl(
+    `docker service create --detach --no-resolve-image --name once ${once} lab/workload:1 sh -c 'until [ -e /data/go ]; do sleep 1; done; echo once >>/data/runs'`,
+  );
+  await containerOf(world, "once");
+  assert.match(await command(world, move, 2), /once is a one-off that is still running/);
+  await inContainer(world, "prod_db", "touch /data/go");
+  await world.eventually(60, "the one-off to complete", async () =>
+    assert.match(await world.onControl("docker service ps --format '{{.CurrentState}}' once"), /^Complete/),
+  );
+  assert.match(await command(world, move), /once has completed, and is scaled to 0/);
+  assert.equal(await inContainer(world, "prod_db", "cat /data/runs"), "job\nonce");
+
+  // The next deployment runs the job, as each one does, and repairs the reader and the server.
+  await world.onControl("docker service rm staging_db");
+  await deploy(world, "prod", { services, volumes });
+  assert.equal(await inContainer(world, "prod_db", "cat /data/runs"), "job\nonce\njob");
+  assert.match(await command(world, "status"), /Nothing (else )?is wrong/);
   await world.onControl("docker service ls --quiet | xargs docker service rm");
 }
 
@@ -246,7 +267,7 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
       `docker commit --change 'VOLUME /state' $(docker create lab/workload:1 true) ${WITH_VOLUME}`,
     );
   const writing = (folder: string) =>
-    running(`[ -e ${folder}/file ] || echo $TEXT >${folder}/file; exec sleep 100000`);
+    running(`[ -e ${folder}/file ] || printenv TEXT >${folder}/file; exec sleep 100000`);
   const file = (TEXT: string, mounts: string[] = []) => {
     const db = keeper("", {
       image: WITH_VOLUME,
