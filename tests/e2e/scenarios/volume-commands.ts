@@ -267,7 +267,7 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
       `docker commit --change 'VOLUME /state' $(docker create lab/workload:1 true) ${WITH_VOLUME}`,
     );
   const writing = (folder: string) =>
-    running(`[ -e ${folder}/file ] || printenv TEXT >${folder}/file; exec sleep 100000`);
+    running(`[ -e ${folder}/file ] || echo $$TEXT >${folder}/file; exec sleep 100000`);
   const file = (TEXT: string, mounts: string[] = []) => {
     const db = keeper("", {
       image: WITH_VOLUME,
