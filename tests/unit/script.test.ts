@@ -21,9 +21,12 @@ const NAMES = files.map(file => path.parse(file).name);
 const read = (file: string) => readFileSync(path.join(SCRIPTS, file), "utf8");
 
 test("every file of `shared` is a part of a script", () => {
-  const boot = readdirSync(path.join(SCRIPTS, "boot")).map(file => `boot/${file}`);
+  const all = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" });
   const parts = readdirSync(path.join(SCRIPTS, "shared")).filter(file => /\.(sh|py)$/.test(file));
-  const texts = [...files, ...boot, ...parts.map(part => `shared/${part}`)].map(read).join("");
+  const texts = all
+    .filter(file => /\.(sh|py)$/.test(file))
+    .map(read)
+    .join("");
   const imported = (part: string) =>
     part.endsWith(".py") ? `from shared.${path.parse(part).name} import` : `. shared/${part}`;
   expect(parts.filter(part => !texts.includes(imported(part)))).toEqual([]);

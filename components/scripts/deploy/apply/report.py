@@ -42,7 +42,9 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
             lines.append(line)
             continue
         task = telling_task(monitor, failure)
-        lines.append(f"{line}: {why_task(monitor, name, task) if task else why_service(monitor, name)}")
+        lines.append(
+            f"{line}: {reason_of_task(monitor, name, task) if task else reason_of_service(monitor, name)}"
+        )
         # A secret is masked before a line is cut.
         lines += [f"  | {console.mask(text)[:LONGEST_LINE]}" for text in (log_tail(task) if task else [])]
     return lines
@@ -58,13 +60,13 @@ def telling_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
     return next(reversed(tasks or unsteady), None)
 
 
-def why_task(monitor: Monitor, name: str, task: Task) -> str:
+def reason_of_task(monitor: Monitor, name: str, task: Task) -> str:
     if task.state is State.COMPLETE and monitor.watched[name].lifecycle is Lifecycle.SERVER:
         return SERVER_EXITS
     return task.error or STATES.get(task.state, f"a task is {task.state.value}")
 
 
-def why_service(monitor: Monitor, name: str) -> str:
+def reason_of_service(monitor: Monitor, name: str) -> str:
     service = monitor.services[name]
     if monitor.stopping(service.tasks):
         return "an old task has not stopped"

@@ -81,7 +81,7 @@ class CopyFinder:
         self.disposable = marked - self.written
         mounts = Counter(name for spec in specs if not spec.mode.is_global for name in spec.in_memory)
         self.shared_memory = {name for name, count in mounts.items() if count > 1}
-        unpinned = {draft.name for draft in self.drafts if self.why_unpinned(draft)}
+        unpinned = {draft.name for draft in self.drafts if self.reason_to_spread(draft)}
         self.spread = {name for spec in specs if spec.name in unpinned for name in spec.data}
         self.spread -= {name for spec in specs if spec.name not in unpinned for name in spec.data}
 
@@ -90,12 +90,12 @@ class CopyFinder:
 
     def requirement(self, draft: Draft) -> Requirement:
         names = self.names_of(draft)
-        reason = self.why_unpinned(draft) if names else ""
+        reason = self.reason_to_spread(draft) if names else ""
         if reason:
             return Requirement(draft, (), [self.unpinned_warning(draft, names, reason)])
         copies, warnings = [], []
         for name in names:
-            reason = self.why_not_tied(draft, name)
+            reason = self.reason_not_to_pin(draft, name)
             if reason:
                 warnings.append(self.unpinned_warning(draft, [name], reason))
             else:
@@ -120,12 +120,12 @@ class CopyFinder:
             return True
         if is_per_node(name):
             # A path that it only reads may be a network file system. A running reader is left where it is.
-            return is_path(name) and name in self.written and draft.needs_new_tasks
+            return is_path(name) and name in self.written and draft.is_edited
         if search:
             return not {node.id for node in self.fitting(draft)} <= search.found_on
         return name in self.written or len(self.swarm.holders(name)) == 1
 
-    def why_unpinned(self, draft: Draft) -> str:
+    def reason_to_spread(self, draft: Draft) -> str:
         """Returns why none of a service's mounts ties it to a node; empty if they do."""
         if draft.spec.asks_to_be_spread:
             return "it asks to be spread over the nodes"
@@ -139,7 +139,7 @@ class CopyFinder:
         wrote_it = draft.running is not None and name in draft.running.spec.data
         return wrote_it or len(self.swarm.nodes_written(name)) != 1
 
-    def why_not_tied(self, draft: Draft, name: str) -> str:
+    def reason_not_to_pin(self, draft: Draft, name: str) -> str:
         """Returns why one mount does not tie a service to a node; empty if it does."""
         if name in draft.spec.data:
             is_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
@@ -200,7 +200,7 @@ class CopyFinder:
         home = self.home_of(draft, copies)
         for copy in copies:
             node = copy.node
-            reason = self.why_apart(draft, node, home) if node else ""
+            reason = self.reason_to_stay_apart(draft, node, home) if node else ""
             if not node or not reason or not self.may_be_apart(draft, copy.name, node):
                 kept.append(copy)
                 continue
@@ -217,7 +217,7 @@ class CopyFinder:
         located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
         return located[0][1] if located else None
 
-    def why_apart(self, draft: Draft, node: Node, home: Optional[Node]) -> str:
+    def reason_to_stay_apart(self, draft: Draft, node: Node, home: Optional[Node]) -> str:
         if node not in self.fitting(draft):
             return "which its constraints exclude"
         if home and home is not node:

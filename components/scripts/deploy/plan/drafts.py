@@ -45,14 +45,14 @@ class Draft:
         return self.spec.name
 
     @property
-    def needs_new_tasks(self) -> bool:
-        """Whether the file asks for tasks that the swarm does not have."""
+    def is_edited(self) -> bool:
+        """Whether the file asks for other tasks than before. Stopping all of them is always possible."""
         if self.spec.replicas == 0 or self.is_settled:
             return False
         if self.running is None or not self.is_unchanged or self.spec.mode.is_job:
             return True
         before = self.running.spec
-        return self.spec.replicas > before.replicas or self.spec.own_constraints != before.own_constraints
+        return self.spec.replicas != before.replicas or self.spec.own_constraints != before.own_constraints
 
 
 def draft_services(

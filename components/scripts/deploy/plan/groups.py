@@ -30,7 +30,7 @@ class Group:
     def user_of(self, copy: Copy) -> Draft:
         """Returns the member that a message about a copy names: one that is changed, if there is one."""
         users = [member.draft for member in self.members if copy in member.copies]
-        return min(users, key=lambda draft: (not draft.needs_new_tasks, copy.name not in draft.spec.data))
+        return min(users, key=lambda draft: (not draft.is_edited, copy.name not in draft.spec.data))
 
     def without(self, given_up: Sequence[Copy]) -> "Group":
         """Returns the group with new, empty copies in place of some."""

@@ -125,9 +125,9 @@ class Obstacles:
     def unavailable(self, group: Group) -> Iterator[Obstacle]:
         if not any(draft.spec.replicas for draft in group.drafts):
             return
-        changed = [draft for draft in group.drafts if draft.needs_new_tasks]
+        changed = [draft for draft in group.drafts if draft.is_edited]
         wait = (
-            f" Until then, other services are deployed if you leave {listed(changed)} unchanged."
+            f". Until then, other services are deployed if you leave {listed(changed)} unchanged"
             if changed
             else ""
         )
@@ -135,7 +135,7 @@ class Obstacles:
             node, at = copy.node, f"services.{group.user_of(copy).key}"
             if node and not node.is_ready:
                 yield Obstacle(
-                    f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back.{wait}"
+                    f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back{wait}."
                     " If the node is gone for good, see docs/data.md",
                     copy,
                 )
@@ -143,7 +143,7 @@ class Obstacles:
                 yield Obstacle(
                     f"{at}: its {copy.name} is on {node.title}, whose availability is"
                     f" {node.availability.value}. Make that node active, or move the data: {MOVE}"
-                    f" {shlex.quote(copy.name)} NODE.{wait}",
+                    f" {shlex.quote(copy.name)} NODE{wait}",
                     copy if node.mark(copy.name) == MEMORY else None,
                 )
 

@@ -89,7 +89,7 @@ class Scheduler:
                 self.result.warnings.append(Notice(f"{name} was given up by deleteData, and begins empty"))
             group = group.without(given_up)
             obstacles = self.obstacles.of(group)
-        if obstacles and any(draft.needs_new_tasks for draft in group.drafts):
+        if obstacles and any(draft.is_edited for draft in group.drafts):
             self.result.refusals += [obstacle.text for obstacle in obstacles]
         elif obstacles:
             self.leave_alone(group, [obstacle.text for obstacle in obstacles])
