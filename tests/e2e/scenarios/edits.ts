@@ -12,6 +12,7 @@ const STEPS = 3;
 /** A short run of `npm run edits`. It uses the default cluster, and leaves nothing on it. */
 export const RANDOM_EDITS: Scenario = {
   name: "random edits of a compose file: servers run, and each task sees its data",
+  core: true,
   async run(world) {
     await world.up();
     const { findings, outcomes } = await Swarm.with(world, await loadProgram(), swarm =>
