@@ -2,7 +2,9 @@ import * as assert from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import { containersOf, hasFile, write } from "../data";
+import { waitFor } from "../../../lab/engine/wait";
+import { sleeper } from "../app-stack";
+import { containersOf, hasFile, inContainer, write } from "../data";
 import { onThreeNodes, THREE_NODES } from "../direct-stack";
 import { lastOfItsCluster, type Scenario } from "../scenario";
 import { stacks, WITH_STACKS } from "../with-stacks";
@@ -51,14 +53,24 @@ export const RULES_IN_PULUMI: readonly Scenario[] = [
       withStacks({ prod: { compose: database }, stage: { compose: database } }),
     );
     const owner = /the stack (prod|stage) writes to shop-pgdata/.exec(log)?.[1] ?? assert.fail(log);
-    const writers = () => world.onControl("docker service ls --format '{{.Name}}' | grep _db");
+    const writers = () =>
+      world.onControl("docker service ls --format '{{.Name}}' | grep -E '^(prod|stage|store)_db'");
     assert.equal(await writers(), `${owner}_db`);
     await write(world, `${owner}_db`);
 
-    // The database moves to a stack of its own, while the former one stays.
-    const rest = { [owner]: { compose: { services: { web: mounting([]) } } } };
+    // The database moves to a stack of its own. The former stack removes it only once `web` is healthy.
+    const web = sleeper({ healthcheck: healthcheck("test -e /tmp/ready") });
+    const rest = { [owner]: { compose: { services: { web } } } };
     const moved = withStacks({ ...rest, store: { compose: database } });
-    assert.match(await world.upFails(moved), /remove it there first, in a `pulumi up` of its own/);
+    let output = "";
+    const isRefused = () => Promise.resolve(output.includes("stack store: error") || undefined);
+    const [refusal] = await Promise.all([
+      world.upFails(moved, { onOutput: text => (output += text) }),
+      waitFor({ what: "the new stack to be refused", timeoutMs: 300_000, intervalMs: 500 }, isRefused).then(
+        () => inContainer(world, `${owner}_web`, "touch /tmp/ready"),
+      ),
+    ]);
+    assert.match(refusal, /remove it there first, in a `pulumi up` of its own/);
     assert.deepEqual(await containersOf(world, "store_db"), []);
     await world.up(withStacks(rest));
     await world.up(moved);
