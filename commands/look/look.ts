@@ -7,7 +7,8 @@ import { eachOf, messageOf } from "../process";
 import type { Ssh } from "../ssh";
 import { CONTROL } from "../ssh-files";
 import { type Inventory, inventoryIn } from "../volumes/inventory";
-import { type DataView, lookAtData } from "../volumes/list";
+import { lookAtData } from "../volumes/list";
+import type { DataView } from "../volumes/view";
 import type { EngineInfo, EngineNetwork, EngineNode, EngineService, EngineTask } from "./engine-objects";
 import { tasksIn, type TaskView } from "./listeners";
 

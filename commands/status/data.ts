@@ -4,7 +4,8 @@ import { basename } from "node:path/posix";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, SwarmView } from "../look/look";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../volumes/inventory";
-import { type Copy, nodeName } from "../volumes/list";
+import { nodeName } from "../volumes/list";
+import type { Copy } from "../volumes/view";
 import { isShort, percentUsed, stackOf } from "./facts";
 import type { Finding } from "./finding";
 

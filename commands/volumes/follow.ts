@@ -4,8 +4,9 @@ import { CommandFailed } from "../process";
 import type { Replacement } from "../replace";
 import { DROPLET, type StateResource } from "../state";
 import { inSession } from "./commands";
-import { type Copy, lookAtData } from "./list";
+import { lookAtData } from "./list";
 import { move } from "./move";
+import type { Copy } from "./view";
 
 /** Data that keeps a node from being replaced. */
 export interface Load {

@@ -1,5 +1,5 @@
 /** Adds what only the hosts know to the swarm's records: anonymous volumes, and the real names of volumes with a template. */
-import type { Copy, DataView } from "./list";
+import type { Copy, DataView } from "./view";
 
 /** A volume without a name that a task's container has, and that has files. Docker deletes it with that container. */
 export interface AnonymousVolume {

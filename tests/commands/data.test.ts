@@ -3,7 +3,7 @@ import { diagnose } from "../../commands/status/diagnose";
 import { reportOn, textOf } from "../../commands/status/report";
 import { withUnlisted } from "../../commands/unlisted-nodes";
 import { inventoryIn } from "../../commands/volumes/inventory";
-import type { CheckedService, Copy } from "../../commands/volumes/list";
+import type { CheckedService, Copy } from "../../commands/volumes/view";
 import { checked, CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));

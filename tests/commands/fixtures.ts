@@ -2,7 +2,7 @@
 import { readCluster } from "../../commands/cluster";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/look/engine-objects";
 import type { HostView, Look, SwarmView } from "../../commands/look/look";
-import type { DataView } from "../../commands/volumes/list";
+import type { DataView } from "../../commands/volumes/view";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");
 export const KEY = [

@@ -1,6 +1,6 @@
 /** The manager's part of the command `volumes`. Each run gets all that the command would say, at once. */
 import type { OnDisk } from "../../commands/volumes/disk";
-import type { DataView } from "../../commands/volumes/list";
+import type { DataView } from "../../commands/volumes/view";
 import { DATA, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import { type FakeHost, SCRIPTS } from "./fake-host";
