@@ -38,6 +38,16 @@ export async function ageKey(): Promise<AgeKey> {
   return { identity, recipient: /public key: (\S+)/.exec(identity)?.[1] ?? "" };
 }
 
+/** The labs of a run share the server's folder, so only one may install it. */
+let installation: Promise<void> | undefined;
+
+async function install(): Promise<void> {
+  if (await exists(PROGRAM)) return;
+  const home = path.resolve(PROGRAM, "../..");
+  await execa("python3", ["-m", "venv", home], { timeout: 300_000 });
+  await execa(path.join(home, "bin/pip"), ["install", "--quiet", SERVER], { timeout: 300_000 });
+}
+
 /** A storage with an S3 API over TLS, which droplets reach at the lab's gateway. Its bucket is like one with object lock. */
 export class Storage {
   private rclone?: ChildProcess;
@@ -67,11 +77,7 @@ export class Storage {
         [{ command: "age-keygen", package: "age", why: "makes keys for backups" }],
         world.report,
       );
-      if (!(await exists(PROGRAM))) {
-        const home = path.resolve(PROGRAM, "../..");
-        await run("python3", "-m", "venv", home);
-        await run(path.join(home, "bin/pip"), "install", "--quiet", SERVER);
-      }
+      await (installation ??= install());
     } catch (error) {
       throw new Skipped(`a storage for backups cannot be installed: ${messageOf(error).slice(0, 500)}`);
     }
