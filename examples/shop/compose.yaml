@@ -42,6 +42,8 @@ services:
     init: true
     secrets: [password]
     volumes: [dumps:/dumps]
+    # The image declares a volume here, which pg_dump does not use.
+    tmpfs: /var/lib/postgresql/data
     depends_on: { migrate: { condition: service_completed_successfully } }
 
 volumes: { rows, dumps }
