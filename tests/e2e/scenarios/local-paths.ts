@@ -112,7 +112,7 @@ export const LOCAL_PATHS: readonly Scenario[] = [
       const [last, sameDb] = await tasks();
       assert.deepEqual([last === first, sameDb], [false, db]);
       await save({ "compose.yaml": COMPOSE.replace("./data/db", "./rows") });
-      assert.match(await world.upFails(config()), /shop_data-db has data and is no longer mounted/);
+      assert.match(await world.upFails(config()), /has data in shop_data-db .* would no longer mount it/);
       await save({ "compose.yaml": COMPOSE });
       assert.match(await world.upFails(config({ count: 0 })), /shop_(data-db|uploads)/);
       assert.equal(await sql("SELECT * FROM books"), "Swarm");
