@@ -48,6 +48,8 @@ class Cluster:
         }
         self.services = {}
         self.networks = {}
+        # The nodes that have a host path, unless all have it.
+        self.paths = {}
         self.may_be_deleted = frozenset()
         self.serial = count()
 
@@ -67,7 +69,9 @@ class Cluster:
         return Swarm(nodes, dict(self.services), dict(self.networks), {}, self.may_be_deleted, now=1e6)
 
     def plan(self, asked, **facts):
-        return plan_deployment(asked, self.swarm, Facts(**facts))
+        plan = plan_deployment(asked, self.swarm, Facts(**facts))
+        paths = {path: frozenset(self.paths.get(path, self.nodes)) for path in plan.paths_to_search}
+        return plan_deployment(asked, self.swarm, Facts(**facts, paths=paths)) if paths else plan
 
     def deploy(self, asked, **facts):
         """Applies the plan unless it is refused, and returns it."""

@@ -64,6 +64,23 @@ def test_every_task_runs_where_its_volumes_were_first_written(history):
         assert violations(cluster.swarm, list(cluster.services.values())) == []
 
 
+@given(
+    st.sets(st.sampled_from(NODES), min_size=1),
+    st.booleans(),
+    st.lists(st.sampled_from([service("/srv"), service("/srv:ro", replicas=3), service("/srv", "rows")])),
+)
+def test_all_tasks_of_a_new_host_path_get_one_node_that_has_it(holders, has_steps, others):
+    cluster = Cluster()
+    cluster.paths["/srv"] = holders
+    steps = {"pre_start": [{"command": ["a"]}, {"command": ["b"]}]} if has_steps or not others else {}
+    file = {"web": service("/srv", **steps), **{f"other{i}": entry for i, entry in enumerate(others)}}
+    plan = cluster.deploy(request(file))
+    allowed = [cluster.swarm.fitting(planned.spec.template.constraints) for planned in plan.services.values()]
+    assert len(allowed) == len(file) + (2 if steps else 0)
+    [node] = {node.id for nodes in allowed for node in nodes}
+    assert all(allowed) and node in holders
+
+
 @given(histories, files)
 def test_a_service_keeps_mounting_what_it_wrote_to(history, file):
     cluster, last = after(history)

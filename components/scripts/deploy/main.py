@@ -6,6 +6,7 @@ stacks that the same `pulumi up` removes.
 
 import json
 import sys
+from dataclasses import replace
 
 from data.survey import Survey
 from deploy.apply.aliases import remove_aliases
@@ -19,7 +20,7 @@ from deploy.deployment import Deployment
 from deploy.inspect.images import look_up_tags, read_image_volumes
 from deploy.inspect.parse import parse_services
 from deploy.inspect.swarm import inspect_for_plan, list_of_stack
-from deploy.inspect.volumes import search_volumes
+from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.model.swarm import Swarm
@@ -86,7 +87,11 @@ class Preparation:
         swarm = inspect_for_plan(survey, request)
         searches = search_volumes(who, request, swarm, volumes_to_search(request, swarm))
         facts = Facts(self.lookups, searches, UNPROVEN.read(), UNFINISHED.read(), *claims_of_others())
-        plan = plan_deployment(request, swarm, facts, list((self.lock.inherited or {}).values()))
+        fallback = list((self.lock.inherited or {}).values())
+        plan = plan_deployment(request, swarm, facts, fallback)
+        if plan.paths_to_search and not plan.refusals:
+            facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
+            plan = plan_deployment(request, swarm, facts, fallback)
         if plan.refusals:
             reasons = "".join(f"\n  - {refusal}" for refusal in plan.refusals)
             self.client.console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")

@@ -59,7 +59,9 @@ export const VOLUME_RULES: readonly Scenario[] = [
       "scaled-up": keepsFilesWhenScaled,
       "shared-tmpfs": sharesTmpfs,
       "shared-path": sharesHostPath,
-      "new-path": warnsOfNewHostPath,
+      "new-path": sharesNewHostPath,
+      "path-on-all-nodes": stack => seesWhatRanBefore(stack, world.nodes),
+      "path-on-one-node": stack => seesWhatRanBefore(stack, [world.node("manager-0")]),
     });
   }),
   onThreeNodes("volume rules: a service keeps its data, and a volume has one owner", async world => {
@@ -304,20 +306,33 @@ async function sharesHostPath(stack: DirectStack): Promise<void> {
     assert.deepEqual(await stack.execInAll(service, READ), ["orders", "orders"]);
 }
 
-/** Nothing says which nodes have a new path, or whether it is a network file system. So its readers are not pinned. */
-async function warnsOfNewHostPath(stack: DirectStack): Promise<void> {
-  const file = (constraints: readonly string[]) => ({
+async function sharesNewHostPath(stack: DirectStack): Promise<void> {
+  await stack.deploy({
     services: {
       app: mounting("/srv/media:/data"),
-      web: mounting("/srv/media:/data:ro", { deploy: { replicas: 3, placement: { constraints } } }),
+      web: mounting("/srv/media:/data:ro", { deploy: { replicas: 3 } }),
     },
   });
-  const log = await stack.deploy(file([]));
   await stack.exec("app", WRITE);
-  await stack.deploy(
-    file([advised(log, /warning: .* It sees another copy.* Give it the constraint `(\S+)`/)]),
-  );
   assert.deepEqual(await stack.execInAll("web", READ), ["orders", "orders", "orders"]);
+}
+
+/** @param nodes - The nodes that have the path. */
+async function seesWhatRanBefore(stack: DirectStack, nodes: World["nodes"]): Promise<void> {
+  const volumes = [`/srv/${stack.name}:/data`];
+  for (const node of nodes) await must(stack.world, node, `mkdir -p /srv/${stack.name}`);
+  const writing = (text: string) => ({ command: ["sh", "-c", `echo ${text} >>/data/file`] });
+  await stack.deploy({
+    services: {
+      seed: sleeper({ volumes, ...writing("seed"), restart: "no" }),
+      web: sleeper({
+        volumes,
+        depends_on: { seed: { condition: "service_completed_successfully" } },
+        pre_start: [writing("first"), writing("second")],
+      }),
+    },
+  });
+  assert.equal(await stack.exec("web", READ), "seed\nfirst\nsecond");
 }
 
 async function copiesVolumeToPath(stack: DirectStack): Promise<void> {

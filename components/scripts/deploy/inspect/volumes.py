@@ -1,11 +1,11 @@
-"""Asks the nodes whether they have a volume.
+"""Asks the nodes whether they have a volume or a host path.
 
 A manager cannot list the volumes of other nodes. But a node checks the bind mounts of a task before it looks
 for the task's image. So a global service that binds the volume's folder, with an image that does not exist,
 is rejected by every node with an error that has the answer. No container starts and nothing is pulled.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from urllib.parse import quote
 
 from data.mounts import name_on_node
@@ -30,11 +30,31 @@ def search_volumes(
     return {name: search(who, request, swarm, name) for name in sorted(names)}
 
 
+def search_paths(
+    who: str, request: Request, swarm: Swarm, paths: Iterable[str]
+) -> Mapping[str, frozenset[str]]:
+    """Returns the IDs of the nodes that have each path."""
+    return {path: nodes_with(ask_nodes(who, request, swarm, path, [path])) for path in sorted(paths)}
+
+
 def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
     if is_remote(name):
         return VolumeSearch(is_remote=True)
     folder = f"{ask('GET', '/info')['DockerRootDir']}/volumes"
-    service = retry(who, lambda: ask("POST", "/services/create", probe(request, folder, name)))["ID"]
+    answers = ask_nodes(who, request, swarm, name, [folder, f"{folder}/{name}"])
+    # A node with another data-root lacks the first mount, and names that one.
+    lacking = {
+        node for node, task in answers.items() if task.lacks_a_path and f"{folder}/{name}" in task.error
+    }
+    having = nodes_with(answers)
+    return VolumeSearch(having, frozenset({node.id for node in swarm.nodes} - having - lacking))
+
+
+def ask_nodes(
+    who: str, request: Request, swarm: Swarm, name: str, paths: Sequence[str]
+) -> Mapping[str, Task]:
+    """Returns the rejected task of each active node, by the node's ID. name: what the paths stand for."""
+    service = retry(who, lambda: ask("POST", "/services/create", probe(request, paths)))["ID"]
     active = {node.id for node in swarm.nodes if node.takes_tasks}
     answers: dict[str, Task] = {}
 
@@ -47,12 +67,12 @@ def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
         wait_until(who, ANSWER_SECONDS, f"the nodes to say whether they have {name}", have_all_answered)
     finally:
         retry(who, lambda: ask("DELETE", f"/services/{service}"))
-    # A node with another data-root lacks the first mount, and names that one.
-    lacking = {
-        node for node, task in answers.items() if task.lacks_a_path and f"{folder}/{name}" in task.error
-    }
-    having = {node for node, task in answers.items() if NO_IMAGE in task.error}
-    return VolumeSearch(frozenset(having), frozenset({node.id for node in swarm.nodes} - having - lacking))
+    return answers
+
+
+def nodes_with(answers: Mapping[str, Task]) -> frozenset[str]:
+    """Returns the nodes that have all paths, and so went on to look for the image."""
+    return frozenset(node for node, task in answers.items() if NO_IMAGE in task.error)
 
 
 def is_remote(name: str) -> bool:
@@ -67,9 +87,9 @@ def is_remote(name: str) -> bool:
     return name_on_node({"Type": "volume", "Source": name, "VolumeOptions": {"DriverConfig": driver}}) is None
 
 
-def probe(request: Request, folder: str, name: str) -> Json:
+def probe(request: Request, paths: Sequence[str]) -> Json:
     """The engine chooses its name. With these labels, the next deployment removes one that is left."""
-    sources = enumerate((folder, f"{folder}/{name}"))
+    sources = enumerate(paths)
     mounts = [{"Type": "bind", "Source": path, "Target": f"/{i}", "ReadOnly": True} for i, path in sources]
     return {
         "Labels": {STACK_LABEL: request.name, OWNER_LABEL: request.owner, STEP_LABEL: ""},

@@ -36,3 +36,5 @@ class Facts:
     claims: Mapping[str, str] = field(default_factory=dict)
     # The services of the stacks that are being deployed at this moment, as they will be.
     claimed_names: Sequence[Exposure] = ()
+    # The IDs of the nodes that have a host path, for the paths that an earlier plan has asked about.
+    paths: Mapping[str, frozenset[str]] = field(default_factory=dict)

@@ -131,6 +131,8 @@ class Plan:
     records: Sequence[Record] = ()
     # The nodes that have, or will have, each volume and path.
     locations: Mapping[str, Sequence[Node]] = field(default_factory=dict)
+    # The host paths to look for on the nodes. Then the deployment is planned again.
+    paths_to_search: frozenset[str] = frozenset()
     # These come first, and then the deployment is planned again.
     alias_removals: Sequence[AliasRemoval] = ()
     # The names that the services will have, for the plans of other stacks.

@@ -14,7 +14,7 @@ from typing import Optional
 
 from data.labels import HERE, MEMORY, PINNED_LABEL, free_mark, pin_to_mark, pin_to_node
 from data.mounts import is_path
-from deploy.model.facts import VolumeSearch
+from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.model.spec import ServiceSpec
 from deploy.model.swarm import Node, Swarm
@@ -36,17 +36,16 @@ class Placement:
     blocked: set[str] = field(default_factory=set)
     records: list[Record] = field(default_factory=list)
     locations: dict[str, list[Node]] = field(default_factory=lambda: defaultdict(list))
+    paths_to_search: set[str] = field(default_factory=set)
     refusals: list[str] = field(default_factory=list)
     warnings: list[Notice] = field(default_factory=list)
 
 
-def place(
-    request: Request, swarm: Swarm, drafts: Sequence[Draft], searches: Mapping[str, VolumeSearch]
-) -> Placement:
-    finder = CopyFinder(request, swarm, drafts, searches)
+def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> Placement:
+    finder = CopyFinder(request, swarm, drafts, facts.searches)
     requirements = [finder.requirement(draft) for draft in drafts]
-    obstacles = Obstacles(request, swarm, searches, {draft.name: draft.spec for draft in drafts})
-    scheduler = Scheduler(request, swarm, drafts, obstacles, finder.shared_memory)
+    obstacles = Obstacles(request, swarm, facts.searches, {draft.name: draft.spec for draft in drafts})
+    scheduler = Scheduler(request, swarm, drafts, obstacles, finder.shared_memory, facts.paths)
     # Groups that have a node come first, so that new ones are placed where room is left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
         scheduler.place(group)
@@ -65,7 +64,10 @@ class Scheduler:
         drafts: Sequence[Draft],
         obstacles: Obstacles,
         in_memory: set[str],
+        paths: Mapping[str, frozenset[str]],
     ) -> None:
+        self.services = request.compose["services"]
+        self.paths = paths
         self.swarm = swarm
         self.obstacles = obstacles
         self.in_memory = in_memory
@@ -114,28 +116,38 @@ class Scheduler:
         if not any(draft.spec.replicas for draft in group.drafts):
             return None
         fitting = [node for node in self.obstacles.common_nodes(group) if not shortage(group.drafts, node)]
+        fitting = self.with_paths(group, fitting)
         active = [node for node in fitting if node.takes_tasks]
         needed = reservations(draft.spec for draft in group.drafts)
         nodes = (
             [node for node in active if not exceeded(needed + self.reserved[node], node)] or active or fitting
         )
-        paths = [copy.name for copy in group.copies if is_path(copy.name)]
-        with_paths = [node for node in nodes if all(map(node.lasts, paths))]
-        shares_volume = (
-            len(paths) < len(group.copies) and sum(draft.spec.replicas for draft in group.drafts) > 1
-        )
-        if not with_paths and len(nodes) > 1 and not shares_volume:
-            # Only a task finds out which node has a path. Its service is pinned once it runs.
-            return None
         # Services that need only a tmpfs volume stay where they run.
         is_data = any(copy.name not in self.in_memory for copy in group.copies)
         running = (draft.running for draft in group.drafts if draft.running and not is_data)
         tasks = Counter(node_id for service in running for node_id in service.node_ids)
         return min(
-            with_paths or nodes,
+            nodes,
             key=lambda node: (-tasks[node.id], node.rank, self.volume_count[node], node.title),
             default=None,
         )
+
+    def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
+        """Returns those of some nodes that are known to have the new host paths of a group."""
+        paths = [copy.name for copy in group.copies if is_path(copy.name)]
+        active = [node for node in nodes if node.takes_tasks] or nodes
+        if not paths or len(active) == 1:
+            return nodes
+        if lasting := [node for node in active if all(map(node.lasts, paths))]:
+            return lasting
+        has_steps = any(self.services[draft.key].get("pre_start") for draft in group.drafts)
+        if not has_steps and sum(draft.spec.replicas for draft in group.drafts) == 1:
+            # The swarm tries one node after the other for a single task. Its service is pinned once it runs.
+            return []
+        self.result.paths_to_search.update(paths)
+        found = [node for node in active if all(node.id in self.paths.get(path, ()) for path in paths)]
+        # A deployment that fails for want of a path must not leave copies of a volume on several nodes.
+        return found or (nodes if len(paths) < len(group.copies) else [])
 
     def pin(self, group: Group, node: Node) -> None:
         for copy in group.copies:

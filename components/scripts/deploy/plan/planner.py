@@ -49,7 +49,7 @@ def plan_deployment(
     exposures = [exposure_of(swarm, draft.spec, draft.answers) for draft in drafts]
     running = [found for found in existing if found.stack == request.name]
     isolation = plan_isolation(request, swarm, exposures, running, others)
-    placement = place(request, swarm, drafts, facts.searches)
+    placement = place(request, swarm, drafts, facts)
     needs, cycles = order_of(request)
     services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs)
     specs = [*fallback, *(service.spec for service in swarm.services.values())]
@@ -104,6 +104,7 @@ def plan_deployment(
         networks_to_create=networks.to_create,
         records=placement.records,
         locations=dict(placement.locations),
+        paths_to_search=frozenset(placement.paths_to_search),
         alias_removals=isolation.removals,
         exposures=exposures,
         routes=[
