@@ -2,7 +2,7 @@
 import "../broken-pipe";
 
 import { existsSync } from "node:fs";
-import { readFile, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import Table from "cli-table3";
@@ -10,15 +10,14 @@ import { Command } from "commander";
 
 import { chooseDriver, type Driver, labConfig, RunFailed, type UpResult } from "../drivers";
 import { messageOf } from "../engine/errors";
-import { forThisKernel } from "../engine/mesh";
 import { type Lab, labDown, labUp } from "../lab";
 import { ssh } from "../ssh";
+import { helloStack } from "./hello";
 import { startProgress } from "./progress";
 import { findPulumiCli } from "./pulumi-cli";
 
 const LAB = "demo";
 const STATE = path.resolve(__dirname, "../..", ".demo");
-const HELLO = path.resolve(__dirname, "../../examples/hello/compose.yaml");
 
 interface OutputNode {
   readonly name: string;
@@ -66,9 +65,7 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
     const driver = await chooseDriver(STATE, "lab", kind);
     const why = missing === undefined ? "" : ` (no Pulumi CLI on PATH, and none was fetched: ${missing})`;
     progress.step(driver.kind === "cli" ? "pulumi up" : `rehearsal${why}`);
-    // The lab reaches no registry, and each droplet has this busybox.
-    const compose = (await readFile(HELLO, "utf8")).replace(/\$\{IMAGE:-.*?\}/, "lab/workload:1");
-    const hello = { compose: await forThisKernel(compose) };
+    const hello = await helloStack();
     const config = { ...(await labConfig(lab.endpoint)), "digitalocean-swarm:stacks": { hello } };
     const result = await driver.up(config, {
       onOutput: text => progress.output(text),

@@ -1,6 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
+import { applicationsOn } from "../../components/applications";
+import type { ClusterConfig } from "../../components/config";
+import { helloStack } from "../../lab/demo/hello";
 import { CLUSTER } from "./cluster";
 import { consume } from "./consume-stack";
 import { isSecret, quiet, startRecording, valueOf } from "./mocks";
@@ -49,6 +52,19 @@ test.each([
 ])("with the secret value %s, messages hide %s", async (password, hidden) => {
   const world = await preview(() => ({ variables: { TAG: "1", PASSWORD: pulumi.secret(password) } }));
   expect(world.get("shop-stack-deploy").inputs.stdin).toContain(`"hidden":${hidden}`);
+});
+
+test("the messages of the demo's stack show the name of its image", async () => {
+  const stacks = { hello: await helloStack() };
+  const world = await startRecording();
+  applicationsOn(new SwarmCluster("demo", CLUSTER), { stacks } as ClusterConfig);
+  await quiet();
+  const { compose, hidden } = JSON.parse(world.get("hello-stack-deploy").inputs.stdin as string) as {
+    compose: { services: { web: { image: string } } };
+    hidden: string[];
+  };
+  expect(compose.services.web.image).toBe("lab/workload:1");
+  expect(hidden.filter(value => "lab/workload:1".includes(value))).toEqual([]);
 });
 
 test("a stack waits for the whole cluster if both are in one program, and is deleted with it", async () => {
