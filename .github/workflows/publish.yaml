@@ -1,15 +1,23 @@
-# Publishes the version of a tag such as v0.1.0, with provenance. To turn it on, give the repository the secret NPM_TOKEN, and the
-# variable PUBLISH with the value "true".
+# Publishes the version of a tag such as v0.1.0, with provenance, once all tests have passed. To turn it on, give the repository the
+# secret NPM_TOKEN, and the variable PUBLISH with the value "true".
 name: publish
 on:
   push:
     tags: ["v*"]
 permissions:
   contents: read
-  id-token: write
 jobs:
-  publish:
+  test:
     if: vars.PUBLISH == 'true'
+    uses: ./.github/workflows/test.yaml
+  scenarios:
+    if: vars.PUBLISH == 'true'
+    uses: ./.github/workflows/scenarios.yaml
+  publish:
+    needs: [test, scenarios]
+    permissions:
+      contents: read
+      id-token: write
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -19,7 +27,7 @@ jobs:
           node-version: 22
       - name: The tag must be the package's version
         run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
-      - run: npm ci && npm run check && npm run test:unit -- tests/package
+      - run: npm ci
       - name: Provenance needs the repository's address in the package
         run: |
           home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY

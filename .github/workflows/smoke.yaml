@@ -1,0 +1,29 @@
+# Tests the product on DigitalOcean, which costs a few cents. It needs the secret DIGITALOCEAN_TOKEN.
+name: smoke
+on:
+  workflow_dispatch:
+    inputs:
+      domain:
+        description: A domain in DigitalOcean's DNS, to test HTTPS with a name below it
+permissions:
+  contents: read
+concurrency: { group: smoke, cancel-in-progress: false }
+jobs:
+  smoke:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - name: Test
+        timeout-minutes: 60
+        run: exec npm run smoke -- --yes ${DOMAIN:+--domain "$DOMAIN"}
+        env:
+          DIGITALOCEAN_TOKEN: ${{ secrets.DIGITALOCEAN_TOKEN }}
+          DOMAIN: ${{ inputs.domain }}
+      # The state is on this runner only. A second run does nothing but destroy the cluster of the first.
+      - name: Destroy a cluster that is left
+        if: always() && hashFiles('.smoke/**') != ''
+        run: npm run smoke -- --yes
+        env:
+          DIGITALOCEAN_TOKEN: ${{ secrets.DIGITALOCEAN_TOKEN }}

@@ -1,0 +1,20 @@
+# The checks, the unit tests and the core scenarios.
+name: test
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      # The upgrade tests need the released commits.
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/setup
+      - name: Test as root, which the lab needs
+        run: sudo --preserve-env env "PATH=$PATH" npm test
