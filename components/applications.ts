@@ -10,7 +10,7 @@ import type { SwarmCluster } from "./swarm-cluster";
 /** Returns their outputs. */
 export function applicationsOn(
   cluster: SwarmCluster,
-  { ingress: wanted, stacks = {} }: ClusterConfig,
+  { ingress: wanted, stacks = {} }: Pick<ClusterConfig, "ingress" | "stacks">,
 ): Record<string, unknown> {
   const ingress = wanted && new SwarmIngress("ingress", { ...wanted, cluster: cluster.access });
   const entries = Object.entries(stacks);

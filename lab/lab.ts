@@ -4,6 +4,7 @@ import { readFile, rm } from "node:fs/promises";
 import { gatewayOf } from "./api/addresses";
 import type { BehaviourSettings } from "./api/behaviour";
 import type { FaultSpec } from "./api/faults";
+import { removeCgroup } from "./engine/cgroups";
 import { dataExists, removeData, stopDaemon } from "./engine/daemon";
 import { type Engine, ensureEngine, findEngine } from "./engine/engine";
 import { INHERITANCE, INOTIFY, raise, restoreKernel } from "./engine/kernel";
@@ -252,6 +253,7 @@ export async function labDown(
   const engine = (await findEngine()) ?? (mayHaveObjects ? await ensureEngine(report) : undefined);
   if (engine) {
     await removeObjects(engine, name, report);
+    await removeCgroup(name);
     if (purge) await removeImages(engine.docker, report);
   }
   await endLoopsBelow(labDirectory(name));

@@ -1,5 +1,6 @@
-/** Mounts control groups on a machine whose init system has mounted none. */
-import { mkdir, readFile } from "node:fs/promises";
+/** Mounts control groups on a machine whose init system has mounted none, and gives each lab a group for its droplets. */
+import { existsSync } from "node:fs";
+import { mkdir, readdir, readFile, rmdir } from "node:fs/promises";
 
 import execa from "execa";
 
@@ -17,6 +18,41 @@ export async function ensureCgroups(report: Report): Promise<void> {
   if (["cpu", "memory", "pids"].every(controller => controllers.includes(controller))) return;
   await execa("umount", [ROOT], { env: { PATH: searchPath() }, timeout: 10_000 });
   await mountVersion1();
+}
+
+/** Returns the parent group of a lab's droplets, as an engine with this cgroup driver wants it. */
+export function cgroupParent(lab: string, driver?: string): string {
+  return driver === "systemd" ? sliceOf(lab) : `/${sliceOf(lab)}`;
+}
+
+/** Returns the CPU time that a lab's droplets have used, also those that are gone. */
+export async function dropletCpuSeconds(lab: string): Promise<number> {
+  const version1 = `${ROOT}/cpuacct/${sliceOf(lab)}/cpuacct.usage`;
+  if (existsSync(version1)) return Number(await readFile(version1, "utf8")) / 1e9;
+  const version2 = `${ROOT}/${sliceOf(lab)}/cpu.stat`;
+  // The group appears with the first droplet.
+  if (!existsSync(version2)) return 0;
+  return Number(/^usage_usec (\d+)/m.exec(await readFile(version2, "utf8"))?.[1]) / 1e6;
+}
+
+/** Removes the group of a lab that has no droplets. Only root may; for others it stays until the machine restarts. */
+export async function removeCgroup(lab: string): Promise<void> {
+  if (process.getuid?.() !== 0 || !existsSync(ROOT)) return;
+  // Version 1 has a hierarchy for each controller.
+  for (const hierarchy of [".", ...(await readdir(ROOT))])
+    if (existsSync(`${ROOT}/${hierarchy}/${sliceOf(lab)}`))
+      await removeTree(`${ROOT}/${hierarchy}/${sliceOf(lab)}`);
+}
+
+async function removeTree(group: string): Promise<void> {
+  for (const entry of await readdir(group, { withFileTypes: true }))
+    if (entry.isDirectory()) await removeTree(`${group}/${entry.name}`);
+  await rmdir(group);
+}
+
+/** In the name of a systemd slice, a hyphen would begin another level. */
+function sliceOf(lab: string): string {
+  return `swarm_lab_${lab.replaceAll("-", "_")}.slice`;
 }
 
 async function mountVersion1(): Promise<void> {

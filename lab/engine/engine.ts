@@ -21,6 +21,7 @@ export interface Engine {
 
 /** The part of an engine's `/info` that the lab reads. */
 export interface EngineInfo {
+  readonly CgroupDriver?: string;
   readonly CgroupVersion?: string;
   readonly MemoryLimit?: boolean;
   readonly OSType?: string;

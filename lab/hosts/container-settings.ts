@@ -1,6 +1,7 @@
 /** The settings of a droplet's container. */
 import type Docker from "dockerode";
 
+import { cgroupParent } from "../engine/cgroups";
 import type { EngineInfo } from "../engine/engine";
 import { LAB_LABEL } from "../engine/paths";
 import type { HostSpec } from "./hosts";
@@ -66,6 +67,7 @@ export function containerSettings(spec: HostSpec, context: ContainerContext): Do
     DeviceCgroupRules: ["a *:* rwm"],
     // In this machine's cgroup namespace, systemd would remount and fill the file system that all containers share.
     CgroupnsMode: "private",
+    CgroupParent: cgroupParent(lab, info.CgroupDriver),
     Tmpfs: { "/run": "", "/run/lock": "", "/tmp": "exec" },
     Memory: memory,
     // A droplet gets no swap, so that it behaves the same on all machines.

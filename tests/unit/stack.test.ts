@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
 import { applicationsOn } from "../../components/applications";
-import type { ClusterConfig } from "../../components/config";
 import { helloStack } from "../../lab/demo/hello";
 import { CLUSTER } from "./cluster";
 import { consume } from "./consume-stack";
@@ -57,7 +56,7 @@ test.each([
 test("the messages of the demo's stack show the name of its image", async () => {
   const stacks = { hello: await helloStack() };
   const world = await startRecording();
-  applicationsOn(new SwarmCluster("demo", CLUSTER), { stacks } as ClusterConfig);
+  applicationsOn(new SwarmCluster("demo", CLUSTER), { stacks });
   await quiet();
   const { compose, hidden } = JSON.parse(world.get("hello-stack-deploy").inputs.stdin as string) as {
     compose: { services: { web: { image: string } } };
