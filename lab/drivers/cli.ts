@@ -25,6 +25,7 @@ import {
 } from "./driver";
 import { changesOf, type Seen, stepsOf } from "./events";
 import { childrenOf, end, processesIn } from "./processes";
+import { storedOutputs } from "./stored-outputs";
 
 /** A Pulumi project: its name, and the file of its program. */
 export interface Project {
@@ -147,12 +148,16 @@ export class CliDriver implements Driver {
   /** Writes the configuration and the project file, so that the program runs from a directory of the driver's own. */
   private async open(config?: StackConfig, env: UpOptions["env"] = {}): Promise<Stack> {
     for (const dir of [this.dir, this.backend]) await mkdir(dir, { recursive: true, mode: 0o700 });
+    const envVars = { ...this.environment, ...env };
     const workspace = await LocalWorkspace.create({
       workDir: this.dir,
       pulumiCommand: await pulumiCli(),
-      envVars: { ...this.environment, ...env },
+      envVars,
       secretsProvider: "passphrase",
-      projectSettings: { ...this.project, runtime: this.project.runtime ?? (await runtime(this.project)) },
+      projectSettings: {
+        ...this.project,
+        runtime: this.project.runtime ?? (await runtime(this.project, this.isSelected)),
+      },
     });
     // Each start of the CLI costs a third of a second.
     if (this.isSelected) workspace.selectStack = () => Promise.resolve();
@@ -160,6 +165,8 @@ export class CliDriver implements Driver {
     this.isSelected = true;
     // After each run the Automation API reads the run's entry in the history. Nobody here needs it.
     stack.info = () => Promise.resolve(undefined);
+    stack.outputs = async () =>
+      storedOutputs(await this.storedState(), envVars.PULUMI_CONFIG_PASSPHRASE ?? "");
     // The settings that exist are kept, because the salt of the passphrase is in the same file.
     if (config)
       await workspace.saveStackSettings(this.stack, {
@@ -238,15 +245,18 @@ export class CliDriver implements Driver {
   }
 }
 
-/** Returns the runtime of Pulumi.yaml. With SWARM_QUICK_START, quick-start.js loads the programs of this repository. */
-async function runtime(project: Project): Promise<ProjectRuntimeInfo> {
+/**
+ * Returns the runtime of Pulumi.yaml. With SWARM_QUICK_START, quick-start.js loads the programs of this repository. A driver's first
+ * run never uses it, so that the way of users is tested too.
+ */
+async function runtime(project: Project, hasRun: boolean): Promise<ProjectRuntimeInfo> {
   const { runtime: described } = parse(await readFile(path.join(ROOT, "Pulumi.yaml"), "utf8")) as {
     runtime: ProjectRuntimeInfo;
   };
-  if (!project.main.startsWith(ROOT) || !process.env.SWARM_QUICK_START) return described;
+  if (!hasRun || !project.main.startsWith(ROOT) || !process.env.SWARM_QUICK_START) return described;
   const nodeargs = String(described.options?.nodeargs).replace(
     /ts-node\S+/,
-    JSON.stringify(path.join(__dirname, "quick-start.js")),
+    `${JSON.stringify(path.join(__dirname, "quick-start.js"))} --max-semi-space-size=64`,
   );
   return { ...described, options: { ...described.options, nodeargs } };
 }

@@ -1,7 +1,7 @@
 /**
- * Takes the place of ts-node in the rehearsal, and in a run of all scenarios, which starts the program a thousand times. It has the
- * same transpiler, keeps its results, and leaves out what Pulumi's SDK loads for source maps and to serialise functions. With the
- * CLI, `npm test`, the pages and the examples run without it.
+ * Takes the place of ts-node in the rehearsal and in scenarios, which start the program a thousand times. It has the same transpiler,
+ * keeps its results, and leaves out what Pulumi's SDK loads for source maps, to serialize functions, and for the Automation API. The
+ * pages and the examples run without it.
  */
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
@@ -24,6 +24,8 @@ require.extensions[".ts"] = (module, file) => {
 
 const LEFT_OUT = {
   "@pulumi/pulumi/runtime/closure/codePaths": {},
+  "@pulumi/pulumi/runtime/closure/serializeClosure": {},
+  "@pulumi/pulumi/automation": {},
   "@pulumi/pulumi/runtime/closure/v8Hooks": {
     isInitializedAsync: async () => {},
     getSessionAsync: async () => ({ post() {} }),
