@@ -43,6 +43,7 @@ export function startCommand(
     reject: false,
     timeout: 900_000,
     ...options,
+    env: { ...world.driver.place.env, ...options.env },
   });
 }
 

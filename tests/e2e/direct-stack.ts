@@ -1,7 +1,6 @@
 /** Deploys stacks with the script of a `SwarmStack`, but without starting Pulumi. */
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
-import { isDeepStrictEqual } from "node:util";
 
 import { eachOf } from "../../commands/process";
 import { PLACE } from "../../components/swarm/commands/script-copy";
@@ -120,7 +119,7 @@ export function onThreeNodes(name: string, run: Scenario["run"]): Scenario {
   return {
     name,
     async run(world) {
-      if (!isDeepStrictEqual(world.askedFor, world.config(THREE_NODES))) await world.up(THREE_NODES);
+      await world.ensure(THREE_NODES);
       await run(world);
       await world.onControl("docker service ls --quiet | xargs -r docker service rm");
     },

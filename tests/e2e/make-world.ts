@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import { chooseDriver, type Driver, labConfig } from "../../lab/drivers";
-import { labDown, labUp } from "../../lab/lab";
+import { type Lab, labDown, labUp } from "../../lab/lab";
 import { withCleanup } from "../../lab/with-lab";
 import { World } from "./world";
 
@@ -22,9 +22,20 @@ export interface WorldChoices {
 /** Makes a world on a new lab, one of `labs` on this machine. Removes an existing lab of this name first. */
 async function makeWorld(name: string, labs: number, choices: WorldChoices): Promise<World> {
   await removeWorld(name);
-  const lab = await labUp({ name }, say);
+  return worldOn(await labUp({ name }, say), labs, choices);
+}
+
+/** Returns a world on the same lab that has nothing of the old one: no cluster, no state, and no default VPC. */
+export async function renewWorld(old: World, labs: number, choices: WorldChoices): Promise<World> {
+  await old.emptyAccount();
+  await old.lab.emptyAccount();
+  await rm(old.dir, { recursive: true, force: true });
+  return worldOn(old.lab, labs, choices);
+}
+
+async function worldOn(lab: Lab, labs: number, choices: WorldChoices): Promise<World> {
   if (!choices.emptyAccount) await lab.seed();
-  const state = stateOf(name);
+  const state = stateOf(lab.name);
   const driver = await chooseDriver(state, "lab", choices.driver);
   return new World(
     driver,

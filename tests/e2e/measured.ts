@@ -41,6 +41,16 @@ export async function measured(
   return { exitCode, log, seconds: elapsed(), cpuSeconds: sum([...cpu.values()]), megabytes };
 }
 
+/** Returns the memory that the processes below a process have written to. */
+export function megabytesBelow(pid: number): number {
+  return sum(
+    descendantsOf(pid)
+      .slice(1)
+      .flatMap(usageOf)
+      .map(usage => usage.megabytes),
+  );
+}
+
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** Returns what a process has used, unless it has exited: https://man7.org/linux/man-pages/man5/proc_pid_stat.5.html */

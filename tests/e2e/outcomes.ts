@@ -11,8 +11,8 @@ export interface Outcome {
   readonly name: string;
   readonly seconds: number;
   readonly result: "passed" | "failed" | "skipped";
-  /** How often it was tried, if it failed at first. */
-  readonly tries?: number;
+  /** The CPU time of its droplets and of the programs that it started. */
+  readonly cpuSeconds?: number;
   /** Why it failed or was skipped. */
   readonly detail?: string;
 }
@@ -43,23 +43,21 @@ export class Run {
    * Begins a run, or resumes the one in the file if that has the same driver and tests the same code.
    *
    * @param root - The repository's folder.
-   * @param folders - The folders of the tested code.
    */
   public static async begin(
     driver: Driver["kind"],
     file?: string,
-    folders: readonly string[] = ["components"],
     root = path.resolve(__dirname, "../.."),
   ): Promise<Run> {
     if (file === undefined) return new Run({ driver, program: "", seconds: 0, outcomes: [] });
-    const program = await idOf(root, folders);
+    const program = await idOf(root);
     const kept = existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Kept) : undefined;
     const goesOn = kept?.driver === driver && kept.program === program;
     return new Run(goesOn ? kept : { driver, program, seconds: 0, outcomes: [] }, file);
   }
 
-  public get hasFailed(): boolean {
-    return this.outcomes.some(({ result }) => result === "failed");
+  public count(result: Outcome["result"]): number {
+    return this.outcomes.filter(outcome => outcome.result === result).length;
   }
 
   /** Returns whether the outcome of this name was kept before the run was interrupted. */
@@ -67,12 +65,11 @@ export class Run {
     return this.before.outcomes.some(outcome => outcome.name === name);
   }
 
-  /** Adds an outcome. Failures are not written to the file, so a resumed run tries them again. */
+  /** Adds an outcome. It is final: a resumed run does not try a failure again. */
   public add(outcome: Outcome): void {
     this.outcomes.push(outcome);
     if (this.file === undefined) return;
-    const outcomes = this.outcomes.filter(({ result }) => result !== "failed");
-    const kept: Kept = { ...this.before, seconds: this.seconds, outcomes };
+    const kept: Kept = { ...this.before, seconds: this.seconds, outcomes: this.outcomes };
     // The file is replaced in one step, as the run may be ended at any moment.
     mkdirSync(path.dirname(this.file), { recursive: true });
     writeFileSync(`${this.file}.new`, JSON.stringify(kept, undefined, 2));
@@ -81,15 +78,15 @@ export class Run {
 
   /** Returns a table with a line for each outcome, in the order of these names, and one for the whole run. */
   public table(names: readonly string[]): string {
-    const count = (which: Outcome["result"]) => this.outcomes.filter(({ result }) => result === which).length;
+    const column = (seconds?: number) => (seconds?.toFixed(1) ?? "").padStart(8);
     const lines = names
       .flatMap(name => this.outcomes.filter(outcome => outcome.name === name))
-      .map(({ name, result, tries, seconds }) => {
-        const said = tries === undefined ? result : `${result} at try ${tries}`;
-        return `${said.padEnd(15)} ${seconds.toFixed(1).padStart(7)} s  ${name}`;
+      .map(({ name, result, seconds, cpuSeconds, detail }) => {
+        const reason = result === "skipped" ? ` (${detail})` : "";
+        return `${result.padEnd(7)}${column(seconds)}${column(cpuSeconds)}  ${name}${reason}`;
       });
-    const all = `${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped`;
-    return [...lines, "", `${all} in ${Math.round(this.seconds)} s`].join("\n");
+    const all = `${this.count("passed")} passed, ${this.count("failed")} failed, ${this.count("skipped")} skipped`;
+    return ["result        s  CPU, s", ...lines, "", `${all} in ${Math.round(this.seconds)} s`].join("\n");
   }
 
   private get seconds(): number {
@@ -98,13 +95,13 @@ export class Run {
 }
 
 /**
- * Returns git's IDs of the folders' contents, as `git rev-parse HEAD:components` shows them.
+ * Returns git's ID of all files in the repository.
  *
- * @throws If there are uncommitted edits: the IDs would not identify the tested code.
+ * @throws If there are uncommitted edits: the ID would not identify the tested code.
  */
-async function idOf(root: string, folders: readonly string[]): Promise<string> {
+async function idOf(root: string): Promise<string> {
   const git = async (...args: readonly string[]) => (await execa("git", args, { cwd: root })).stdout;
-  const edits = await git("status", "--porcelain", "--", ...folders);
+  const edits = await git("status", "--porcelain");
   if (edits) throw new Error(`commit these edits first, so that the results say what they are of:\n${edits}`);
-  return git("rev-parse", ...folders.map(folder => `HEAD:${folder}`));
+  return git("rev-parse", "HEAD^{tree}");
 }

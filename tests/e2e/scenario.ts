@@ -12,6 +12,8 @@ export interface Scenario {
   readonly core?: boolean;
   /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
   readonly account?: "new";
+  /** Whether it counts failed requests, which a busy machine would cause. Its group then runs while no other does. */
+  readonly alone?: boolean;
   /** Why a driver cannot run it, though it is a core one. @default all can */
   readonly skip?: Partial<Record<World["driver"]["kind"], string>>;
   /** Throws if the promise is not kept. */
@@ -38,7 +40,7 @@ export function ofItsOwnCluster(name: string, run: Scenario["run"]): Scenario {
   return lastOfItsCluster({
     name,
     async run(world) {
-      await world.destroy();
+      if (world.hasRun) await world.destroy();
       await run(world);
     },
   });

@@ -1,5 +1,6 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 
 import {
   chooseDriver,
@@ -34,6 +35,10 @@ export class World {
   private last?: UpResult;
   /** The configuration of the last `up` that succeeded; nothing if there is no cluster. */
   public askedFor?: StackConfig;
+  /** Whether Pulumi has run for this stack. Otherwise there is no cluster. */
+  public hasRun = false;
+  /** The driver of the last run, if that was a successful `up`. */
+  private upToDateWith?: Driver;
   private log = "";
   /** The driver of another program, until the scenario ends. */
   private otherDriver?: Driver;
@@ -100,8 +105,16 @@ export class World {
   ): Promise<UpResult> {
     const config = this.config(changes);
     this.last = await this.keepLog(this.driver.up(config, { onOutput: this.report, ...options }));
+    this.upToDateWith = this.driver;
     this.askedFor = config;
     return this.last;
+  }
+
+  /** Declares the cluster that a scenario needs. It runs `up`, unless the last run was a successful `up` of the same. */
+  public async ensure(changes: Readonly<Record<string, unknown>> = {}): Promise<void> {
+    const isThere =
+      this.upToDateWith === this.driver && isDeepStrictEqual(this.askedFor, this.config(changes));
+    if (!isThere) await this.up(changes);
   }
 
   /** Runs an `up` that must fail, and returns its log. */
@@ -122,15 +135,17 @@ export class World {
 
   /** Removes everything, whatever state a failed scenario left it in. */
   public async clear(): Promise<void> {
-    await this.lab.clearFaults();
     await this.driver.cancel();
-    for (const { hostname } of await this.lab.droplets()) await this.lab.deleteDroplet(hostname);
     // A droplet that is still being deleted would survive the refresh in the state, and then be missing for `destroy`.
-    await this.eventually(120, "the droplets to be gone", async () =>
-      assert.deepEqual(await this.lab.droplets(), []),
-    );
+    await this.deleteDroplets();
     await this.destroy({ refresh: true });
     // The scenario itself may have put things into the account.
+    await this.emptyAccount();
+  }
+
+  /** Deletes all that the stacks have in the account, without telling Pulumi. */
+  public async emptyAccount(): Promise<void> {
+    await this.deleteDroplets();
     await this.eventually(60, "the account to be empty", () => this.lab.removeLeftovers());
   }
 
@@ -233,7 +248,17 @@ export class World {
     await this.lab.behaveAsUsual();
   }
 
+  private async deleteDroplets(): Promise<void> {
+    await this.lab.clearFaults();
+    for (const { hostname } of await this.lab.droplets()) await this.lab.deleteDroplet(hostname);
+    await this.eventually(120, "the droplets to be gone", async () =>
+      assert.deepEqual(await this.lab.droplets(), []),
+    );
+  }
+
   private async keepLog<Result extends RunResult>(run: Promise<Result>): Promise<Result> {
+    this.hasRun = true;
+    this.upToDateWith = undefined;
     const result = await run;
     this.log = result.log;
     return result;

@@ -6,15 +6,16 @@ import execa from "execa";
 
 import { type Outcome, Run } from "../e2e/outcomes";
 
-const passed: Outcome = { name: "a cluster forms", seconds: 60, result: "passed" };
+const passed: Outcome = { name: "a cluster forms", seconds: 60, cpuSeconds: 31, result: "passed" };
 const failed: Outcome = { name: "up again", seconds: 9.96, result: "failed" };
+const skipped: Outcome = { name: "mesh", seconds: 0, result: "skipped", detail: "there is no IPVS" };
 
 /** A repository with something to test. */
 let root: string;
 let file: string;
 beforeEach(async () => {
   root = await mkdtemp(path.join(tmpdir(), "run-"));
-  file = path.join(root, "results", "run.json");
+  file = path.join(root, ".git", "results", "run.json");
   await execa("git", ["init", "--quiet"], { cwd: root });
   await commit("components/swarm.ts", "one");
 });
@@ -27,29 +28,32 @@ async function commit(name: string, text: string): Promise<void> {
   await execa("git", ["add", name], { cwd: root });
   await execa("git", [...git, "commit", "--quiet", "--message", name], { cwd: root });
 }
-const begin = (driver: "cli" | "rehearsal" = "cli") => Run.begin(driver, file, ["components"], root);
+const begin = (driver: "cli" | "rehearsal" = "cli") => Run.begin(driver, file, root);
 
-test("a run continues where it was interrupted, and repeats what failed", async () => {
+test("a run continues where it was interrupted, and remembers what failed", async () => {
   const first = await begin();
   first.add(passed);
   first.add(failed);
-  expect([first.has(passed.name), first.hasFailed]).toEqual([false, true]);
   expect(await readdir(path.dirname(file))).toEqual(["run.json"]);
 
-  await commit("README.md", "about it");
   const second = await begin();
-  expect([passed.name, failed.name].map(name => second.has(name))).toEqual([true, false]);
-  second.add({ ...failed, result: "passed", tries: 2 });
-  expect(second.hasFailed).toBe(false);
-  expect(second.table([failed.name, passed.name]).replaceAll(/ +/g, " ")).toMatch(
-    /^passed at try 2 10\.0 s up again\npassed 60\.0 s a cluster forms\n\n2 passed, 0 failed, 0 skipped in \d+ s$/,
-  );
+  expect([passed, failed, skipped].map(({ name }) => second.has(name))).toEqual([true, true, false]);
+  second.add(skipped);
+  expect(second.count("failed")).toBe(1);
+  const table = second.table([failed.name, passed.name, skipped.name]).replaceAll(/ +/g, " ");
+  expect(table.split("\n").slice(1)).toEqual([
+    "failed 10.0 up again",
+    "passed 60.0 31.0 a cluster forms",
+    "skipped 0.0 mesh (there is no IPVS)",
+    "",
+    expect.stringMatching(/^1 passed, 1 failed, 1 skipped in \d+ s$/),
+  ]);
 });
 
-test("a run starts over with another driver or program, and names files that are not committed", async () => {
+test("a run starts over with another driver or after any change, and names files that are not committed", async () => {
   (await begin()).add(passed);
   expect((await begin("rehearsal")).has(passed.name)).toBe(false);
-  await commit("components/swarm.ts", "two");
+  await commit("lab/README.md", "two");
   expect((await begin()).has(passed.name)).toBe(false);
   await writeFile(path.join(root, "components/new.ts"), "");
   await expect(begin()).rejects.toThrow("components/new.ts");

@@ -54,13 +54,13 @@ async function main(): Promise<void> {
     .parse()
     .opts<Options>();
   const driver = await chooseKind(options.driver);
-  const run = await Run.begin(driver, options.results, ["components", "tests/walk"]);
+  const run = await Run.begin(driver, options.results);
   const walks = planAll(options);
   await withWorlds(options.lab, Math.min(options.labs, walks.length), { ...options, driver }, worlds =>
     sideBySide(walks, worlds, (one, world) => walkOne(world, one, run, options)),
   );
   say(`\n${run.table(walks.map(nameOf))}`);
-  process.exitCode = run.hasFailed ? 1 : 0;
+  process.exitCode = run.count("failed") > 0 ? 1 : 0;
 }
 
 /** Splits the steps into walks, each with the next seed. */

@@ -20,7 +20,7 @@ const volumeIds = async (world: World) =>
 
 /** Data on block volumes. */
 export const BLOCK_DATA: readonly Scenario[] = [
-  withStacks("data: a pool or a block volume gets another name with its data (D5)", async world => {
+  withStacks("data: a pool or a block volume gets another name with its data", async world => {
     await world.up(cluster({ db: { count: 1, volumes: { data } } }));
     await write(world, "shop_db");
     const [ids, { hostname }] = [await volumeIds(world), await containerOf(world, "shop_db")];
@@ -45,7 +45,7 @@ export const BLOCK_DATA: readonly Scenario[] = [
     await hasFile(world, "shop_db");
     await world.unchanged(renamed);
   }),
-  withStacks("data: a block volume that the program names by its id is never deleted (D6)", async world => {
+  withStacks("data: a block volume that the program names by its id is never deleted", async world => {
     const idle = keeper("", { volumes: [] });
     await world.up(cluster({ db: { count: 1, volumes: { data } } }, idle));
     await must(world, world.node("db-0"), "echo orders >/mnt/data/file");
@@ -60,7 +60,7 @@ export const BLOCK_DATA: readonly Scenario[] = [
     await world.lab.removeLeftovers();
   }),
   withStacks(
-    "data: `status` names a block volume that is full or not mounted, and counts no task of a node that is off (D7)",
+    "data: `status` names a block volume that is full or not mounted, and counts no task of a node that is off",
     async world => {
       await world.up(
         cluster({ db: { count: 1, volumes: { data } } }, keeper("/mnt/data", on("node.role == worker"))),

@@ -23,7 +23,7 @@ function change(
   return {
     name,
     async run(world) {
-      await world.up(options.from ?? BASE);
+      await world.ensure(options.from ?? BASE);
       const clusterId = world.output("clusterId");
       const before = world.nodes;
       const load = await underLoad(world, 0, options.mode);

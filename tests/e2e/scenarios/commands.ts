@@ -31,7 +31,7 @@ export const COMMANDS: readonly Scenario[] = [
   {
     name: "commands: status of a healthy cluster, with a drained node, with a foreign one, with a host that is down",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       // `status` would also report a service that has no room once a node is drained.
       await world.onControl("docker service ls --quiet | xargs --no-run-if-empty docker service rm");
       await settled(world);
@@ -78,7 +78,7 @@ export const COMMANDS: readonly Scenario[] = [
   {
     name: "commands: ssh gets to every node and believes no other host; a Docker context leads to the cluster",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       for (const name of ["manager-0", "worker-1"])
         assert.equal((await swarm(world, ["ssh", name, "hostname"])).stdout, world.node(name).hostname);
       assert.equal((await swarm(world, ["ssh", "worker-0", "exit", "7"])).exitCode, 7);
@@ -119,7 +119,7 @@ export const COMMANDS: readonly Scenario[] = [
   {
     name: "commands: topology draws services and nodes; bundle has the logs of all nodes, and no secret",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       await webService(world);
       for (const [name, options] of Object.entries({
         api: "--replicas 3 --publish mode=host,target=8080,published=8080 --replicas-max-per-node 1",
@@ -151,7 +151,7 @@ export const COMMANDS: readonly Scenario[] = [
   {
     name: "commands: doctor finds nothing wrong with a good token, and names a refused one and a size that the region lacks",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       const wrong = async (changes: Readonly<Record<string, unknown>>) => {
         const args = ["doctor", "--json", "--address", "198.18.0.1", "--config"];
         const { stdout, stderr } = await withConfig(world, changes, file => swarm(world, [...args, file]));
@@ -213,7 +213,7 @@ export const CHANGING_COMMANDS: readonly Scenario[] = [
   {
     name: "commands: replace gives a pool new droplets, one after the other",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       const before = world.nodes.map(({ nodeId }) => nodeId);
       assert.ok(world.driver instanceof CliDriver);
       const { cwd, env } = world.driver.place;

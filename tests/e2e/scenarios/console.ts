@@ -32,27 +32,24 @@ const isWell = (world: World) =>
 
 /** What somebody does in DigitalOcean's console is named, and has a way back. */
 export const CONSOLE: readonly Scenario[] = [
+  withStacks("console: a block volume is detached, and attached again as the error says", async world => {
+    await world.up(cluster());
+    await write(world, "shop_db");
+    await detach(world);
+    const detached = /the block volume db-0-data was detached from db-0/;
+    assert.match(await world.upFails(cluster(), REFRESH), detached);
+    // The refresh has taken the volume from the droplet's state.
+    assert.match(await command(world, "status", 1), detached);
+    const [, id, droplet] = /volume-action attach (\S+) (\d+)/.exec(await world.upFails(cluster())) ?? [];
+    await askToAct(world, `volumes/${id}`, { type: "attach", droplet_id: Number(droplet) });
+    await askToAct(world, `droplets/${droplet}`, { type: "reboot" });
+    await settled(world);
+    await isWell(world);
+    await world.up(cluster(), REFRESH);
+    await hasFile(world, "shop_db");
+  }),
   withStacks(
-    "console: a block volume is detached, and attached again as the error says (C4)",
-    async world => {
-      await world.up(cluster());
-      await write(world, "shop_db");
-      await detach(world);
-      const detached = /the block volume db-0-data was detached from db-0/;
-      assert.match(await world.upFails(cluster(), REFRESH), detached);
-      // The refresh has taken the volume from the droplet's state.
-      assert.match(await command(world, "status", 1), detached);
-      const [, id, droplet] = /volume-action attach (\S+) (\d+)/.exec(await world.upFails(cluster())) ?? [];
-      await askToAct(world, `volumes/${id}`, { type: "attach", droplet_id: Number(droplet) });
-      await askToAct(world, `droplets/${droplet}`, { type: "reboot" });
-      await settled(world);
-      await isWell(world);
-      await world.up(cluster(), REFRESH);
-      await hasFile(world, "shop_db");
-    },
-  ),
-  withStacks(
-    "console: a block volume is deleted; its snapshot is restored, or an empty one begins (C4)",
+    "console: a block volume is deleted; its snapshot is restored, or an empty one begins",
     async world => {
       await world.up(cluster());
       await write(world, "shop_db");
@@ -79,7 +76,7 @@ export const CONSOLE: readonly Scenario[] = [
       await world.lab.removeLeftovers();
     },
   ),
-  withStacks("console: the reserved IP is deleted, or moved to another droplet (C6)", async world => {
+  withStacks("console: the reserved IP is deleted, or moved to another droplet", async world => {
     await world.up(cluster());
     await write(world, "shop_db");
     const first = world.output("controlEndpoint");

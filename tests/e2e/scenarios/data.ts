@@ -34,7 +34,7 @@ const BY_HAND = "docker service create --quiet --no-resolve-image --init";
 
 /** Data on a droplet's own disk. */
 export const DATA: readonly Scenario[] = [
-  withStacks("data: a change of `daemon` moves no service away from its volume (D1)", async world => {
+  withStacks("data: a change of `daemon` moves no service away from its volume", async world => {
     await world.up({ ...cluster(), ...shop() });
     await write(world, "shop_db");
     await world.up({ ...cluster(), ...shop(), daemon: { labels: { rack: "a" } } });
@@ -54,7 +54,7 @@ export const DATA: readonly Scenario[] = [
     await world.up(next);
     for (const service of ["own", "shop_db"]) await hasFile(world, service);
   }),
-  withStacks("data: a node with data does not leave, and each way on works (D2)", async world => {
+  withStacks("data: a node with data does not leave, and each way on works", async world => {
     await world.up({ ...cluster(), ...shop() });
     await write(world, "shop_db");
     const revised = (revision: string, rest: object = shop()) => ({ ...cluster({ revision }), ...rest });
@@ -79,7 +79,7 @@ export const DATA: readonly Scenario[] = [
     await world.up(revised("r4", cache));
   }),
   withStacks(
-    "data: a service that is tied to its node by hand stops a replacement, and follows its data (D2)",
+    "data: a service that is tied to its node by hand stops a replacement, and follows its data",
     async world => {
       const tied = (node: string) => on(`node.labels.digitalocean-swarm.node == ${node}`);
       const app = (node: string) =>
@@ -114,7 +114,7 @@ export const DATA: readonly Scenario[] = [
     },
   ),
   withStacks(
-    "data: what no pin can keep gets a warning, and services that share a volume get one node (D3)",
+    "data: what no pin can keep gets a warning, and services that share a volume get one node",
     async world => {
       const services = {
         nameless: keeper("", { volumes: ["/data"] }),
@@ -148,7 +148,7 @@ export const DATA: readonly Scenario[] = [
     },
   ),
   withStacks(
-    "data: another name of a stack or a volume deletes nothing, and leaves no stack behind (D4)",
+    "data: another name of a stack or a volume deletes nothing, and leaves no stack behind",
     async world => {
       provideBusybox(world);
       const base = { managers: managers(1), workers: workers(1) };

@@ -14,7 +14,7 @@ function destroy(name: string, prepare: (world: World) => Promise<void>, refresh
   return {
     name,
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       await prepare(world);
       const { log } = await world.destroy({ refresh });
       assert.doesNotMatch(log, /Dial \d+\/|left the swarm/, "destroy opened an SSH connection");

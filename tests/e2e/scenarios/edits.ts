@@ -14,7 +14,7 @@ export const RANDOM_EDITS: Scenario = {
   name: "random edits of a compose file: servers run, and each task sees its data",
   core: true,
   async run(world) {
-    await world.up();
+    await world.ensure();
     const { findings, outcomes } = await Swarm.with(world, await loadProgram(), swarm =>
       runSeeds(swarm, { seeds: SEEDS, steps: STEPS, parallel: SEEDS.length, goOn: false, log: world.report }),
     );

@@ -18,7 +18,7 @@ export function faulty(
     name,
     async run(world) {
       const from = options.from ?? BASE;
-      await world.up(from);
+      await world.ensure(from);
       const clusterId = world.output("clusterId");
       const load = await underLoad(world, options.elections);
       const config = (await act(world)) ?? from;

@@ -20,6 +20,7 @@ const AFTER_LOSS_MS = 60_000;
 export const FIRST_SHOP: Scenario = {
   name: "first hour: the shop goes from its folder to HTTPS behind a load balancer, and no request fails while it changes",
   account: "new",
+  alone: true,
   async run(world) {
     await provide(world, "postgres", "17", /swarm-db/);
     await provideProxy(world);

@@ -27,7 +27,7 @@ async function earlier(world: World): Promise<string> {
 /** What a running cluster cannot change. */
 export const FIXED_SETTINGS: readonly Scenario[] = [
   ofItsOwnCluster(
-    "fixed: another VPC, and each other fixed setting, is refused with its old value (C1)",
+    "fixed: another VPC, and each other fixed setting, is refused with its old value",
     async world => {
       await world.up(SMALL);
       const [before, [home]] = [await world.lab.leftovers(), await vpcsInUse(world)];
@@ -56,7 +56,7 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
     },
   ),
   ofItsOwnCluster(
-    "fixed: another region is refused, and one that 730d06d has begun is taken back (C2)",
+    "fixed: another region is refused, and one that 730d06d has begun is taken back",
     async world => {
       await world.up(SMALL);
       const before = await world.lab.leftovers();

@@ -5,6 +5,7 @@ import type { Scenario } from "../scenario";
 import { findSecrets } from "../secrets";
 import { wellFormed } from "../swarm";
 import { RANDOM_EDITS } from "./edits";
+import { FIRST_RELEASE } from "./first-release";
 
 /** Scenarios of a cluster's life, from the first `up` to `destroy`. */
 export const FORMS: readonly Scenario[] = [
@@ -24,12 +25,16 @@ export const FORMS: readonly Scenario[] = [
   {
     name: "up again: nothing changed",
     core: true,
-    run: world => world.unchanged(),
+    async run(world) {
+      await world.ensure();
+      await world.unchanged();
+    },
   },
   {
     name: "refresh: no difference",
     core: true,
     async run(world) {
+      await world.ensure();
       const { changes } = await world.driver.refresh();
       assert.deepEqual({ ...changes, same: 0 }, { create: 0, update: 0, replace: 0, delete: 0, same: 0 });
       // A refresh takes the copied files and folders from the state, which must not make the next `up` change anything.
@@ -50,7 +55,7 @@ export const FORMS: readonly Scenario[] = [
     core: true,
     skip: { rehearsal: "a StackReference needs a backend, which the mocks do not have" },
     async run(world) {
-      await world.up();
+      await world.ensure();
       await startingApp(world, async app => {
         assert.deepEqual((await app.outputs()).services, [
           { name: "app_web", image: "busybox:1.37", replicas: 2, ports: ["80/tcp"], urls: [] },
@@ -63,10 +68,12 @@ export const FORMS: readonly Scenario[] = [
     },
   },
   RANDOM_EDITS,
+  FIRST_RELEASE,
   {
     name: "destroy: nothing is left behind",
     core: true,
     async run(world) {
+      await world.ensure();
       await world.destroy();
       const left = await world.lab.leftovers();
       assert.deepEqual(left, []);

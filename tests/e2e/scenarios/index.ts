@@ -79,8 +79,8 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
   );
 
 /**
- * The groups of scenarios. Those of a group run in order, each from the cluster that the previous one left. The longest groups
- * come first, so that no lab is still busy with one at the end. `FORMS` is the very first, as it must start with no cluster.
+ * The groups of scenarios. Each group begins without a cluster. Its scenarios run in order, each from the cluster that the previous
+ * one left. The longest groups come first, so that no lab is still busy with one at the end.
  */
 export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,

@@ -33,6 +33,7 @@ function withDomains(name: string, run: Scenario["run"]): Scenario {
   return lastOfItsCluster({
     name,
     account: "new",
+    alone: true,
     async run(world) {
       await provideProxy(world);
       for (const domain of [DOMAIN, OTHER]) await ask(world, "POST", "domains", { name: domain });

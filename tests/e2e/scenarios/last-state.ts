@@ -14,7 +14,7 @@ const SHOP = stacks({ shop: { compose: { services: { db: keeper("rows") }, volum
 /** The state is lost, or Pulumi does not tell it. */
 export const LAST_STATE: readonly Scenario[] = [
   withStacks(
-    "state: it is lost; the old cluster is named, and its data and address go to a new one (C7)",
+    "state: it is lost; the old cluster is named, and its data and address go to a new one",
     async world => {
       await world.up({ ...ALONE, ...SHOP });
       await write(world, "shop_db");

@@ -57,7 +57,7 @@ export const LOST_WHILE_CHANGING: readonly Scenario[] = [
   {
     name: "a lost manager, and in the same up the Docker API is turned on, then off",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       const clusterId = world.output("clusterId");
       for (const [victim, config] of [
         ["manager-0", { ...BASE, ...WITH_API }],

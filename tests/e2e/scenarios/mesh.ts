@@ -83,6 +83,7 @@ async function withCluster(world: World, services: object = SITE): Promise<void>
 function mesh(name: string, run: Scenario["run"]): Scenario {
   return {
     name: `mesh: ${name}`,
+    alone: true,
     async run(world) {
       if (!(await hasMesh()))
         throw new Skipped("this machine's kernel has no IPVS, which the routing mesh needs");

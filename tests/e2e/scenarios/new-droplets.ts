@@ -23,7 +23,7 @@ async function requestsOf(world: World, run: () => Promise<unknown>): Promise<st
 
 /** No droplet is deleted before its successor is known to be possible. */
 export const NEW_DROPLETS: readonly Scenario[] = [
-  ofItsOwnCluster("successors: a droplet that DigitalOcean would refuse costs no node (C3)", async world => {
+  ofItsOwnCluster("successors: a droplet that DigitalOcean would refuse costs no node", async world => {
     await world.up(cluster());
     const before = await world.lab.leftovers();
     const lacking = /db-0: nyc2 has no droplets of the size c-2\. Choose another size/;

@@ -73,7 +73,7 @@ export const RECONCILE: readonly Scenario[] = [
   {
     name: "a drain by hand stays when the pool is scaled; another `reconcile` takes it back, with labels of ours",
     async run(world) {
-      await world.up(GROWN);
+      await world.ensure(GROWN);
       const drained = world.node("worker-1").nodeId;
       const seen = async () => (await members(world)).find(({ id }) => id === drained);
       await world.onControl(`docker node update --availability drain --label-rm tier ${drained}`);
@@ -96,7 +96,7 @@ export const RECONCILE: readonly Scenario[] = [
   {
     name: "autolock is asked for while a manager is off, which fails, and is taken back: the swarm is not locked",
     async run(world) {
-      await world.up(GROWN);
+      await world.ensure(GROWN);
       const off = world.node("manager-2");
       await must(world, off, "systemctl stop docker.socket docker.service");
       const log = await world.upFails({ ...GROWN, swarm: { autolock: true }, timeouts: { boot: 60 } });

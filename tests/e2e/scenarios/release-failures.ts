@@ -12,7 +12,7 @@ const FOREVER = "exec sleep 100000";
 
 /** Whose failure it is, and what comes of it. */
 export const RELEASE_FAILURES: readonly Scenario[] = [
-  withApp("a database and an app that exits without it get a new password together (R3)", async app => {
+  withApp("a database and an app that exits without it get a new password together", async app => {
     const secrets = ["password"];
     const file = {
       services: {
@@ -35,7 +35,7 @@ export const RELEASE_FAILURES: readonly Scenario[] = [
     assert.equal((await app.names("secret")).length, 1);
     await app.destroy();
   }),
-  withApp("a job that has failed is stopped, and the error says how often it has run (R4)", async app => {
+  withApp("a job that has failed is stopped, and the error says how often it has run", async app => {
     const file = (status: number) => ({
       services: { job: script(`exit ${status}`, { deploy: { mode: "replicated-job" } }), api: sleeper() },
     });
@@ -46,7 +46,7 @@ export const RELEASE_FAILURES: readonly Scenario[] = [
     await app.destroy();
   }),
   withApp(
-    "a failure that is certain is not waited out, and after Ctrl-C the mended file takes over (R5)",
+    "a failure that is certain is not waited out, and after Ctrl-C the mended file takes over",
     async app => {
       const file = (more: object, others: object = {}) => ({
         services: { api: version(1, more), ...others },
@@ -83,7 +83,7 @@ export const RELEASE_FAILURES: readonly Scenario[] = [
       await app.destroy();
     },
   ),
-  withApp("a service that was failing before takes no other one back (R9)", async (app, world) => {
+  withApp("a service that was failing before takes no other one back", async (app, world) => {
     const file = (V: number) => ({
       services: {
         feed: script("while [ ! -e /outside/down ]; do sleep 1; done; exit 1", {

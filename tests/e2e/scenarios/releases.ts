@@ -21,23 +21,20 @@ const FOREVER = "exec sleep 100000";
 
 /** A stack goes out in the order that its file names. */
 export const RELEASES: readonly Scenario[] = [
-  withApp(
-    "a migration that ends at once is deployed twice, and runs once each time (R1)",
-    async (app, world) => {
-      const file = (version: number) => ({
-        services: {
-          migrate: noting(`migrate-${version}`, "true", { restart: "on-failure" }),
-          api: noting("api", FOREVER),
-        },
-        volumes: { log: { name: "r1" } },
-      });
-      await app.up(file(1));
-      await app.up(file(2));
-      assert.deepEqual((await events(world, "shop_api")).sort(), ["api", "migrate-1", "migrate-2"]);
-      await app.destroy();
-    },
-  ),
-  withApp("a service starts when the migration that it waits for has ended (R2)", async (app, world) => {
+  withApp("a migration that ends at once is deployed twice, and runs once each time", async (app, world) => {
+    const file = (version: number) => ({
+      services: {
+        migrate: noting(`migrate-${version}`, "true", { restart: "on-failure" }),
+        api: noting("api", FOREVER),
+      },
+      volumes: { log: { name: "r1" } },
+    });
+    await app.up(file(1));
+    await app.up(file(2));
+    assert.deepEqual((await events(world, "shop_api")).sort(), ["api", "migrate-1", "migrate-2"]);
+    await app.destroy();
+  }),
+  withApp("a service starts when the migration that it waits for has ended", async (app, world) => {
     const file = (version: number) => ({
       services: {
         // This one is slow, as the migration of a large table is.

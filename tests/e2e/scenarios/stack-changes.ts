@@ -17,7 +17,7 @@ export const STACK_CHANGES: readonly Scenario[] = [
   {
     name: "changes: after any change of a service's keys, it is what a new one would be",
     async run(world) {
-      await world.up(CLUSTER);
+      await world.ensure(CLUSTER);
       provideBusybox(world);
       const keys = Object.entries(SERVICE_VALUES);
       const service = (i: number) => Object.fromEntries(keys.map(([key, values]) => [key, values[i]]));
@@ -36,9 +36,9 @@ export const STACK_CHANGES: readonly Scenario[] = [
     },
   },
   lastOfItsCluster({
-    name: "changes: each one is made, or refused with a way on (R6, R7, R8)",
+    name: "changes: each one is made, or refused with a way on",
     async run(world) {
-      await world.up(CLUSTER);
+      await world.ensure(CLUSTER);
       const faults = await eachOf([...CHANGES.entries()], AT_A_TIME, async ([i, change]) => {
         const fault = await follow(world, `row${i}`, change).then(() => "", String);
         say(

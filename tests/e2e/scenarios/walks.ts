@@ -31,7 +31,7 @@ const FOUND: readonly Scenario[] = [
   {
     name: "a node has left, its droplet is not deleted, and it is asked for again: `up` says why it fails, and another `reconcile` takes it in",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       await world.lab.setFault({
         method: "DELETE",
         path: "^/v2/droplets/",
@@ -50,7 +50,7 @@ const FOUND: readonly Scenario[] = [
   {
     name: "Docker calls a node's swarm an error for good, though it runs: another `reconcile` goes through",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       const worker = world.node("worker-0");
       const view = (expected: RegExp) =>
         world.eventually(60, `the engine to say ${expected}`, async () => {
@@ -71,7 +71,7 @@ const FOUND: readonly Scenario[] = [
   {
     name: "three managers become one while the last one is off: it leaves first",
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       const { hostname, nodeId } = world.node("manager-2");
       await world.lab.act(hostname, "power_off");
       await world.eventually(60, "the managers to miss it", async () => {

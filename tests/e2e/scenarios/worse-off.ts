@@ -14,7 +14,7 @@ const DRAIN = 600;
 /** A node leaves only if no service is worse off. */
 export const WORSE_OFF: readonly Scenario[] = [
   lastOfItsCluster({
-    name: "a pool is replaced whose service has an image that the new nodes cannot fetch: the old ones stay, and get their tasks back at once (C5)",
+    name: "a pool is replaced whose service has an image that the new nodes cannot fetch: the old ones stay, and get their tasks back at once",
     async run(world) {
       const patient = { ...BEFORE, timeouts: { drain: DRAIN } };
       await world.up(patient);
@@ -42,7 +42,7 @@ export const WORSE_OFF: readonly Scenario[] = [
   lastOfItsCluster({
     name: "a pool gets smaller, and its service has no room on the nodes that are left: the node stays, unless it is to go all the same",
     async run(world) {
-      await world.up(BEFORE);
+      await world.ensure(BEFORE);
       const memory = Number(await world.onControl("docker info --format '{{.MemTotal}}'"));
       await deploy(world, "lab/workload:1", `--reserve-memory ${Math.round(0.6 * memory)}b`);
       const smaller = { ...BEFORE, workers: workers(1) };
