@@ -11,6 +11,7 @@ import { RunFailed } from "../drivers";
 import { measureMove } from "./application/move";
 import { measureRelease } from "./application/release";
 import { withSite } from "./application/site";
+import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
 import { measureHash } from "./hash";
 import { measurePlan } from "./plan";
@@ -33,6 +34,7 @@ const QUESTIONS = {
   readiness: () => measureReadiness(chosen({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(chosen({ 5: 3, 50: 1 }), SCRATCH, say),
   release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
+  busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
   compose: () => measureCompose(SCRATCH),
@@ -49,10 +51,11 @@ async function machine(): Promise<string> {
 program
   .name("bench")
   .description(
-    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nplan: planning the deployment of many services\nmove: a volume from one node to another\ncompose: reading large compose files\nhash: the hash of a large build context",
+    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nbusy: a cluster with many stacks\nplan: planning the deployment of many services\nmove: a volume from one node to another\ncompose: reading large compose files\nhash: the hash of a large build context",
   )
   .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
   .option("--nodes <count>", "only clusters of this size", Number)
+  .option("--stacks <counts...>", "the numbers of stacks of the busy cluster", ["3", "30"])
   .action(async (only?: keyof typeof QUESTIONS) => {
     for (const name of only ? [only] : NAMES)
       process.stdout.write(`\n${await QUESTIONS[name]()}\n${name}: ${await machine()}\n`);

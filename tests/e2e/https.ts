@@ -10,11 +10,11 @@ import type { World } from "./world";
 /** The images of the ingress. */
 export const PROXY = ["traefik:v3.7", "haproxy:3.0-alpine"] as const;
 
-/** Gives them to each droplet, until the scenario ends. */
-export async function provideProxy(world: World): Promise<void> {
+/** Gives them to each droplet whose hostname matches, until the scenario ends. */
+export async function provideProxy(world: World, only?: RegExp): Promise<void> {
   needs("traefik");
-  await provide(world, "traefik", "v3.7");
-  await provide(world, "haproxy", "3.0-alpine");
+  await provide(world, "traefik", "v3.7", only);
+  await provide(world, "haproxy", "3.0-alpine", only);
 }
 
 /** Returns the certificate by which a client trusts the lab's load balancers. */
