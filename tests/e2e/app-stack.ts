@@ -86,7 +86,7 @@ export function scenariosOfApps(prefix: string, cluster: Readonly<Record<string,
   return (name: string, run: (app: AppStack, world: World) => Promise<void>): Scenario => ({
     name: `${prefix}: ${name}`,
     async run(world) {
-      await world.up(cluster);
+      await world.ensure(cluster);
       const app = new AppStack(world, randomBytes(4).toString("hex"));
       app.password = newPassword();
       await run(app, world);

@@ -93,6 +93,13 @@ export class DirectStack {
     return containersOf(this.world, `${this.name}_${service}`);
   }
 
+  /** Returns the names of the stack's services or secrets, without the stack's name. */
+  public async names(kind: "service" | "secret"): Promise<string[]> {
+    const filter = `--filter label=com.docker.stack.namespace=${this.name}`;
+    const names = await this.world.onControl(`docker ${kind} ls ${filter} --format '{{.Name}}'`);
+    return (names.match(/.+/g) ?? []).map(name => name.slice(this.name.length + 1)).sort();
+  }
+
   /** Returns the stack's tasks, specs, networks, configs and secrets, and the nodes' records of its volumes. */
   public state(): Promise<string> {
     const own = `--quiet --filter label=com.docker.stack.namespace=${this.name}`;

@@ -5,8 +5,9 @@ import { lastOfItsCluster, type Scenario } from "../scenario";
 import { secured } from "../security/cluster";
 import { gone, wellFormed } from "../swarm";
 import { failing, type World } from "../world";
-import { BASE, managers, workers } from "./configs";
+import { managers, workers } from "./configs";
 
+const SMALL = { managers: managers(1), workers: workers(1) };
 const PROTECTED = path.resolve(__dirname, "../programs/protected.ts");
 
 /** Makes a scenario that destroys a cluster, and asserts that nothing is left and that no SSH connection was opened. */
@@ -14,7 +15,7 @@ function destroy(name: string, prepare: (world: World) => Promise<void>, refresh
   return {
     name,
     async run(world) {
-      await world.ensure(BASE);
+      await world.up(SMALL);
       await prepare(world);
       const { log } = await world.destroy({ refresh });
       assert.doesNotMatch(log, /Dial \d+\/|left the swarm/, "destroy opened an SSH connection");
@@ -39,16 +40,14 @@ export const DESTROY: readonly Scenario[] = [
   lastOfItsCluster({
     name: "with `protect`, a cluster can be edited, and neither a node nor the cluster can be removed",
     async run(world) {
-      await world.destroy();
-      const small = { managers: managers(1), workers: workers(1) };
-      const api = { ...(await secured(world)), ...small };
-      const labelled = { ...small, workers: workers(1, { labels: { tier: "db" } }) };
+      const api = { ...(await secured(world)), ...SMALL };
+      const labelled = { ...SMALL, workers: workers(1, { labels: { tier: "db" } }) };
       await world.upgrade(PROTECTED, { ...api, maintenance: "spring" });
       const before = world.nodes;
       try {
         await world.upgrade(PROTECTED, { ...api, dockerApi: { renewal: 1 } });
         await world.upgrade(PROTECTED, labelled);
-        const without = world.upgrade(PROTECTED, { ...small, workers: workers(0) });
+        const without = world.upgrade(PROTECTED, { ...SMALL, workers: workers(0) });
         assert.match(await failing("up", without), /worker-0.* cannot be deleted/);
         assert.match(await world.destroyFails(), /because it is protected/);
       } finally {

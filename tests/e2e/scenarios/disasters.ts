@@ -17,7 +17,6 @@ function survived(disaster: Disaster): Scenario {
   return {
     name: `disaster: ${disaster.name}`,
     async run(world) {
-      await world.destroy();
       const asked: Config = { ...BASE, ...disaster.config };
       const config = disaster.make ? await disaster.make(world, asked) : asked;
       if (!disaster.make) await world.up(config);

@@ -45,6 +45,7 @@ import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
 import { RECONCILE } from "./reconcile";
 import { RELEASE_FAILURES } from "./release-failures";
+import { RELEASE_ORDER } from "./release-order";
 import { RELEASES } from "./releases";
 import { ROLLOUTS } from "./rollouts";
 import { ROTATIONS } from "./rotations";
@@ -86,20 +87,20 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,
-  [...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
+  [RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
+  ...inParts(STRUCK, 7),
   ERRORS,
   CHANGES,
   WORSE_OFF,
   FAULTS,
   STACKS,
-  RELEASES,
-  RELEASE_FAILURES,
+  ...inParts(RELEASES, 1),
   STACK_CHANGES,
   SPECS,
   LOCAL_PATHS,
   LIKE_COMPOSE,
-  ...inParts(UPGRADE, 3),
+  ...inParts(UPGRADE, 1),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
   ...inParts(VOLUME_COMMANDS, 1),
@@ -107,8 +108,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,
-  ...inParts(SURVIVED, 4),
-  ...inParts(STRUCK, 4),
+  ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,
   ACCESS,
@@ -117,6 +117,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(ROLLOUTS, 1),
   RECONCILE,
   KILLS,
+  [...SECURITY, ...CONTAINERS, ...CREDENTIALS],
   ...inParts(INTERRUPTED_BOOTS, 1),
   CONTROL_PLANE,
   DOCKER_API,
@@ -137,9 +138,6 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   PREPARED_IMAGE,
   DESTROY,
   STOCK_CLUSTERS,
-  SECURITY,
-  CREDENTIALS,
-  CONTAINERS,
   PLANES,
   LIFETIME,
   GENERATION,

@@ -27,25 +27,14 @@ async function demoted(world: World, name: string): Promise<void> {
 /** Scenarios in which another value of `swarm.reconcile` undoes changes by hand. */
 export const RECONCILE: readonly Scenario[] = [
   faulty(
-    "a worker removed by hand with `docker node rm --force`: its host joins again with another `reconcile`",
+    "a worker and a demoted manager are removed by hand: their hosts join again in their roles with another `reconcile`",
     async world => {
-      const { nodeId } = world.node("worker-2");
-      await world.onControl(`docker node rm --force ${nodeId}`);
-      await world.up(reconciled("after-removal"));
-      assert.notEqual(world.node("worker-2").nodeId, nodeId);
-      return reconciled("after-removal");
-    },
-    { from: GROWN },
-  ),
-  faulty(
-    "a manager demoted and removed by hand: its host joins again as a manager with another `reconcile`",
-    async world => {
-      const { nodeId } = world.node("manager-2");
+      const removed = [world.node("worker-2"), world.node("manager-2")];
       await demoted(world, "manager-2");
-      await world.onControl(`docker node rm --force ${nodeId}`);
-      await world.up(reconciled("after-removal-of-a-manager"));
-      assert.notEqual(world.node("manager-2").nodeId, nodeId);
-      return reconciled("after-removal-of-a-manager");
+      for (const { nodeId } of removed) await world.onControl(`docker node rm --force ${nodeId}`);
+      await world.up(reconciled("after-removal"));
+      for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
+      return reconciled("after-removal");
     },
     { from: GROWN },
   ),

@@ -1,125 +1,145 @@
 import * as assert from "node:assert/strict";
 
-import { newPassword, scenariosOfApps, sleeper } from "../app-stack";
+import { newPassword, sleeper } from "../app-stack";
+import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../direct-stack";
 import { must } from "../faults/fault";
 import type { Scenario } from "../scenario";
-import { managers, workers } from "./configs";
 
-const withApp = scenariosOfApps("release", { managers: managers(1), workers: workers(1) });
+const FOREVER = "exec sleep 100000";
+const QUICKLY = { restart_policy: { delay: "1s" } };
 const script = (text: string, more: object = {}) => sleeper({ command: ["sh", "-c", text], ...more });
 const version = (V: number, more: object = {}) => sleeper({ environment: { V }, ...more });
-const FOREVER = "exec sleep 100000";
 
-/** Whose failure it is, and what comes of it. */
-export const RELEASE_FAILURES: readonly Scenario[] = [
-  withApp("a database and an app that exits without it get a new password together", async app => {
-    const secrets = ["password"];
-    const file = {
-      services: {
-        // The database needs 8 s before it listens.
-        db: script("sleep 8; exec httpd -f -p 80 -h /run/secrets", {
-          secrets,
-          deploy: { endpoint_mode: "dnsrr" },
-        }),
-        app: script(`wget -qO- -T 2 db/password | cmp - /run/secrets/password && ${FOREVER}`, {
-          secrets,
-          deploy: { replicas: 2 },
-        }),
-      },
-      secrets: { password: { environment: "PASSWORD" } },
-    };
-    await app.up(file);
-    app.password = newPassword();
-    await app.up(file);
-    assert.match(await app.tasks("app", "CurrentState"), /^Running.*\nRunning.*$/);
-    assert.equal((await app.names("secret")).length, 1);
-    await app.destroy();
-  }),
-  withApp("a job that has failed is stopped, and the error says how often it has run", async app => {
-    const file = (status: number) => ({
-      services: { job: script(`exit ${status}`, { deploy: { mode: "replicated-job" } }), api: sleeper() },
-    });
-    await app.up(file(0));
-    const log = await app.upFails(file(1));
-    assert.deepEqual(await app.names("service"), ["shop_api"]);
-    assert.match(log, /shop_job has run 5 times, and is removed/);
-    await app.destroy();
-  }),
-  withApp(
-    "a failure that is certain is not waited out, and after Ctrl-C the mended file takes over",
-    async app => {
-      const file = (more: object, others: object = {}) => ({
-        services: { api: version(1, more), ...others },
-      });
-      const patient = { timeoutSeconds: 200 };
-      await app.up(file({}), patient);
-      const task = await app.tasks("api");
-      assert.match(
-        await app.upFails(file({ mem_reservation: "64g" }), patient),
-        /services.api: it reserves more memory/,
-      );
-      assert.equal(await app.tasks("api"), task);
-      const own = {
-        ports: [{ target: 80, published: 80, mode: "host" }],
-        deploy: { mode: "global", update_config: { order: "start-first" } },
-      };
-      await app.up(file({}, { proxy: version(1, own) }), patient);
-      assert.match(
-        await app.upFails(file({}, { proxy: version(2, own) }), patient),
-        /shop_proxy finds no node: .*host-mode port already in use/,
-      );
+export const RELEASE_FAILURES: Scenario = onThreeNodes(
+  "release: each kind of failure has its reason, and only the release's own failures roll it back",
+  world =>
+    sideBySide(world, {
+      reasons: namesEachReason,
+      bystander: ignoresEarlierFailure,
+      "new-password": changesPasswordTogether,
+      certain: endsAtCertainFailure,
+      "failed-job": stopsFailedJob,
+      "early-proxy": letsProxyWait,
+    }),
+);
 
-      const kill = new AbortController();
-      const onOutput = (text: string) => text.includes("waits for shop_api") && kill.abort();
-      await app.upFails(file({ healthcheck: { test: "false", interval: "10m" } }), patient, {
-        kill: kill.signal,
-        onOutput,
-      });
-      await app.driver.cancel();
-      // The next file fails, too: the rollback is to the last version that was healthy.
-      const log = await app.upFails(file({ command: "false" }), patient);
-      assert.match(log, /takes over from an earlier deployment[^]*The stack was rolled back/);
-      assert.match(await app.tasks("api", "CurrentState"), /^Running/);
-      await app.destroy();
+async function namesEachReason(stack: DirectStack): Promise<void> {
+  const fails = async (one: object, reason: RegExp, args = {}) =>
+    assert.match(await stack.fails({ services: { one } }, args), reason);
+  await fails(sleeper({ image: "nowhere/none:1", deploy: QUICKLY }), /_one cannot be started: No such image/);
+  await fails(
+    sleeper({ command: "true", restart: "always", deploy: QUICKLY }),
+    /has exited 5 times: it is a server, and its command exits with status 0/,
+  );
+  await fails(
+    script("exit 3", { restart: "no" }),
+    /has failed, and is not started again: task: non-zero exit \(3\)/,
+  );
+  await fails(
+    script("exit 3", { deploy: { ...QUICKLY, mode: "replicated-job" } }),
+    /_one has .*: task: non-zero exit \(3\)/,
+  );
+  await fails(
+    sleeper({ healthcheck: { test: "false" } }),
+    /not healthy after 10 s .*its health check has not succeeded/,
+    { seconds: 10 },
+  );
+  const invalid = await deployDirectly(stack.world, stack.name, {
+    services: { one: sleeper({ image: "Capitals" }) },
+  });
+  assert.match(`${invalid.code} ${invalid.stderr}`, /^1 [^]*Docker refused the stack: .*Capitals/);
+  const nowhere = sleeper({
+    networks: ["outer"],
+    deploy: { placement: { constraints: ["node.labels.gpu==yes"] } },
+  });
+  await stack.refuses(
+    { services: { nowhere }, networks: { outer: { external: true } } },
+    /- services.nowhere.* no node has node.labels.gpu==yes.*\s+- networks.outer: is external/,
+  );
+  assert.deepEqual(await stack.names("service"), []);
+}
+
+/** The application exits while its password is not that of the database. */
+async function changesPasswordTogether(stack: DirectStack): Promise<void> {
+  const secrets = ["password"];
+  const services = {
+    // The database needs 8 s before it listens.
+    db: script("sleep 8; exec httpd -f -p 80 -h /run/secrets", {
+      secrets,
+      deploy: { endpoint_mode: "dnsrr" },
+    }),
+    app: script(`wget -qO- -T 2 db/password | cmp - /run/secrets/password && ${FOREVER}`, {
+      secrets,
+      deploy: { replicas: 2 },
+    }),
+  };
+  for (const password of [newPassword(), newPassword()]) {
+    await stack.deploy(stack.save({ services, secrets: { password: { file: "./password" } } }, { password }));
+    assert.deepEqual(await stack.execInAll("app", "cat /run/secrets/password"), [password, password]);
+  }
+  assert.equal((await stack.names("secret")).length, 1);
+}
+
+async function stopsFailedJob(stack: DirectStack): Promise<void> {
+  const file = (status: number) => ({
+    services: { job: script(`exit ${status}`, { deploy: { mode: "replicated-job" } }), api: sleeper() },
+  });
+  await stack.deploy(file(0));
+  assert.match(await stack.fails(file(1)), /_job has run 5 times, and is removed/);
+  assert.deepEqual(await stack.names("service"), ["api"]);
+}
+
+async function endsAtCertainFailure(stack: DirectStack): Promise<void> {
+  const own = {
+    ports: [{ target: 80, published: 80, mode: "host" }],
+    deploy: { mode: "global", update_config: { order: "start-first" } },
+  };
+  await stack.deploy({ services: { proxy: version(1, own) } });
+  await stack.refuses(
+    { services: { api: sleeper({ mem_reservation: "64g" }) } },
+    /services.api: it reserves more memory/,
+  );
+  assert.match(
+    await stack.fails({ services: { proxy: version(2, own) } }),
+    /_proxy finds no node: .*host-mode port already in use/,
+  );
+}
+
+async function ignoresEarlierFailure(stack: DirectStack): Promise<void> {
+  const { world, name } = stack;
+  const file = (V: number) => ({
+    services: {
+      feed: script("while [ ! -e /outside/down ]; do sleep 1; done; exit 1", {
+        volumes: ["/tmp:/outside:ro"],
+      }),
+      api: version(V),
     },
-  ),
-  withApp("a service that was failing before takes no other one back", async (app, world) => {
-    const file = (V: number) => ({
-      services: {
-        feed: script("while [ ! -e /outside/down ]; do sleep 1; done; exit 1", {
-          volumes: ["/tmp:/outside:ro"],
-        }),
-        api: version(V),
-      },
-    });
-    await app.up(file(1));
-    for (const node of world.nodes) await must(world, node, "touch /tmp/down");
-    await world.eventually(60, "the feed to fail", async () =>
-      assert.match(await world.onControl("docker service ps shop_feed"), /Failed/),
-    );
-    assert.match((await app.up(file(2))).log, /warning: shop_feed is unchanged, and fails as it did before/);
-    assert.match(await world.onControl("docker service inspect shop_api --format '{{json .Spec}}'"), /V=2/);
-    await app.destroy();
+  });
+  await stack.deploy(file(1));
+  for (const node of world.nodes) await must(world, node, "touch /tmp/down");
+  await world.eventually(60, "the feed to fail", async () =>
+    assert.match(await world.onControl(`docker service ps ${name}_feed`), /Failed/),
+  );
+  assert.match(await stack.deploy(file(2)), /warning: \S+_feed is unchanged, and fails as it did before/);
+  assert.equal(await stack.exec("api", "echo $V"), "2");
 
-    // A service that has never been healthy is no such bystander.
-    for (const attempt of [1, 2])
-      assert.match(await app.upFails(file(attempt), { rollback: false }), /shop_feed has exited 5 times/);
-    await app.destroy();
-  }),
-  withApp("a proxy without `depends_on` may end until its upstream of a later stage is there", async app => {
-    const dnsrr = { deploy: { endpoint_mode: "dnsrr" } };
-    const services = {
-      proxy: script(`wget -qO- -T 2 web/hostname && ${FOREVER}`, {
-        deploy: { restart_policy: { delay: "1s" } },
-      }),
-      // This one is slow, as the migration of a large table is.
-      migrate: script("sleep 20"),
-      web: script("exec httpd -f -p 80 -h /etc", {
-        ...dnsrr,
-        depends_on: { migrate: { condition: "service_completed_successfully" } },
-      }),
-    };
-    await app.up({ services });
-    await app.destroy();
-  }),
-];
+  // A service that has never been healthy is no such bystander.
+  const never = new DirectStack(world, "never-healthy");
+  for (const attempt of [1, 2])
+    assert.match(await never.fails(file(attempt), { rollback: false }), /_feed has exited 5 times/);
+}
+
+/** A proxy without `depends_on` may exit until its upstream of a later stage is there. */
+async function letsProxyWait(stack: DirectStack): Promise<void> {
+  const services = {
+    proxy: script(`wget -qO- -T 2 web/hostname && ${FOREVER}`, { deploy: QUICKLY }),
+    // This one is slow, as the migration of a large table is.
+    migrate: script("sleep 20"),
+    web: script("exec httpd -f -p 80 -h /etc", {
+      deploy: { endpoint_mode: "dnsrr" },
+      depends_on: { migrate: { condition: "service_completed_successfully" } },
+    }),
+  };
+  await stack.deploy({ services });
+  await stack.container("proxy");
+}

@@ -31,7 +31,7 @@ export const CONTAINERS: readonly Scenario[] = [
 ];
 
 async function metadata(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   await deployTasks(world);
   for (const name of ["manager-0", "worker-0"]) {
     const node = world.node(name);
@@ -59,7 +59,7 @@ async function metadata(world: World): Promise<void> {
 
 /** Tests the guard. A container's packets have its node's address, so the cloud firewall lets them pass. */
 async function strangers(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   await deployTasks(world);
   const [node, other, manager] = ["worker-0", "worker-1", "manager-0"].map(name => world.node(name));
   assert.ok(node && other && manager);
@@ -122,7 +122,7 @@ async function overOverlay(world: World, from: OutputNode, to: OutputNode): Prom
 }
 
 async function encrypted(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   const [from, to] = [world.node("worker-0"), world.node("worker-1")];
   // This dummy key between documentation addresses only shows whether the kernel has ESP.
   const state = "src 192.0.2.1 dst 192.0.2.2 proto esp spi 0x1000";

@@ -21,7 +21,7 @@ export const CREDENTIALS: readonly Scenario[] = [
 ];
 
 async function logins(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   const username = world.output("sshUser");
   const key = world.output("sshPrivateKey");
   const foreign = utils.generateKeyPairSync("ed25519").private;
@@ -64,7 +64,7 @@ async function logins(world: World): Promise<void> {
 
 /** Asserts that the managers' port is closed to both hosts, so that a token that got out lets nobody in. */
 async function joins(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   const manager = world.node("manager-0");
   const tokens = { worker: world.output("workerToken"), manager: world.output("managerToken") };
   for (const role of ["worker", "manager"] as const)

@@ -32,7 +32,7 @@ export const SECURITY: readonly Scenario[] = [
 ];
 
 async function scan(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   await deployTasks(world);
   const all = places(world);
   const publicOnes = all.filter(({ at }) => at !== "private");
@@ -80,7 +80,7 @@ async function scan(world: World): Promise<void> {
 }
 
 async function datagrams(world: World): Promise<void> {
-  await world.up(await secured(world));
+  await world.ensure(await secured(world));
   await deployTasks(world);
   const vpc = await clusterVpc(world);
   await withHosts(world, { outsider: undefined, neighbour: vpc }, async () => {

@@ -107,6 +107,11 @@ export const STACKS: readonly Scenario[] = [
     },
   ),
   withApp("if one service fails, all go back, and `up` fails with its last words", async (app, world) => {
+    // `destroy` also removes a first deployment that has failed.
+    await app.upFails(shop("first", {}, { db: crashing() }), { rollback: false });
+    assert.equal((await app.names("secret")).length, 1);
+    await app.destroy();
+
     await app.up(shop("first", {}, { db: sleeper(), old: sleeper({ ports: ["8080:80"] }) }));
     const renamed = sleeper({ ports: ["8080:80"] });
     const log = await app.upFails(shop("second", {}, { db: crashing({ secrets: ["password"] }), renamed }));
@@ -128,51 +133,6 @@ export const STACKS: readonly Scenario[] = [
     assert.match(await app.tasks("db", "CurrentState"), /^Running/);
     await app.destroy();
   }),
-  withApp(
-    "each kind of failure has its reason, and `destroy` removes a first deployment that failed",
-    async app => {
-      const fails = async (one: object, reason: RegExp, args = {}) =>
-        assert.match(await app.upFails({ services: { one } }, args), reason);
-      await fails(
-        sleeper({ image: "nowhere/none:1", deploy: QUICKLY }),
-        /shop_one cannot be started: No such image/,
-      );
-      await fails(
-        sleeper({ command: "true", restart: "always", deploy: QUICKLY }),
-        /has exited 5 times: it is a server, and its command exits with status 0/,
-      );
-      await fails(
-        crashing({ restart: "no" }),
-        /has failed, and is not started again: task: non-zero exit \(3\)/,
-      );
-      await fails(
-        crashing({ deploy: { ...QUICKLY, mode: "replicated-job" } }),
-        /shop_one has .*: task: non-zero exit \(3\)/,
-      );
-      await fails(
-        sleeper({ mem_reservation: "900g" }),
-        /nothing was changed:\s+- services.one: it reserves more memory/,
-      );
-      await fails(
-        sleeper({ healthcheck: { test: "false" } }),
-        /not healthy after 10 s .*its health check has not succeeded/,
-        { timeoutSeconds: 10 },
-      );
-      await fails(sleeper({ image: "Capitals" }), /Docker refused the stack: .*Capitals/);
-      const nowhere = sleeper({
-        networks: ["outer"],
-        deploy: { placement: { constraints: ["node.labels.gpu==yes"] } },
-      });
-      assert.match(
-        await app.upFails({ services: { nowhere }, networks: { outer: { external: true } } }),
-        /nothing was changed:\s+- services.nowhere.* no node has node.labels.gpu==yes.*\s+- networks.outer: is external/,
-      );
-      assert.deepEqual(await app.names("service"), []);
-      await app.upFails(shop("first", {}, { db: crashing() }), { rollback: false });
-      assert.equal((await app.names("secret")).length, 1);
-      await app.destroy();
-    },
-  ),
   withApp(
     "jobs have ended when `up` does, a preview shows what changes, and volumes stay unless asked for",
     async (app, world) => {
@@ -228,6 +188,25 @@ export const STACKS: readonly Scenario[] = [
       );
       await app.up({ services: { two: sleeper() } }, { prune: false });
       assert.equal(await app.tasks("one"), task);
+      await app.destroy();
+    },
+  ),
+  withApp(
+    "after Ctrl-C the next file takes over, and a rollback is to the last healthy version",
+    async app => {
+      const file = (more: object = {}) => ({ services: { api: sleeper(more) } });
+      await app.up(file());
+      const kill = new AbortController();
+      const onOutput = (text: string) => text.includes("waits for shop_api") && kill.abort();
+      await app.upFails(
+        file({ healthcheck: { test: "false", interval: "10m" } }),
+        {},
+        { kill: kill.signal, onOutput },
+      );
+      await app.driver.cancel();
+      const log = await app.upFails(file({ command: "false" }));
+      assert.match(log, /takes over from an earlier deployment[^]*The stack was rolled back/);
+      assert.match(await app.tasks("api", "CurrentState"), /^Running/);
       await app.destroy();
     },
   ),

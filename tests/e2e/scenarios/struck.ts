@@ -29,7 +29,7 @@ export function struck(fault: Fault): Scenario {
     name: `fault: ${fault.name}`,
     async run(world) {
       const [from, to] = fault.meanwhile === "a worker joins" ? [2, 3] : [3, 2];
-      await world.up(cluster(from));
+      await world.ensure(cluster(from));
       const clusterId = world.output("clusterId");
       const kept = await fill(world);
       const first = await leader(world);

@@ -105,17 +105,26 @@ async function takeOver(world: World, commit: string, recipe: Recipe): Promise<v
   }
 }
 
+/**
+ * Returns whether tests/upgrade/preview.slow.test.ts is enough for a cluster. The secured one has all resources of the default one, and
+ * the first manager's differs from it in the same way in each release.
+ */
+const isOnlyPreviewed = (commit: string, name: string): boolean =>
+  name === "default" || (name === "first manager's" && commit !== "6a7ebbe");
+
 const TAKEOVERS = RELEASED.flatMap(commit =>
-  Object.entries(clustersOf(commit)).map(([name, cluster]): Scenario => ({
-    name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
-    async run(world) {
-      if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
-      await world.destroy();
-      const before = await world.lab.leftovers();
-      await cluster(world, recipe => takeOver(world, commit, recipe));
-      assert.deepEqual(await world.lab.leftovers(), before);
-    },
-  })),
+  Object.entries(clustersOf(commit))
+    .filter(([name]) => !isOnlyPreviewed(commit, name))
+    .map(([name, cluster]): Scenario => ({
+      name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
+      async run(world) {
+        if (!hasReleased(commit))
+          throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
+        const before = await world.lab.leftovers();
+        await cluster(world, recipe => takeOver(world, commit, recipe));
+        assert.deepEqual(await world.lab.leftovers(), before);
+      },
+    })),
 );
 
 const WITH_DATA = withData();
@@ -176,7 +185,6 @@ export const UPGRADE: readonly Scenario[] = [
     async run(world) {
       const commit = "05cfbd2";
       if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
-      await world.destroy();
       const [released, edited] = [path.join(world.dir, "released"), path.join(world.dir, "edited")];
       const config = BASE;
       try {

@@ -1,0 +1,27 @@
+import { choose, parseShard } from "../e2e/choose";
+
+const scenario = (name: string, core = false) => ({ name, core, run: () => Promise.resolve() });
+const GROUPS = [
+  [scenario("forms", true), scenario("scales")],
+  [scenario("mesh: a port")],
+  [scenario("data")],
+];
+const names = (choice: object) =>
+  choose(GROUPS, { grep: [""], except: [], shard: parseShard("1/1"), ...choice }).map(group =>
+    group.map(({ name }) => name),
+  );
+
+test("each group is in one shard, whichever scenarios are chosen", () => {
+  expect(names({ shard: parseShard("1/2") })).toEqual([["forms", "scales"], ["data"]]);
+  expect(names({ shard: parseShard("2/2") })).toEqual([["mesh: a port"]]);
+  expect(names({ shard: parseShard("1/2"), grep: ["MESH", "data"] })).toEqual([["data"]]);
+});
+
+test("scenarios can be left out by name, or unless they are core ones", () => {
+  expect(names({ except: ["mesh:", "forms"] })).toEqual([["scales"], ["data"]]);
+  expect(names({ core: true })).toEqual([["forms"]]);
+});
+
+test.each(["0/2", "3/2", "2", "1/0", "1/2/3"])("%s is no shard", text => {
+  expect(() => parseShard(text)).toThrow("Write 2/8");
+});
