@@ -14,6 +14,9 @@ const LAST_REQUESTS_SECONDS = 10;
 /** How long the load balancer needs to find a new proxy, before the next one stops. */
 const ARRIVING_SECONDS = 10;
 
+/** The engine's filter for services with Traefik's label, as a query. In HAProxy's configuration a percent sign is doubled. */
+const LABELED = encodeURIComponent('{"label":["traefik.enable"]}').replaceAll("%", "%%");
+
 interface BehindBalancer {
   /** The addresses that may tell the client's address. */
   readonly trusted: string;
@@ -42,6 +45,10 @@ export interface ProxySettings {
  *
  * If the swarm loses its leader between two questions, Traefik reads each error as "this service has no tasks", and drops its route. So
  * HAProxy passes on no error of the engine, but asks again each second. Traefik waits, and serves the routes that it knows.
+ *
+ * Each second, Traefik asks for the tasks of every service that it is shown, and for the node of each task. So HAProxy shows it only the
+ * services with its label, and caches the nodes, of which it needs only the address. It also caches the version, for which the engine
+ * starts three programs.
  */
 const filter = (graceSeconds: number): string => `global
   grace ${graceSeconds}s
@@ -52,9 +59,17 @@ defaults
   timeout connect 5s
   timeout client 1m
   timeout server 1m
+cache answers
+  total-max-size 16
+  max-age 60
 listen engine
   bind /questions/filter mode 600
   http-request deny unless { method GET HEAD } { path_reg ^(/v[0-9.]+)?/(_ping|version|services|tasks|networks|nodes/[a-z0-9]+)$ }
+  http-request set-query filters=${LABELED} if { path_end /services }
+  http-request set-var(txn.cached) bool(true) if { path_reg /(version|nodes/[a-z0-9]+)$ }
+  http-request cache-use answers if { var(txn.cached) -m found }
+  http-response set-header Cache-Control max-age=60 if { var(txn.cached) -m found }
+  http-response cache-store answers if { var(txn.cached) -m found }
   tcp-response inspect-delay 1s
   tcp-response content accept if { status lt 500 } || WAIT_END
   retry-on all-retryable-errors

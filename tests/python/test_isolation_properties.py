@@ -223,6 +223,12 @@ def test_each_host_has_the_service_and_the_middlewares_of_its_own_stack(steps):
             assert {host: visit(cluster, host) for host in expected} == expected
 
 
+def test_the_proxys_filter_finds_a_label_that_was_written_in_another_case():
+    web = service(deploy={"labels": {"Traefik.Enable": "True"}}, networks={INGRESS: {}})
+    plan = with_ingress().plan(stack_of("shop", {"web": web}))
+    assert plan.services["shop_web"].spec.label("traefik.enable") == "True"
+
+
 def test_a_url_passes_only_from_a_stack_that_goes():
     cluster = with_ingress()
     services = {"web": routed("shop.org", hostname="web")}

@@ -166,7 +166,16 @@ async function noSocket(world: World): Promise<void> {
     world.onControl(
       `curl -s -o /dev/null -w '%{http_code}' -X ${method} --unix-socket ${socket} http://docker/v1.41/${at}`,
     );
-  assert.equal(await status("GET", "services"), "200");
+  const shown = await world.onControl(`curl -sf --unix-socket ${socket} http://docker/v1.41/services`);
+  assert.deepEqual(
+    (JSON.parse(shown) as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name),
+    ["shop_web"],
+  );
+  // The second answer comes from the filter's cache.
+  assert.match(
+    await world.onControl(`curl -sfi --unix-socket ${socket} http://docker/version http://docker/version`),
+    /^age: /im,
+  );
   for (const [method, at] of [
     ["POST", "services"],
     ["GET", "swarm"],
