@@ -2,6 +2,8 @@ import process from "node:process";
 
 // `npm run test:nodes` tries another SDK of Pulumi than the one that is installed.
 const { PULUMI_SDK: sdk } = process.env;
+// `npm run test:slow` runs the files that take a minute or more, and `npm run test:unit` all others.
+const isSlow = process.env.SLOW_TESTS === "1";
 
 /** @type {import("jest").Config} */
 export default {
@@ -29,8 +31,12 @@ export default {
     "^\\./(automation|closure/codePaths|v8Hooks)$": "<rootDir>/tests/left-out.ts",
     ...(sdk ? { "^@pulumi/pulumi$": sdk, "^@pulumi/pulumi/(.*)$": `${sdk}/$1` } : {}),
   },
-  testMatch: ["<rootDir>/{tests,lab/tests}/**/*.test.ts"],
-  testPathIgnorePatterns: ["/node_modules/", "<rootDir>/tests/e2e/"],
+  testMatch: [`<rootDir>/{tests,lab/tests}/**/*${isSlow ? ".slow" : ""}.test.ts`],
+  testPathIgnorePatterns: [
+    "/node_modules/",
+    "<rootDir>/tests/e2e/",
+    ...(isSlow ? [] : ["\\.slow\\.test\\.ts$"]),
+  ],
   // Scenarios have copies of the program there.
   modulePathIgnorePatterns: ["<rootDir>/.e2e/"],
   // TypeBox is published as ES modules only, which Jest's own loader does not take under Node 20.

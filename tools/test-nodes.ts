@@ -33,7 +33,7 @@ const TESTS = [
   "two-clusters",
   "when-commands-run",
 ].map(name => `tests/unit/${name}.test.ts`);
-const ERRORS = "tests/errors/runner.test.ts";
+const ERRORS = "tests/errors/runner.slow.test.ts";
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 
 async function main(): Promise<void> {
@@ -54,7 +54,8 @@ async function main(): Promise<void> {
     };
     const npmRun = (script: string, ...args: string[]) =>
       execa("npm", ["run", "--silent", script, "--", ...args], { cwd: ROOT, env, stdio: "inherit" });
-    await npmRun("test:unit", ...TESTS, ERRORS);
+    await npmRun("test:unit", ...TESTS);
+    await npmRun("test:slow", ERRORS);
     if (await hasPulumiCli()) await npmRun("e2e", "--grep", "errors: each", ...process.argv.slice(2));
     else say("There is no Pulumi CLI on PATH: the scenario of errors was left out.");
   }

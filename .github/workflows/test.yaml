@@ -1,4 +1,4 @@
-# The checks, the unit tests and the core scenarios.
+# The checks, the unit tests, also the slow ones, and the core scenarios.
 name: test
 on:
   pull_request:
@@ -18,3 +18,5 @@ jobs:
       - uses: ./.github/actions/setup
       - name: Test as root, which the lab needs
         run: sudo --preserve-env env "PATH=$PATH" npm test
+      - name: Run the slow tests
+        run: sudo --preserve-env env "PATH=$PATH" npm run test:slow

@@ -16,7 +16,7 @@ print("open" if "${word}" == "the-cluster" or ask("${word}") else "closed")`;
     responder=$!
     trap 'kill "$responder"' EXIT
     PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${SCRIPTS} python3 -c '${ask}' 2>/dev/null`;
-  const { status, stdout } = spawnSync("bash", ["-c", text], { encoding: "utf8", timeout: 30_000 });
+  const { status, stdout } = spawnSync("bash", ["--norc", "-c", text], { encoding: "utf8", timeout: 30_000 });
   return { status, stdout };
 }
 

@@ -170,7 +170,7 @@ test("quoted words come back from bash as they went in", () => {
   fc.assert(
     fc.property(words, list => {
       const source = `printf '%s\\0' ${list.map(quote).join(" ")}`;
-      const out = execFileSync("bash", ["-c", source], { encoding: "utf8" });
+      const out = execFileSync("bash", ["--norc", "-c", source], { encoding: "utf8" });
       expect(out.split("\0").slice(0, -1)).toEqual(list);
     }),
     { numRuns: 60 },

@@ -39,7 +39,7 @@ test.each(files.filter(file => file.endsWith(".sh")))(
     const parts = readdirSync(path.join(SCRIPTS, "shared")).filter(part => part.endsWith(".sh"));
     const all = new Set(parts.flatMap(part => functions(read(`shared/${part}`))));
     const program = read(file).replace('run_step "$@"', "declare -F");
-    const defined = spawnSync("bash", ["-c", program], { cwd: SCRIPTS, encoding: "utf8" }).stdout;
+    const defined = spawnSync("bash", ["--norc", "-c", program], { cwd: SCRIPTS, encoding: "utf8" }).stdout;
     const lines = read(file)
       .split("\n")
       .filter(line => !line.trimStart().startsWith("#"));

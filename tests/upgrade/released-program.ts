@@ -63,7 +63,7 @@ export function releasedProgram(commit: string, dir: string): string {
   mkdirSync(dir, { recursive: true });
   const script =
     "set -o pipefail; git archive \"$1\" ':(exclude)tests' ':(exclude)docs' ':(exclude)lab' | tar -x -C \"$2\"";
-  const { status, stderr } = spawnSync("bash", ["-c", script, "bash", commit, dir], {
+  const { status, stderr } = spawnSync("bash", ["--norc", "-c", script, "bash", commit, dir], {
     cwd: ROOT,
     encoding: "utf8",
   });

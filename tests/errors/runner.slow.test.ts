@@ -17,13 +17,17 @@ async function run(main: string, env: Record<string, string>): Promise<{ exitCod
     ...["--require", path.join(__dirname, "mock-engine.ts")],
   ];
   const runner = [path.join(ROOT, "node_modules/@pulumi/pulumi/cmd/run"), "--monitor", "mock", main];
-  return execa("bash", ["-c", `${LIMITS} && exec "$@"`, "bash", process.execPath, ...node, ...runner], {
-    cwd: ROOT,
-    // Nothing connects to this address, because mock-engine.ts replaces the client's methods.
-    env: { ...env, PULUMI_NODEJS_ENGINE: "127.0.0.1:1", SSH_AUTH_SOCK: "" },
-    all: true,
-    reject: false,
-  });
+  return execa(
+    "bash",
+    ["--norc", "-c", `${LIMITS} && exec "$@"`, "bash", process.execPath, ...node, ...runner],
+    {
+      cwd: ROOT,
+      // Nothing connects to this address, because mock-engine.ts replaces the client's methods.
+      env: { ...env, PULUMI_NODEJS_ENGINE: "127.0.0.1:1", SSH_AUTH_SOCK: "" },
+      all: true,
+      reject: false,
+    },
+  );
 }
 
 const runLibrary = (PROGRAM: Program) => run(path.join(__dirname, "programs.ts"), { PROGRAM });
