@@ -20,8 +20,8 @@ export interface Recipe {
   readonly env?: Readonly<Record<string, string>>;
   /** How to deploy its stacks again without a change of their services: a configuration, and the Commands to replace. */
   readonly redeploy?: { readonly config: Config; readonly replace?: readonly string[] };
-  /** The service that the upgrade restarts, as the changelog says. */
-  readonly restarts?: string;
+  /** The services that the upgrade restarts, as the changelog says. */
+  readonly restarts?: readonly string[];
   /** Asserts what only this cluster promises, after an upgrade. */
   readonly check?: () => Promise<void>;
 }
@@ -90,7 +90,7 @@ const withIngress: Cluster = async (world, use) => {
     await use({
       configs: [config()],
       env: outside.env,
-      restarts: "ingress_traefik",
+      restarts: ["ingress_traefik", "ingress_filter"],
       redeploy: { config: config(OTHER_TIMEOUT), replace: ["ingress-stack-deploy"] },
       async check() {
         const builds = (await outside.calls()).filter(call => call === "buildx build");

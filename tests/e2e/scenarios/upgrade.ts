@@ -78,10 +78,10 @@ async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<voi
 
 /** Makes a cluster with the program of a released commit, takes it over with the current one, and destroys it. */
 async function takeOver(world: World, commit: string, recipe: Recipe): Promise<void> {
-  const { configs, env, check, restarts } = recipe;
+  const { configs, env, check, restarts = [] } = recipe;
   const kept = async () => {
     const { tasks, ...others } = await identity(world);
-    return { ...others, tasks: tasks.filter(task => task.split(".")[0] !== restarts) };
+    return { ...others, tasks: tasks.filter(task => !restarts.some(name => task.startsWith(`${name}.`))) };
   };
   const dir = path.join(world.dir, "released");
   try {
