@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { ask } from "../../tests/e2e/account-api";
 import { command } from "../../tests/e2e/data";
-import { PROXY, provideProxy } from "../../tests/e2e/https";
+import { provideProxy, PROXY } from "../../tests/e2e/https";
 import { awaiting } from "../../tests/e2e/images/images";
 import { DOMAIN, fileOf, server } from "../../tests/e2e/ingress/app";
 import { withWorlds } from "../../tests/e2e/make-world";

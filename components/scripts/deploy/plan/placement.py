@@ -115,8 +115,8 @@ class Scheduler:
         """Returns the node for a group whose volumes are all new; None to leave that to the swarm."""
         if not any(draft.spec.replicas for draft in group.drafts):
             return None
-        fitting = [node for node in self.obstacles.common_nodes(group) if not shortage(group.drafts, node)]
-        fitting = self.with_paths(group, fitting)
+        roomy = [node for node in self.obstacles.common_nodes(group) if not shortage(group.drafts, node)]
+        fitting = self.with_paths(group, roomy)
         active = [node for node in fitting if node.takes_tasks]
         needed = reservations(draft.spec for draft in group.drafts)
         nodes = (
