@@ -27,8 +27,13 @@ async function makeWorld(name: string, labs: number, choices: WorldChoices): Pro
 
 /** Returns a world on the same lab that has nothing of the old one: no cluster, no state, and no default VPC. */
 export async function renewWorld(old: World, labs: number, choices: WorldChoices): Promise<World> {
-  await old.emptyAccount();
-  await old.lab.emptyAccount();
+  try {
+    await old.deleteResources();
+    await old.lab.emptyAccount();
+  } catch (error) {
+    say(`the lab "${old.lab.name}" could not be emptied, and is replaced: ${String(error)}`);
+    return makeWorld(old.lab.name, labs, choices);
+  }
   await rm(old.dir, { recursive: true, force: true });
   return worldOn(old.lab, labs, choices);
 }

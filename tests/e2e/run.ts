@@ -97,7 +97,7 @@ async function runAll(
       if (options.topology && world.picture) await writeFile(options.topology, `${world.picture}\n`);
     }
     // Idle droplets use the CPU, too.
-    if (!options.keep && (worlds.length > 1 || alone.length > 0)) await world.emptyAccount();
+    if (!options.keep && (worlds.length > 1 || alone.length > 0)) await world.deleteResources();
   };
   await Promise.all(worlds.map(world => work(world, shared, worlds.length)));
   if (worlds[0] && alone.length > 0) await work(worlds[0], alone, 1);

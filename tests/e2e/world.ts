@@ -140,11 +140,11 @@ export class World {
     await this.deleteDroplets();
     await this.destroy({ refresh: true });
     // The scenario itself may have put things into the account.
-    await this.emptyAccount();
+    await this.deleteResources();
   }
 
   /** Deletes all that the stacks have in the account, without telling Pulumi. */
-  public async emptyAccount(): Promise<void> {
+  public async deleteResources(): Promise<void> {
     await this.deleteDroplets();
     await this.eventually(60, "the account to be empty", () => this.lab.removeLeftovers());
   }
