@@ -8,7 +8,7 @@ import { provideProxy, PROXY } from "../../tests/e2e/https";
 import { awaiting } from "../../tests/e2e/images/images";
 import { DOMAIN, fileOf, server } from "../../tests/e2e/ingress/app";
 import { withWorlds } from "../../tests/e2e/make-world";
-import { megabytesBelow } from "../../tests/e2e/measured";
+import { megabytesBelow, TICKS_PER_SECOND } from "../../tests/e2e/measured";
 import type { World } from "../../tests/e2e/world";
 import { IDLE, timed } from "./application/site";
 import { markdownTable, median, spread } from "./table";
@@ -16,7 +16,6 @@ import { markdownTable, median, spread } from "./table";
 const ROUNDS = 3;
 const IDLE_SECONDS = 30;
 const SAMPLE_MS = 500;
-const TICKS_PER_SECOND = 100;
 
 /** The cells of a column, by the title of their row. */
 type Column = Readonly<Record<string, string>>;

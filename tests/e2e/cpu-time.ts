@@ -2,21 +2,19 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
-import { readFileSync } from "node:fs";
 
 import { dropletCpuSeconds } from "../../lab/engine/cgroups";
-
-const TICKS_PER_SECOND = 100;
+import { cpuSecondsOf } from "./measured";
 
 const meters = new AsyncLocalStorage<{ seconds: number }>();
-let counted = childrenSeconds();
+let counted = cpuSecondsOf(process.pid).children;
 
 // When a child process exits, the kernel adds its time to one sum. The increase belongs to whoever started the child.
 subscribe("child_process", message => {
   const meter = meters.getStore();
   (message as { process: ChildProcess }).process.once("exit", () => {
     const before = counted;
-    counted = childrenSeconds();
+    counted = cpuSecondsOf(process.pid).children;
     if (meter) meter.seconds += counted - before;
   });
 });
@@ -29,13 +27,4 @@ export async function withCpuTime<Result>(
   const [meter, before] = [{ seconds: 0 }, await dropletCpuSeconds(lab)];
   const result = await meters.run(meter, act);
   return { result, programs: meter.seconds, droplets: (await dropletCpuSeconds(lab)) - before };
-}
-
-/** Returns the sum of cutime and cstime, the fields 16 and 17 in proc_pid_stat(5). */
-function childrenSeconds(): number {
-  const [user, system] = readFileSync("/proc/self/stat", "utf8")
-    .replace(/^.*\) /s, "")
-    .split(" ")
-    .slice(13);
-  return (Number(user) + Number(system)) / TICKS_PER_SECOND;
 }

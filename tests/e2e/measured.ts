@@ -7,7 +7,7 @@ import { descendantsOf, end, ended } from "../../lab/drivers/processes";
 
 const SAMPLE_MS = 100;
 /** The unit of the times in /proc/PID/stat. */
-const TICKS_PER_SECOND = 100;
+export const TICKS_PER_SECOND = 100;
 
 /** The result of a command, and what it has used together with all processes below it. */
 export interface Measured {
@@ -53,13 +53,19 @@ export function megabytesBelow(pid: number): number {
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-/** Returns what a process has used, unless it has exited: https://man7.org/linux/man-pages/man5/proc_pid_stat.5.html */
+/** Returns the CPU time of a process, and that of its children that have exited: https://man7.org/linux/man-pages/man5/proc_pid_stat.5.html */
+export function cpuSecondsOf(pid: number): { readonly own: number; readonly children: number } {
+  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+  const ticks = stat.slice(stat.lastIndexOf(")")).split(" ").slice(12, 16).map(Number);
+  return { own: sum(ticks.slice(0, 2)) / TICKS_PER_SECOND, children: sum(ticks.slice(2)) / TICKS_PER_SECOND };
+}
+
+/** Returns what a process has used, unless it has exited. */
 function usageOf(pid: number): { pid: number; cpuSeconds: number; megabytes: number }[] {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    const [user = 0, system = 0] = stat.slice(stat.lastIndexOf(")")).split(" ").slice(12, 14).map(Number);
+    const cpuSeconds = cpuSecondsOf(pid).own;
     const [, kilobytes = 0] = /^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
-    return [{ pid, cpuSeconds: (user + system) / TICKS_PER_SECOND, megabytes: Number(kilobytes) / 1024 }];
+    return [{ pid, cpuSeconds, megabytes: Number(kilobytes) / 1024 }];
   } catch (error) {
     return ended(error);
   }
