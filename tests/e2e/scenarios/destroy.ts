@@ -5,7 +5,7 @@ import { lastOfItsCluster, type Scenario } from "../scenario";
 import { secured } from "../security/cluster";
 import { gone, wellFormed } from "../swarm";
 import { failing, type World } from "../world";
-import { managers, workers } from "./configs";
+import { BASE, managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
 const PROTECTED = path.resolve(__dirname, "../programs/protected.ts");
@@ -15,7 +15,7 @@ function destroy(name: string, prepare: (world: World) => Promise<void>, refresh
   return {
     name,
     async run(world) {
-      await world.up(SMALL);
+      await world.up(BASE);
       await prepare(world);
       const { log } = await world.destroy({ refresh });
       assert.doesNotMatch(log, /Dial \d+\/|left the swarm/, "destroy opened an SSH connection");
