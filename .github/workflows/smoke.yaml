@@ -23,7 +23,7 @@ jobs:
           DOMAIN: ${{ inputs.domain }}
       # The state is on this runner only. A second run does nothing but destroy the cluster of the first.
       - name: Destroy a cluster that is left
-        if: always() && hashFiles('.smoke/**') != ''
+        if: always() && hashFiles('.smoke/run.json') != ''
         run: npm run smoke -- --yes
         env:
           DIGITALOCEAN_TOKEN: ${{ secrets.DIGITALOCEAN_TOKEN }}
