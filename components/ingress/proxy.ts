@@ -48,7 +48,7 @@ export interface ProxySettings {
  *
  * Each second, Traefik asks for the tasks of every service that it is shown, and for the node of each task. So HAProxy shows it only the
  * services with its label, and caches the nodes, of which it needs only the address. It also caches the version, for which the engine
- * starts three programs.
+ * starts other programs.
  */
 const filter = (graceSeconds: number): string => `global
   grace ${graceSeconds}s

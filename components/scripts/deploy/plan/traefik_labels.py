@@ -54,7 +54,7 @@ def publish(
         final = with_checks(spec, namespace.outranking(spec, own), token_of(swarm, spec))
         final = renamed(final, {**renames, **routers})
         ids = " ".join(map(route_id, dict.fromkeys([name, *custom])))
-        # Traefik takes the label in any case, but the filter in front of it only in lower case.
+        # Traefik ignores the case of this label, but the proxy's filter finds it only in lower case.
         enable = {"traefik.enable": option(spec.labels, "traefik.enable")}
         published[name] = with_objects(spec, final).with_labels({ROUTE_IDS_LABEL: ids, **enable})
     return {key: published.get(spec.name, spec) for key, spec in specs.items()}
