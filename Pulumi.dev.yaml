@@ -1,4 +1,4 @@
-# A small cluster that survives the loss of a manager. Before the first `pulumi up`:
+# A small cluster that survives the loss of a manager. Before the first `pulumi up`, run:
 #   pulumi config set --secret digitalocean:token
 #   pulumi config set --path 'firewall.sshFrom[0]' YOUR.OWN.ADDRESS/32
 config:

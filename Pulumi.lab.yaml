@@ -1,4 +1,5 @@
-# The same cluster on the lab: `npm run lab -- up`, then `pulumi up --stack lab`. Nothing here is secret.
+# A five-node cluster for the lab, the local simulation of DigitalOcean. Run `npm run lab -- up`, then
+# `pulumi up --stack lab`. The lab accepts any API token, so nothing in this file is secret.
 config:
   digitalocean:apiEndpoint: http://127.0.0.1:8780
   digitalocean:token: lab

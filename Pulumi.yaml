@@ -1,13 +1,13 @@
 name: digitalocean-swarm
 description: A Docker Swarm on DigitalOcean
 main: index.ts
-# An older CLI replaces no node whose `revision` changes.
+# An older Pulumi CLI does not replace a node when the node's `revision` changes.
 requiredPulumiVersion: ">=3.208.0"
 runtime:
   name: nodejs
   options:
     packagemanager: npm
-    # Types are checked by `npm run check`, not by every `pulumi up`: docs/architecture.md.
+    # Type checking would slow down every `pulumi up`, so `npm run check` does it instead. See docs/architecture.md.
     typescript: false
-    # The condition has `import "digitalocean-swarm"` mean components/, which nobody has to build: docs/architecture.md.
+    # `--conditions` resolves `import "digitalocean-swarm"` to the sources in components/, so the clone needs no build step.
     nodeargs: --require ts-node/register/transpile-only --conditions=digitalocean-swarm-source

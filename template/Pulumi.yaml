@@ -9,10 +9,10 @@ template:
   description: A Docker Swarm on DigitalOcean
   config:
     digitalocean:token:
-      description: A DigitalOcean API token that may read and write
+      description: A DigitalOcean API token with read and write access
       secret: true
     sshFrom:
-      description: Who may log in, as a CIDR range; your own address alone is 203.0.113.7/32
+      description: The CIDR range that may connect over SSH, such as 203.0.113.7/32 for a single address
     region:
-      description: Where the droplets are
+      description: The DigitalOcean region of the droplets
       default: fra1

@@ -13,6 +13,6 @@ const cluster = new SwarmCluster("swarm", {
   },
 });
 
-// The commands of `digitalocean-swarm` read these outputs, and so does `clusterFromStack` in other projects.
-// Add your own outputs beside them.
+// The `digitalocean-swarm` CLI reads these outputs, and so does `clusterFromStack` in other Pulumi projects.
+// You can add your own outputs to this object.
 export = { ...outputsOf(cluster) };

@@ -10,7 +10,7 @@ const stack = new SwarmStack(config.get("name") ?? "app", {
   variables: config.getObject<Record<string, string>>("variables"),
   registries: registry && [registry],
   timeoutSeconds: config.getNumber("timeoutSeconds"),
-  // Only for those who have run this example when it had a Command of this name.
+  // Takes over the stack from a `remote.Command` named "stack", if Pulumi's state has one. A new project can omit this.
   formerCommand: "stack",
 });
 

@@ -1,4 +1,4 @@
-# Previews each pull request, and deploys main. Copy it to .github/workflows/deploy.yaml.
+# Previews each pull request, and deploys main. Copy this file to .github/workflows/deploy.yaml.
 name: deploy
 on:
   pull_request:
@@ -9,7 +9,7 @@ permissions:
 env:
   STACK: dev
   REGISTRY: ghcr.io
-  # With a bucket, set PULUMI_BACKEND_URL and its credentials in place of the first one.
+  # If Pulumi's state is in a bucket, set PULUMI_BACKEND_URL and the bucket's credentials instead of PULUMI_ACCESS_TOKEN.
   PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
   PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
 jobs:
@@ -30,7 +30,7 @@ jobs:
     if: github.event_name == 'push'
     runs-on: ubuntu-latest
     timeout-minutes: 120
-    # One deployment at a time. A newer one waits, because a canceled one would leave Pulumi's state locked.
+    # A new deployment waits for the running deployment, because canceling a deployment would leave Pulumi's state locked.
     concurrency: { group: deploy, cancel-in-progress: false }
     permissions:
       contents: read

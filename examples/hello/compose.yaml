@@ -1,9 +1,9 @@
-# A page on every node. The demo deploys it, and so do the examples in YAML and Python.
+# Serves a web page on every node. The demo and the YAML and Python examples deploy this file.
 services:
   web:
     image: ${IMAGE:-busybox:1.37}
     command: [httpd, -f, -p, "80", -h, /www]
-    # httpd does not end on SIGTERM.
+    # BusyBox's httpd does not exit on SIGTERM.
     stop_signal: SIGKILL
     configs: [{ source: page, target: /www/index.html }]
     ports: ["80:80"]

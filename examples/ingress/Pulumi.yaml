@@ -4,6 +4,6 @@ main: index.ts
 runtime:
   name: nodejs
   options:
-    # These two let it run from the clone. A project that has installed the package needs neither.
+    # `typescript` and `nodeargs` let this example run inside the clone. Omit both in a project that installs the package.
     typescript: false
     nodeargs: --require ts-node/register/transpile-only --conditions=digitalocean-swarm-source

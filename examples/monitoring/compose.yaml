@@ -6,13 +6,13 @@ services:
       - --storage.tsdb.path=/prometheus
       - --storage.tsdb.retention.time=30d
       - --web.console.templates=/etc/prometheus/consoles
-    # It asks the engine which nodes there are.
+    # Prometheus needs root to discover the swarm's nodes through the Docker socket.
     user: root
     configs:
       - { source: prometheus, target: /etc/prometheus/prometheus.yaml }
       - { source: dashboard, target: /etc/prometheus/consoles/swarm.html }
     ports:
-      # For a tunnel by SSH, on the node itself: the firewall lets nobody in.
+      # Published on this node only, for an SSH tunnel. The firewall blocks the port from outside.
       - { target: 9090, published: 9090, mode: host }
     volumes:
       - { type: bind, source: /var/run/docker.sock, target: /var/run/docker.sock, read_only: true }
@@ -29,7 +29,7 @@ services:
     volumes:
       - { type: bind, source: /, target: /host, read_only: true }
     networks: [metrics]
-    # One on every node, also on those that come later.
+    # Runs one exporter on every node, including nodes that are added later.
     deploy: { mode: global }
 
 configs:

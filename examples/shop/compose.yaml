@@ -4,7 +4,7 @@ services:
     x-ports: ["shop.${DOMAIN}:8000/https"]
     secrets: [password]
     depends_on: { migrate: { condition: service_completed_successfully } }
-    # A new task gets requests when this has succeeded, and the old one stops only then.
+    # A new task receives requests only after this check has passed, and the old task keeps running until then.
     healthcheck:
       test: curl --fail --silent 127.0.0.1:8000/health
       interval: 3s
@@ -24,10 +24,10 @@ services:
     volumes: [rows:/var/lib/postgresql/data]
     healthcheck: { test: pg_isready --host 127.0.0.1 --username postgres, interval: 3s, start_period: 1m }
     stop_grace_period: 1m
-    # Through a virtual address, idle connections would be cut after 15 minutes.
+    # dnsrr bypasses the service's virtual IP, which would drop idle database connections after 15 minutes.
     deploy: { endpoint_mode: dnsrr }
 
-  # A dump at its start, and each night at 03:00 UTC. It keeps the last 14.
+  # Dumps the database when this service starts, and every night at 03:00 UTC. The last 14 dumps are retained.
   dump:
     image: postgres:17
     entrypoint: [sh, -ec]

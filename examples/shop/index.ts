@@ -9,7 +9,7 @@ const droplet = { image: "debian-13-x64", monitoring: true };
 const cluster = new SwarmCluster("swarm", {
   region,
   managers: { count: 3, ...droplet },
-  // Docker's volumes are on this node's block volume, which outlives the droplet.
+  // The database's node stores its Docker volumes on a block volume, which survives the replacement of the droplet.
   workers: {
     db: {
       count: 1,
@@ -22,7 +22,7 @@ const cluster = new SwarmCluster("swarm", {
 });
 const ingress = new SwarmIngress("ingress", { cluster: cluster.access, domain, records: ["shop"] });
 
-/** Creates the account's registry, and a login for the nodes that only reads and does not expire. */
+/** Creates the account's registry, and read-only credentials for the nodes that do not expire. */
 function newRegistry(): { repository: pulumi.Input<string>; dockerConfig: pulumi.Input<string> } {
   const name = config.require("registry");
   const registry = new digitalocean.ContainerRegistry("shop", {
@@ -41,7 +41,7 @@ const { repository, dockerConfig } = own
 const shop = new SwarmStack("shop", {
   cluster: ingress.access,
   compose: "compose.yaml",
-  // PostgreSQL reads the password only at its first start. To change it, use ALTER USER.
+  // PostgreSQL reads the password only at its first start. To change the password later, use ALTER USER.
   variables: { DOMAIN: domain, PASSWORD: config.requireSecret("password") },
   build: { repository },
   dockerConfig,

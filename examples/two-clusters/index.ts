@@ -4,7 +4,7 @@ import { SwarmCluster } from "digitalocean-swarm";
 const config = new pulumi.Config();
 const regions = config.getObject<string[]>("regions") ?? ["fra1", "nyc3"];
 
-// Clusters of one program need names of their own, and nothing else: each has its own network rules, keys and tokens.
+// Clusters in one program only need different names. Each cluster gets its own firewall, keys and join tokens.
 const clusters = regions.map(
   region =>
     new SwarmCluster(region, {
@@ -15,7 +15,7 @@ const clusters = regions.map(
     }),
 );
 
-/** Each cluster's outputs, by its region. */
+/** Each cluster's outputs, keyed by its region. */
 export = Object.fromEntries(
   clusters.map(({ managers, workers, dockerHost, sshPrivateKey }, i) => [
     regions[i],

@@ -2,7 +2,7 @@ name: swarm-yaml
 description: A Docker Swarm on DigitalOcean, in YAML
 runtime: yaml
 config:
-  # Who may log in, as a CIDR range; your own address alone is 203.0.113.7/32.
+  # The CIDR range that may connect over SSH, such as 203.0.113.7/32 for a single address.
   sshFrom:
     type: string
   region:

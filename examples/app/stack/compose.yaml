@@ -6,13 +6,13 @@ services:
       - { source: page, target: /www/index.html }
       - { source: page, target: /www/private/index.html }
     secrets: [{ source: passwords, target: httpd.conf }]
-    # An update goes on to the next task when this one answers, not when its process is there.
+    # With a health check, a rolling update waits until each new task responds, not just until its process has started.
     healthcheck: { test: [CMD, wget, -q, -O, /dev/null, "http://localhost/"], interval: 2s, timeout: 10s }
     ports: ["80:80"]
     deploy:
       replicas: 2
-      # One task after the other. One that fails within 10 s brings all of them back to where they were. Without a delay, Swarm
-      # may change the next one before it sees that.
+      # Updates one task at a time, and rolls all tasks back if a new task fails within 10 s. Without the delay, Swarm may
+      # update the next task before it notices the failure.
       update_config: { delay: 5s, monitor: 10s, failure_action: rollback }
 
 configs:

@@ -5,5 +5,5 @@ RUN apt-get update \
 WORKDIR /app
 COPY . .
 USER nobody
-# gunicorn answers its open requests before it ends.
+# gunicorn finishes its open requests before it exits.
 CMD ["gunicorn", "--bind", "0.0.0.0:8000", "--threads", "4", "--access-logfile", "-", "shop:app"]
