@@ -1,6 +1,6 @@
 /**
- * Ignores a reader that exits early, as in `npm run lab -- status | head`. Further output is lost, and the program finishes its
- * work. Each of the project's command line tools imports this first.
+ * Ignores the EPIPE error that occurs when the reader of a pipe exits early, as in `npm run lab -- status | head`. Further
+ * output is lost, but the program finishes its work. Each of the project's command line tools imports this module first.
  */
 for (const stream of [process.stdout, process.stderr]) {
   stream.on("error", (error: NodeJS.ErrnoException) => {

@@ -1,4 +1,4 @@
-/** `npm run lab -- up | down | status | logs | shell | prepare`. */
+/** The lab's command line: `npm run lab -- up | down | status | logs | shell | prepare`. */
 import "./broken-pipe";
 
 import { spawnSync } from "node:child_process";
@@ -14,7 +14,7 @@ const print = (text: string) => void process.stdout.write(`${text}\n`);
 const report = (line: string) => void process.stderr.write(`${line}\n`);
 
 const cli = new Command("lab").description(
-  "A local DigitalOcean: an API on loopback whose droplets are containers with systemd, cloud-init, sshd and dockerd",
+  "A local simulation of DigitalOcean's API, whose droplets are containers with systemd, cloud-init, sshd and dockerd",
 );
 interface UpOptions {
   readonly name: string;
@@ -25,40 +25,40 @@ interface UpOptions {
 }
 
 const named = (name: string) =>
-  cli.command(name).option("--name <name>", "which lab; several can run side by side", "default");
+  cli.command(name).option("--name <name>", "name of the lab; several labs can run side by side", "default");
 
 named("up")
-  .description("start the lab, installing and building what is missing; again: say that it runs")
+  .description("start the lab unless it is running; installs missing packages and builds the droplet image")
   .option("--port <port>", "port of the API on loopback; default: 8780 for the first lab", portNumber)
-  .option("--egress", "let droplets reach the world outside this machine, for example to install packages")
-  .option("--seed", "put other users' resources into the account, as most accounts have them")
+  .option("--egress", "let droplets reach the internet, for example to install packages")
+  .option("--seed", "add resources that simulate another user of the account")
   .option(
     "--agent-seconds <seconds>",
-    "how long a stock droplet's agents hold apt's and dpkg's locks at its first boot, each; default: 10",
+    "how long simulated agents hold each of the apt and dpkg locks when a stock Debian droplet first boots; default: 10",
     seconds,
   )
   .action(async ({ seed, ...choices }: UpOptions) => {
     const lab = await labUp(choices, report);
     if (seed) await lab.seed();
-    print(`The lab "${lab.name}" answers at ${lab.endpoint}. For a Pulumi program:`);
+    print(`The lab "${lab.name}" is running at ${lab.endpoint}. To use it from a Pulumi program, run:`);
     print(`  pulumi config set digitalocean:apiEndpoint ${lab.endpoint}`);
     print(`  pulumi config set digitalocean:token ${lab.token}`);
   });
 
 named("down")
   .description("remove the lab with its droplets, networks and state")
-  .option("--purge", "also the droplet image, which the next lab would have to build again")
+  .option("--purge", "also remove the droplet image; the next lab has to rebuild it")
   .action(async (options: { name: string; purge?: boolean }) => {
     await labDown(options, report);
     print(
       options.purge
         ? "Removed."
-        : "Removed. The droplet image stays for the next time; `down --purge` removes it too.",
+        : "Removed. The droplet image is kept for the next lab; `down --purge` removes it too.",
     );
   });
 
 named("status")
-  .description("show the droplets and the last requests")
+  .description("show the droplets and the most recent API requests")
   .action(async ({ name }: { name: string }) => {
     const lab = await need(name);
     print(`${lab.name}: ${lab.endpoint}`);
@@ -78,14 +78,14 @@ named("status")
     }
     print(table.toString());
     const touched = (await lab.isSeeded()) ? await lab.seedTouched() : undefined;
-    if (touched?.length === 0) print("Somebody else's things are in the account too, as they were.");
-    for (const line of touched ?? []) print(`Somebody else's ${line}.`);
+    if (touched?.length === 0) print("The resources that --seed added to the account are unchanged.");
+    for (const line of touched ?? []) print(`The seeded ${line}.`);
     for (const line of await lab.requests(10)) print(line);
   });
 
 named("logs")
   .description("show the server's log, or a droplet's journal with cloud-init's output")
-  .argument("[hostname]", "a droplet")
+  .argument("[hostname]", "host name of the droplet")
   .action(async (hostname: string | undefined, { name }: { name: string }) => {
     const lab = await need(name);
     const journal = ["sh", "-c", "cat /var/log/cloud-init-output.log; journalctl --no-pager -n 500"];
@@ -110,7 +110,7 @@ named("shell")
 
 cli
   .command("prepare")
-  .description("install what the project's tests need (Debian packages, as root)")
+  .description("install the Debian packages that the project's tests need (requires root)")
   .action(async () => {
     requireLinux();
     await ensurePrerequisites(NEEDS.tests, report);
@@ -136,6 +136,6 @@ function seconds(text: string): number {
 function portNumber(text: string): number {
   const port = Number(text);
   if (!Number.isInteger(port) || port < 1024 || port > 65535)
-    throw new InvalidArgumentError("a port is 1024 to 65535.");
+    throw new InvalidArgumentError("The port must be between 1024 and 65535.");
   return port;
 }

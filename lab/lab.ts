@@ -1,4 +1,4 @@
-/** The interface through which programs start a lab, inspect it, change things behind Pulumi's back, and remove it. */
+/** The programmatic interface to the lab: start it, inspect it, change resources outside Pulumi, and remove it. */
 import { readFile, rm } from "node:fs/promises";
 
 import { gatewayOf } from "./api/addresses";
@@ -8,7 +8,7 @@ import { removeCgroup } from "./engine/cgroups";
 import { dataExists, removeData, stopDaemon } from "./engine/daemon";
 import { type Engine, ensureEngine, findEngine } from "./engine/engine";
 import { INHERITANCE, INOTIFY, raise, restoreKernel } from "./engine/kernel";
-import { endLoopsBelow } from "./engine/loop";
+import { detachLoopsBelow } from "./engine/loop";
 import { hasMesh } from "./engine/mesh";
 import { removeObjects } from "./engine/objects";
 import { LAB_LABEL, labDirectory } from "./engine/paths";
@@ -18,15 +18,15 @@ import { execIn, type ExecResult } from "./hosts/exec";
 import { removeImages } from "./image/image";
 import { repositoriesDirectory } from "./packages/repository";
 import { REPOSITORY_PORT } from "./packages/server";
-import { answers, endpointOf, serverLog, startServer, stopServer } from "./server-process";
+import { endpointOf, responds, serverLog, startServer, stopServer } from "./server-process";
 import { allSettings, ensureSettings, type LabChoices, type LabSettings, loadSettings } from "./settings";
 import { type LabDroplet, own, ownNames, ownPaths, type Status } from "./status";
 
 export type { LabDroplet } from "./status";
 
-/** A lab that is up. */
+/** A running lab. */
 export class Lab {
-  /** The lab accepts any token. This one is in Pulumi.lab.yaml. */
+  /** The API token. The lab accepts any token; this is the one that Pulumi.lab.yaml sets. */
   public readonly token = "lab";
   public readonly endpoint: string;
 
@@ -37,12 +37,15 @@ export class Lab {
     this.endpoint = endpointOf(settings);
   }
 
-  /** The URL of the lab's stand-in for Docker's package repository, for stock droplets. */
+  /** The URL of the lab's imitation of download.docker.com, from which stock Debian droplets install Docker. */
   public get dockerMirror(): string {
     return `http://${gatewayOf(this.settings.publicRange)}:${REPOSITORY_PORT}`;
   }
 
-  /** The environment with which a Node.js program on this machine looks up the lab's domains, and trusts its load balancers. */
+  /**
+   * Returns environment variables that make a local Node.js program resolve the lab's domains and trust its TLS
+   * certificates.
+   */
   public async visitorEnvironment(): Promise<Record<string, string>> {
     return {
       NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --require ${JSON.stringify(require.resolve("./names/preload.js"))}`,
@@ -51,7 +54,7 @@ export class Lab {
     };
   }
 
-  /** Returns the file with the certificate of the authority that signs those of load balancers. */
+  /** Returns the path of the CA certificate that signs the load balancers' certificates. */
   public authority(): Promise<string> {
     return ensureAuthority(labDirectory(this.name));
   }
@@ -60,7 +63,7 @@ export class Lab {
     return this.settings.name;
   }
 
-  /** Returns all droplets except those that were seeded. */
+  /** Returns all droplets, except the seeded ones that simulate another user's. */
   public async droplets(): Promise<LabDroplet[]> {
     const { droplets } = await this.status();
     return droplets.filter(own).map(droplet => ({
@@ -86,11 +89,11 @@ export class Lab {
     const containers = await this.engine.docker.listContainers({ filters });
     const { id } = await this.droplet(hostname);
     const found = containers.find(({ Names }) => Names.some(name => name.endsWith(`-${id}`)));
-    if (!found) throw new Error(`${hostname} does not run`);
+    if (!found) throw new Error(`the droplet ${hostname} is not running`);
     return { socket: this.engine.socket, container: found.Id };
   }
 
-  /** Lists what exists in the lab, a line each, except what was seeded, default VPCs and the default project. */
+  /** Lists the lab's resources, one per line, except seeded resources, default VPCs and the default project. */
   public async leftovers(): Promise<string[]> {
     const filters = { label: [`${LAB_LABEL}=${this.name}`] };
     const containers = await this.engine.docker.listContainers({ all: true, filters });
@@ -98,17 +101,17 @@ export class Lab {
     return [
       ...ownNames(await this.status()),
       ...containers.map(({ Names }) => `container ${Names.join(" ")}`).sort(),
-      // The engine lists the volumes in no fixed order.
+      // Sort the volumes, because Docker lists them in no fixed order.
       ...volumes.map(({ Name }) => `volume ${Name}`).sort(),
     ];
   }
 
-  /** Deletes everything that {@link leftovers} finds in the account. It does not delete droplets, so delete them first. */
+  /** Deletes the account's resources that {@link leftovers} lists, except droplets. Delete the droplets first. */
   public async removeLeftovers(): Promise<void> {
     for (const path of ownPaths(await this.status())) await this.request("DELETE", `/v2/${path}`);
   }
 
-  /** Returns the last requests to the API, oldest first, a line each. */
+  /** Returns the most recent API requests, oldest first, one per line. */
   public async requests(count: number): Promise<string[]> {
     const response = await this.request("GET", `/lab/requests?count=${count}`);
     const { requests } = (await response.json()) as {
@@ -124,7 +127,7 @@ export class Lab {
     return readFile(serverLog(this.name), "utf8");
   }
 
-  /** Makes the next matching requests fail. */
+  /** Injects a failure: the next API requests that match `fault` get an error response. */
   public async setFault(fault: FaultSpec): Promise<void> {
     await this.request("POST", "/lab/faults", fault);
   }
@@ -133,52 +136,52 @@ export class Lab {
     await this.request("DELETE", "/lab/faults");
   }
 
-  /** Makes the lab less friendly, or friendlier, until {@link behaveAsUsual} is called. */
+  /** Changes the lab's simulated delays and limits, until {@link behaveAsUsual} is called. */
   public async behave(changes: Partial<BehaviourSettings>): Promise<void> {
     await this.request("POST", "/lab/behaviour", changes);
   }
 
-  /** Undoes the changes of {@link behave}. Deletions that it slowed down finish now. */
+  /** Undoes the changes made by {@link behave}. Operations that those changes delayed continue immediately. */
   public async behaveAsUsual(): Promise<void> {
     await this.request("DELETE", "/lab/behaviour");
   }
 
-  /** Puts somebody else's resources into the account, or restores them if they were seeded before. */
+  /** Adds resources that simulate another user of the account, or restores them if they were added before. */
   public async seed(): Promise<void> {
     await this.request("POST", "/lab/seed");
   }
 
-  /** Lists the seeded things that are gone or changed, a line each. */
+  /** Lists the resources added by {@link seed} that have since been deleted or changed, one per line. */
   public async seedTouched(): Promise<string[]> {
     return (await this.seedStatus()).touched;
   }
 
-  /** Returns whether somebody else's things are in the account. */
+  /** Returns whether {@link seed} has added resources to the account. */
   public async isSeeded(): Promise<boolean> {
     return (await this.seedStatus()).seeded > 0;
   }
 
   /**
-   * Resets the account to a new one, without even a default VPC. Snapshots and NAT gateways are neither checked nor removed.
-   * @throws If the account has any other resource that was not seeded, except default VPCs and the default project.
+   * Resets the account to the state of a new account, which has no VPC at all. Snapshots and NAT gateways are ignored.
+   * @throws If the account contains anything other than seeded resources, default VPCs and the default project.
    */
   public async emptyAccount(): Promise<void> {
     await this.request("DELETE", "/lab/seed");
   }
 
-  /** Returns the addresses that the next droplets and the next reserved IPs get, in this order. */
+  /** Predicts the addresses of the next `count` droplets and the next `count` reserved IPs, in order of allocation. */
   public async addressesToCome(count: number): Promise<{ public: string[]; reserved: string[] }> {
     const response = await this.request("GET", `/lab/addresses?count=${count}`);
     return (await response.json()) as { public: string[]; reserved: string[] };
   }
 
-  /** Starts an action on a droplet, as somebody would by hand: `power_off`, `power_on`, `reboot` ... */
+  /** Starts a droplet action outside Pulumi, such as `power_off`, `power_on` or `reboot`. */
   public async act(hostname: string, type: string): Promise<void> {
     const { id } = await this.droplet(hostname);
     await this.request("POST", `/v2/droplets/${id}/actions`, { type });
   }
 
-  /** Deletes a droplet, as somebody would by hand. */
+  /** Deletes a droplet outside Pulumi, as a user could in DigitalOcean's control panel. */
   public async deleteDroplet(hostname: string): Promise<void> {
     const { id } = await this.droplet(hostname);
     await this.request("DELETE", `/v2/droplets/${id}`);
@@ -213,8 +216,8 @@ export class Lab {
 }
 
 /**
- * Starts a lab: installs what is missing, finds or starts an engine, builds the droplet image, starts the API. It keeps
- * what exists already.
+ * Starts a lab: installs missing packages, finds or starts a Docker engine, builds the droplet image, and starts the API.
+ * Steps that were already done are skipped.
  */
 export async function labUp(choices: LabChoices, report: Report): Promise<Lab> {
   requireLinux();
@@ -222,24 +225,24 @@ export async function labUp(choices: LabChoices, report: Report): Promise<Lab> {
   const engine = await ensureEngine(report);
   await raise(INOTIFY, report);
   if (await hasMesh()) await raise(INHERITANCE, report);
-  if (!(await answers(settings))) {
+  if (!(await responds(settings))) {
     report(`starting the lab "${settings.name}"`);
     await startServer(settings, report);
   }
   return new Lab(settings, engine);
 }
 
-/** Returns a lab that is up, or `undefined` if it is not. */
+/** Returns the running lab with this name, or `undefined` if it is not running. */
 export async function labStatus(name: string): Promise<Lab | undefined> {
   const settings = await loadSettings(name);
-  if (!settings || !(await answers(settings))) return undefined;
+  if (!settings || !(await responds(settings))) return undefined;
   const engine = await findEngine();
   return engine && new Lab(settings, engine);
 }
 
 /**
- * Removes a lab: its server, containers, networks, volumes and state. With the last lab it also stops the engine that
- * was started for the labs. The image stays for the next lab, unless `purge` is set.
+ * Removes a lab: its server, containers, networks, volumes and state. Removing the last lab also stops the Docker engine, if
+ * a lab started it. The droplet image is kept for the next lab, unless `purge` is set.
  */
 export async function labDown(
   { name, purge = false }: { readonly name: string; readonly purge?: boolean },
@@ -248,7 +251,7 @@ export async function labDown(
   requireLinux();
   report(`removing the lab "${name}"`);
   await stopServer(name);
-  // If the engine was killed or the machine went down, the engine still has the lab's objects when it starts again.
+  // If the lab's Docker engine was killed or the machine rebooted, start the engine again to remove the lab's containers.
   const mayHaveObjects = (await loadSettings(name)) !== undefined && (await dataExists());
   const engine = (await findEngine()) ?? (mayHaveObjects ? await ensureEngine(report) : undefined);
   if (engine) {
@@ -256,7 +259,7 @@ export async function labDown(
     await removeCgroup(name);
     if (purge) await removeImages(engine.docker, report);
   }
-  await endLoopsBelow(labDirectory(name));
+  await detachLoopsBelow(labDirectory(name));
   await rm(labDirectory(name), { recursive: true, force: true });
   if ((await allSettings()).length > 0) return;
   await restoreKernel(report);

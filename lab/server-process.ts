@@ -1,4 +1,4 @@
-/** Starts and stops the process that serves a lab's API. It outlives the command that started it. */
+/** Starts and stops the background process that serves a lab's API. It keeps running after the starting command exits. */
 import { spawn } from "node:child_process";
 import { open, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
@@ -8,7 +8,7 @@ import { labDirectory } from "./engine/paths";
 import { isAlive, waitFor } from "./engine/wait";
 import type { LabSettings } from "./settings";
 
-/** The time limit for the start. It is this long because the image may have to be built first. */
+/** The timeout for starting the server. It is long because the droplet image may have to be built first. */
 const START_MS = 10 * 60_000;
 const STOP_MS = 60_000;
 
@@ -19,10 +19,10 @@ export const serverLog = (name: string): string => path.join(labDirectory(name),
 export const endpointOf = (settings: LabSettings): string => `http://127.0.0.1:${settings.port}`;
 
 /**
- * Returns whether a lab's API answers.
- * @throws If another lab answers at the same port, for example one of another lab home.
+ * Returns whether a lab's API responds.
+ * @throws If a different lab responds on the same port, for example one with another `SWARM_LAB_HOME`.
  */
-export async function answers(settings: LabSettings): Promise<boolean> {
+export async function responds(settings: LabSettings): Promise<boolean> {
   let range: string;
   try {
     const signal = AbortSignal.timeout(5000);
@@ -34,15 +34,15 @@ export async function answers(settings: LabSettings): Promise<boolean> {
   }
   if (range === settings.publicRange) return true;
   throw new Error(
-    `another lab (${range}) answers at ${endpointOf(settings)}: choose a port with --port, after taking ` +
-      `"${settings.name}" down`,
+    `another lab (${range}) is listening at ${endpointOf(settings)}: take the lab ` +
+      `"${settings.name}" down, then choose another port with --port`,
   );
 }
 
 /**
- * Starts the server and waits until it answers.
- * @param report - Gets the lines that the server logs about its steps, such as the build of the image.
- * @throws If the server ends or does not answer in time, with the end of its log.
+ * Starts the server and waits until it responds.
+ * @param report - Receives the server's log lines during startup, such as the progress of the image build.
+ * @throws If the server exits or does not respond in time. The error includes the tail of its log.
  */
 export async function startServer(settings: LabSettings, report: (line: string) => void): Promise<void> {
   const file = serverLog(settings.name);
@@ -58,34 +58,34 @@ export async function startServer(settings: LabSettings, report: (line: string) 
   let reported = 0;
   await waitFor(
     {
-      what: `the lab's API to answer at ${endpointOf(settings)}`,
+      what: `the lab's API to respond at ${endpointOf(settings)}`,
       timeoutMs: START_MS,
-      advice: async () => `The end of ${file}:\n${await lastLines(file, 15)}`,
+      advice: async () => `Last lines of ${file}:\n${await lastLines(file, 15)}`,
     },
     async () => {
       const lines = (await readFile(file, "utf8")).split("\n").slice(0, -1);
       for (const line of lines.slice(reported)) report(line.replace(/^\S+ /, ""));
       reported = lines.length;
-      if (server.exitCode !== null) throw new Error(`the lab's server ended.\n${await lastLines(file, 15)}`);
-      return (await answers(settings)) ? true : undefined;
+      if (server.exitCode !== null) throw new Error(`the lab's server exited.\n${await lastLines(file, 15)}`);
+      return (await responds(settings)) ? true : undefined;
     },
   );
 }
 
-/** Ends a lab's server, if it runs. */
+/** Stops a lab's server, if it is running. */
 export async function stopServer(name: string): Promise<void> {
   const pid = Number(await readFile(pidFile(name), "utf8").catch(() => ""));
-  // The number may belong to another process by now, so the command line is checked. The server may run from another
-  // checkout; it is ended all the same.
+  // The process id may have been reused, so check the command line. Only the end of the path is compared, so that a server
+  // started from another checkout is stopped too.
   const command = pid > 1 ? await readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "") : "";
-  const words = command.split("\0");
-  if (words.some(word => word.endsWith("/lab/serve.ts")) && words.includes(name)) {
+  const args = command.split("\0");
+  if (args.some(arg => arg.endsWith("/lab/serve.ts")) && args.includes(name)) {
     process.kill(pid, "SIGTERM");
     await waitFor(
       {
-        what: `the lab's server (process ${pid}) to end`,
+        what: `the lab's server (process ${pid}) to exit`,
         timeoutMs: STOP_MS,
-        advice: `End it with: kill -9 ${pid}`,
+        advice: `Kill it with: kill -9 ${pid}`,
       },
       () => Promise.resolve(isAlive(pid) ? undefined : true),
     );

@@ -1,4 +1,4 @@
-/** The settings of a lab. They stay when the server or the machine restarts. */
+/** The settings of a lab, which are saved on disk and survive restarts of the server and the machine. */
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import * as path from "node:path";
@@ -12,13 +12,16 @@ export interface LabSettings {
   /** The TCP port of the API on loopback. It never changes, because Pulumi saves the endpoint in its state. */
   readonly port: number;
   /**
-   * The CIDR range of the public addresses. It is a part of 198.18.0.0/16, which RFC 2544 reserves for benchmarks, so
-   * nobody on the internet has it.
+   * The CIDR range of the public addresses. It is part of 198.18.0.0/16, which RFC 2544 reserves for benchmarks, so it
+   * cannot conflict with addresses on the internet.
    */
   readonly publicRange: string;
-  /** Whether droplets may reach the world outside this machine. */
+  /** Whether droplets may reach the internet. */
   readonly egress: boolean;
-  /** How long a stock droplet's agents hold apt's and dpkg's locks at its first boot, in seconds each. @default 10 */
+  /**
+   * How long simulated agents hold each of the apt and dpkg locks when a stock Debian droplet first boots, in seconds.
+   * @default 10
+   */
   readonly agentSeconds?: number;
 }
 
@@ -32,8 +35,8 @@ export interface LabChoices {
 
 const DEFAULT_LAB = "default";
 const FIRST_PORT = 8780;
-/** The number of ranges of /22 in 198.18.0.0/16. */
-const MOST_LABS = 64;
+/** The maximum number of labs. Each needs its own /22 range within 198.18.0.0/16. */
+const MAX_LABS = 64;
 
 /** Returns the settings of a lab, or `undefined` if it does not exist. */
 export async function loadSettings(name: string): Promise<LabSettings | undefined> {
@@ -42,9 +45,9 @@ export async function loadSettings(name: string): Promise<LabSettings | undefine
 }
 
 /**
- * Returns the settings of a lab. If the lab does not exist, chooses and saves them.
- * @throws If the lab exists with another port, egress or time for the agents, or if this machine has no room for one
- * more lab.
+ * Returns the settings of a lab. For a new lab, chooses and saves them first.
+ * @throws If the lab exists with a different `port`, `egress` or `agentSeconds`, or if this machine already has the maximum
+ * number of labs.
  */
 export async function ensureSettings(choices: LabChoices): Promise<LabSettings> {
   const existing = await loadSettings(choices.name);
@@ -79,17 +82,17 @@ export async function allSettings(): Promise<LabSettings[]> {
   return found.filter(settings => settings !== undefined);
 }
 
-/** Returns a number that no lab has. Number 0 is kept for the default lab, which Pulumi.lab.yaml names. */
+/** Returns an unused lab number. Number 0 is reserved for the default lab, because Pulumi.lab.yaml hard-codes its port. */
 async function freeIndex(name: string): Promise<number> {
   if (name === DEFAULT_LAB) return 0;
   const taken = new Set([...(await allSettings()).map(({ index }) => index), ...indicesInUse()]);
-  for (let index = 1; index < MOST_LABS; index++) if (!taken.has(index)) return index;
-  throw new Error(`there are ${MOST_LABS} labs already: remove one with \`npm run lab -- down --name NAME\``);
+  for (let index = 1; index < MAX_LABS; index++) if (!taken.has(index)) return index;
+  throw new Error(`there are ${MAX_LABS} labs already: remove one with \`npm run lab -- down --name NAME\``);
 }
 
 /**
- * Returns the lab numbers in whose range this machine already has an address. A lab with another `SWARM_LAB_HOME`, or
- * somebody's own benchmark, may be using them.
+ * Returns the lab numbers whose public range already contains an address of this machine. Such a range may be in use by a
+ * lab with another `SWARM_LAB_HOME`, or by an unrelated program.
  */
 function indicesInUse(): number[] {
   return Object.values(networkInterfaces())

@@ -15,30 +15,30 @@ export interface SshTarget {
   /** OpenSSH private key. */
   readonly privateKey?: string;
   readonly password?: string;
-  /** The OpenSSH public key of the host. A host with another key is refused. Without this setting every host is trusted. */
+  /** The host's expected OpenSSH public key. A host with another key is rejected. If omitted, any host key is accepted. */
   readonly hostKey?: string;
-  /** Another host, through which the connection goes. */
+  /** A jump host to connect through. */
   readonly proxy?: SshTarget;
 }
 
 /** The result of a remote command. */
 export interface SshResult {
-  /** The exit status, or `null` if the command ended without one. */
+  /** The exit status, or `null` if the host reported none. */
   readonly code: number | null;
-  /** The signal that ended it. */
+  /** The signal that terminated the command, if any. */
   readonly signal?: string;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /**
- * The idle time before TCP keepalive begins, in ms. The kernel then sends ten probes, one per second, so a host that has
- * vanished is given up after 150 s, as with Go's SSH library, which Pulumi uses. While the host's kernel answers, there is no
- * limit.
+ * The idle time before TCP keepalive probes start, in ms. The kernel then sends ten probes, one per second, so the
+ * connection to a dead host fails after 150 s. This matches Go's SSH library, which Pulumi uses. As long as the host's
+ * kernel responds, the connection never times out.
  */
-const SILENCE = 140_000;
+const KEEPALIVE_IDLE_MS = 140_000;
 
-/** Receives the output of a command as it comes. */
+/** Receives a command's output while the command is running. */
 export type OnData = (stream: "stdout" | "stderr", chunk: Buffer) => void;
 
 /**
@@ -66,8 +66,8 @@ export async function ssh(target: SshTarget, command: string, stdin = "", second
 }
 
 /**
- * Logs in. The errors have the words of Go's SSH library, which people know from Pulumi.
- * @param dialMs - How long the connection may take to open, in ms.
+ * Opens an SSH session. The error messages imitate those of Go's SSH library, which Pulumi uses.
+ * @param dialMs - The timeout for opening the TCP connection, in ms.
  */
 export async function login(target: SshTarget, dialMs = 10_000): Promise<Client> {
   const { host, port = 22, user, password, privateKey, hostKey, proxy } = target;
@@ -92,12 +92,12 @@ export async function login(target: SshTarget, dialMs = 10_000): Promise<Client>
       password,
       privateKey,
       readyTimeout: 60_000,
-      ...(hostKey === undefined ? {} : believing(hostKey)),
+      ...(hostKey === undefined ? {} : hostKeyOptions(hostKey)),
     });
   });
 }
 
-function believing(hostKey: string) {
+function hostKeyOptions(hostKey: string) {
   const [type = "", key = ""] = hostKey.trim().split(/\s+/);
   return {
     hostVerifier: (offered: Buffer) => offered.equals(Buffer.from(key, "base64")),
@@ -106,7 +106,13 @@ function believing(hostKey: string) {
 }
 
 async function dial(host: string, port: number, timeoutMs: number): Promise<Socket> {
-  const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: SILENCE });
+  const socket = connect({
+    host,
+    port,
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: KEEPALIVE_IDLE_MS,
+  });
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(timeoutMs) });
     return socket;
@@ -119,7 +125,9 @@ async function dial(host: string, port: number, timeoutMs: number): Promise<Sock
   }
 }
 
-/** Opens a connection from one host to another. The login to the first host ends when the connection does. */
+/**
+ * Opens a connection to `host` through a jump host. The session with the jump host is closed together with that connection.
+ */
 async function through(proxy: Client, host: string, port: number): Promise<ClientChannel> {
   return new Promise((resolve, reject) => {
     proxy.on("error", reject);
@@ -135,10 +143,10 @@ async function through(proxy: Client, host: string, port: number): Promise<Clien
   });
 }
 
-/** The words of Go's library for a command that ended without a status or a signal. */
+/** The error message of Go's SSH library for a command that finished without an exit status or signal. */
 export const NO_STATUS = "wait: remote command exited without exit status or exit signal";
 
-/** Runs one command, which may fail. @throws Error If the connection is lost. */
+/** Runs a command over SSH. A non-zero exit status is returned, not thrown. @throws Error If the connection is lost. */
 export function execute(
   client: Client,
   command: string,
@@ -165,7 +173,7 @@ export function execute(
         end = { code, signal };
       });
       stream.on("close", () => resolve({ ...end, stdout: joined(got.stdout), stderr: joined(got.stderr) }));
-      // The command may end without reading all of its input.
+      // Ignore write errors, because the command may exit without reading all of its input.
       stream.on("error", () => undefined);
       stream.end(stdin);
     });

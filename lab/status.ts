@@ -1,4 +1,4 @@
-/** Reads the answer of the lab's server about its state. */
+/** Types and helpers for the response of `GET /lab/status`, which lists the resources in the simulated account. */
 
 /** A droplet in the lab. */
 export interface LabDroplet {
@@ -13,7 +13,7 @@ export interface LabDroplet {
   readonly tags: readonly string[];
 }
 
-/** The part of the answer of `GET /lab/status` that is used here. */
+/** The part of the response of `GET /lab/status` that is used here. */
 export interface Status {
   readonly droplets: readonly (Listed & {
     id: number;
@@ -39,17 +39,19 @@ export interface Status {
   readonly tags: readonly Listed[];
 }
 
-/** The fields that all seedable resources share. A seeded resource simulates another user's. */
+/** The fields that resources share if they can be seeded. `seeded` marks a resource that simulates another user's. */
 export interface Listed {
   readonly id?: string | number;
   readonly name: string;
   readonly seeded: boolean;
 }
 
-/** Returns whether a resource was not seeded. */
+/** Returns true unless the resource was seeded to simulate another user of the account. */
 export const own = ({ seeded }: Listed): boolean => !seeded;
 
-/** Lists the kind and name of everything in the account, except what was seeded, default VPCs and the default project. */
+/**
+ * Lists the kind and name of each resource in the account, except seeded resources, default VPCs and the default project.
+ */
 export function ownNames(status: Status): string[] {
   return [
     ...status.droplets.filter(own).map(({ name }) => `droplet ${name}`),
@@ -69,7 +71,7 @@ export function ownNames(status: Status): string[] {
   ];
 }
 
-/** Lists the API paths of the same resources, except droplets. */
+/** Lists the API paths of the resources that {@link ownNames} lists, except droplets. */
 export function ownPaths(status: Status): string[] {
   const {
     load_balancers,

@@ -1,10 +1,10 @@
-/** Labs that exist only as long as something uses them. */
+/** Runs a function with a temporary lab, which is removed afterwards. */
 import type { Report } from "./engine/prerequisites";
 import { type Lab, labDown, labUp } from "./lab";
 
 /**
- * Starts a lab, calls `use` with it, and removes it. If a lab of this name exists, an interrupted run has left it, and
- * it is removed first.
+ * Starts a lab, calls `use` with it, and removes it. An existing lab with the same name is assumed to be left over from an
+ * interrupted run, and is removed first.
  */
 export function withLab<Result>(
   name: string,
@@ -22,8 +22,8 @@ export function withLab<Result>(
 }
 
 /**
- * Calls `act`, and cleans up in any case. If both fail, it throws the error of `act` and only reports the other one, because
- * the first failure matters most.
+ * Calls `act`, then `cleanUp`, even if `act` failed. If both fail, the error from `act` is thrown and the cleanup error is
+ * only reported.
  */
 export async function withCleanup<Result>(
   act: () => Promise<Result>,

@@ -2,18 +2,18 @@
 import type { ActionRecord } from "./records";
 import type { Store } from "./store";
 
-/** Formats a time as the API's answers do: ISO 8601, UTC, whole seconds. The default is the current time. */
+/** Formats a time as the API's responses do: ISO 8601, UTC, whole seconds. The default is the current time. */
 export function timestamp(time = new Date()): string {
   return time.toISOString().replace(/\.\d+Z$/, "Z");
 }
 
-/** The resource that an action changes, with its region and the droplet that is locked meanwhile, if any. */
+/** The resource that an action changes, its region, and the droplet that is locked during the action, if any. */
 export type Target = Pick<ActionRecord, "resourceType" | "resourceId" | "region" | "dropletId">;
 
 /** The type and id of a resource that has actions. */
 export type Resource = Pick<ActionRecord, "resourceType" | "resourceId">;
 
-/** Starts and ends actions. */
+/** Starts actions and records their results. */
 export class Actions {
   /** The number of actions in progress, by resource. */
   private readonly counts = new Map<string, number>();
@@ -37,7 +37,7 @@ export class Actions {
 
   public finish(action: ActionRecord, status: "completed" | "errored"): void {
     action.status = status;
-    // The provider waits until this is set, even if the action failed.
+    // The DigitalOcean provider polls an action until `completedAt` is set, so failed actions need the field too.
     action.completedAt = timestamp();
     this.store.changed();
     for (const key of locked(action)) {
@@ -47,7 +47,7 @@ export class Actions {
     }
   }
 
-  /** Returns whether an operation on this resource is in progress. DigitalOcean's answers call this `locked`. */
+  /** Returns whether an operation on this resource is in progress. DigitalOcean's API reports this as `locked`. */
   public pending(target: Resource): boolean {
     return this.counts.has(keyOf(target));
   }

@@ -1,7 +1,7 @@
 /**
- * Chooses the addresses of droplets, load balancers and reserved IPs. A freed address is reused only when the pool has no
- * unused address left, and the one that was freed first is reused first. At DigitalOcean, too, a new droplet hardly ever gets
- * the address of the one before it.
+ * Allocates the addresses of droplets, load balancers and reserved IPs. A freed address is reused only when the pool has no
+ * unused address left, oldest first. This imitates DigitalOcean, where a new droplet rarely gets the address of a recently
+ * deleted droplet.
  */
 import { allocate } from "./addresses";
 import type { Behaviour } from "./behaviour";
@@ -23,9 +23,9 @@ export function takenAddresses({ droplets, loadBalancers, reservedIps }: Store):
 }
 
 /**
- * Returns a free public address and a free private address of a VPC.
- * @param taken - Addresses in use. The two new ones are added to it.
- * @throws 422 if there is none.
+ * Allocates a public address, and a private address in the given VPC.
+ * @param taken - Addresses in use. The two new addresses are added to this set.
+ * @throws 422 if the public range or the VPC has no free address.
  */
 export function newAddresses(
   { store, addresses, settings }: { store: Store; addresses: AddressPools; settings: Settings },
@@ -44,13 +44,13 @@ export function newAddresses(
 export interface Source {
   /** The pool's name. */
   readonly pool: string;
-  /** Its CIDR range. */
+  /** The pool's CIDR range. */
   readonly range: string;
   /** The end of the range at which the search for an unused address starts; `low` by default. */
   readonly from?: "low" | "high";
 }
 
-/** The addresses of a lab that were used before, in the order in which they were freed. They survive a restart. */
+/** Tracks the freed addresses of each pool, in the order in which they were freed. The lists survive a server restart. */
 export class AddressPools {
   public constructor(
     private readonly store: Store,
@@ -58,16 +58,16 @@ export class AddressPools {
   ) {}
 
   /**
-   * Returns the address that comes next; `undefined` if all are taken.
+   * Returns the next address to allocate from a pool, or `undefined` if all addresses are in use.
    * @param taken - Addresses in use.
    */
   public next({ pool, range, from }: Source, taken: ReadonlySet<string>): string | undefined {
     const free = this.freed(pool).filter(address => !taken.has(address));
-    if (this.behaviour.now.reuseAddresses && free.length > 0) return free.at(-1);
+    if (this.behaviour.current.reuseAddresses && free.length > 0) return free.at(-1);
     return allocate(range, new Set([...taken, ...free]), from) ?? free[0];
   }
 
-  /** Notes that an address was freed. It goes to the end of the queue of freed addresses. */
+  /** Records that an address was freed, by appending it to the pool's queue of freed addresses. */
   public free(pool: string, address: string): void {
     const before = this.freed(pool).filter(other => other !== address);
     this.store.pools.put({ id: pool, freed: [...before, address] });

@@ -51,11 +51,11 @@ export function gatewayOf(cidr: string): string {
 }
 
 /**
- * Returns a free host address of a range. The network's own address, the gateway (.1) and the broadcast address are never given
- * out.
+ * Returns a free host address in a range. The network address, the gateway (.1) and the broadcast address are never
+ * allocated.
  * @param taken - Addresses in use.
- * @param from - Searches from the lowest address up, or from the highest down. If two kinds of addresses share a range, each
- * kind starts at its own end.
+ * @param from - Whether to search from the lowest address up or from the highest down. Droplets and reserved IPs share the
+ * public range, and start at opposite ends.
  * @returns `undefined` if the range is full.
  */
 export function allocate(

@@ -1,47 +1,47 @@
 /**
- * Settings that make the lab slower, stricter or less reliable. A test can change them while the lab runs. This is an extension
- * of the lab: DigitalOcean has nothing like it. After a restart, the server behaves as usual again.
+ * Settings that make the lab slower, stricter or less reliable. A test can change them while the lab runs. They are not part
+ * of DigitalOcean's API. Restarting the server resets them to the defaults.
  */
 
 /** The settings that a test can change. */
 export interface BehaviourSettings {
-  /** Time that is added to each answer, in milliseconds. @default 0 */
+  /** Time that is added to each response, in milliseconds. @default 0 */
   readonly responseMs: number;
-  /** Time for which each action stays in progress before its operation begins, in milliseconds. @default 0 */
+  /** How long each action stays `in-progress` before the lab starts the operation, in milliseconds. @default 0 */
   readonly actionMs: number;
   /**
-   * Times that new droplets take before they boot, in milliseconds. The first droplet takes the first time, the next one the
-   * second, and so on; after the last time comes the first again. DigitalOcean's droplets become active after 25 to 40 seconds.
+   * Delays before new droplets boot, in milliseconds. Each new droplet uses the next delay in the list, and the list repeats
+   * when it is used up. DigitalOcean's droplets become active after 25 to 40 seconds.
    * @default []
    */
   readonly creationMs: readonly number[];
-  /** Time for which a deleted droplet is still listed, in milliseconds. @default 0 */
+  /** How long a deleted droplet is still listed, in milliseconds. @default 0 */
   readonly removalMs: number;
   /**
-   * Time for which a VPC cannot be deleted after its last droplet was removed, and a project after a resource was moved away
-   * from it, in milliseconds.
+   * How long the API refuses to delete a VPC after its last droplet was removed, or a project after a resource was moved out
+   * of it, in milliseconds.
    * @default 3000
    */
   readonly membersMs: number;
-  /** The number of droplets that the account can have. DigitalOcean's support can raise it. @default 25 */
+  /** The maximum number of droplets in the account. At DigitalOcean, support can raise this limit. @default 25 */
   readonly dropletLimit: number;
   /**
-   * Whether a new droplet gets the addresses that were freed last. If not, a freed address is reused only when no other is
-   * left. DigitalOcean, too, hardly ever reuses one at once.
+   * Whether a new droplet gets the most recently freed addresses. By default, a freed address is reused only when no other
+   * is left, because DigitalOcean rarely reuses an address immediately.
    * @default false
    */
   readonly reuseAddresses: boolean;
-  /** The least time between two snapshots of a volume, in milliseconds. @default 600000 */
+  /** The minimum time between two snapshots of a volume, in milliseconds. @default 600000 */
   readonly snapshotGapMs: number;
-  /** Time for which a new certificate is `pending`, in milliseconds. @default 3000 */
+  /** How long a new certificate stays `pending`, in milliseconds. @default 3000 */
   readonly certificateMs: number;
-  /** Whether certificates end in the state `error`: new ones, and those that exist when this is set. @default false */
+  /** Whether certificates get the state `error`. This affects existing certificates as well as new ones. @default false */
   readonly certificatesFail: boolean;
-  /** The domains whose registrar does not have DigitalOcean's name servers. @default [] */
+  /** Domains that the lab treats as not delegated to DigitalOcean's name servers. @default [] */
   readonly undelegated: readonly string[];
 }
 
-const USUAL: BehaviourSettings = {
+const DEFAULTS: BehaviourSettings = {
   responseMs: 0,
   actionMs: 0,
   creationMs: [],
@@ -55,39 +55,39 @@ const USUAL: BehaviourSettings = {
   undelegated: [],
 };
 
-/** The current behaviour of a lab. */
+/** Holds the settings that tests can change while the lab runs, and implements the configured delays. */
 export class Behaviour {
-  /** Functions that end the current pauses. */
+  /** One callback for each pending call of {@link pause}. Calling it cuts the pause short. */
   private readonly sleepers = new Set<() => void>();
-  private readonly usual: BehaviourSettings;
-  private current: BehaviourSettings;
-  /** The number of droplets that were created since the behaviour last changed. */
+  private readonly defaults: BehaviourSettings;
+  private settings: BehaviourSettings;
+  /** The number of droplets created since the last call of {@link change}. It is the position in `creationMs`. */
   private created = 0;
 
-  /** @param own - Settings that replace the defaults for as long as the server runs. */
-  public constructor(own: Partial<BehaviourSettings> = {}) {
-    this.usual = { ...USUAL, ...own };
-    this.current = this.usual;
+  /** @param overrides - Settings that replace the defaults for as long as the server runs. */
+  public constructor(overrides: Partial<BehaviourSettings> = {}) {
+    this.defaults = { ...DEFAULTS, ...overrides };
+    this.settings = this.defaults;
   }
 
-  public get now(): BehaviourSettings {
-    return this.current;
+  public get current(): BehaviourSettings {
+    return this.settings;
   }
 
   public change(changes: Partial<BehaviourSettings>): void {
-    this.current = { ...this.current, ...changes };
+    this.settings = { ...this.settings, ...changes };
     this.created = 0;
   }
 
-  /** Makes the lab behave as usual again, and ends the current pauses. */
+  /** Restores the default settings, and cuts all pending pauses short. */
   public reset(): void {
-    this.current = this.usual;
+    this.settings = this.defaults;
     for (const wake of this.sleepers) wake();
   }
 
-  /** Waits for the time that the next new droplet takes before it boots. */
+  /** Waits for the next delay in `creationMs`, to simulate the time that DigitalOcean needs to create a droplet. */
   public creation(): Promise<void> {
-    const { creationMs } = this.current;
+    const { creationMs } = this.settings;
     return this.pause(creationMs[this.created++ % creationMs.length] ?? 0);
   }
 

@@ -1,6 +1,6 @@
 /**
- * The catalogue: regions, sizes and images, with DigitalOcean's real slugs. The prices are DigitalOcean's and may be out of
- * date. They are there only because its answers have them; nothing in the lab costs anything.
+ * The regions, sizes and images that the lab offers, with DigitalOcean's real slugs. The prices are DigitalOcean's and may
+ * be out of date. They are included only because the API's responses contain prices; nothing in the lab costs anything.
  */
 import { unprocessable } from "./errors";
 
@@ -33,7 +33,7 @@ export interface Image {
   readonly name: string;
   readonly type: "base" | "snapshot";
   readonly distribution: string;
-  /** `null` for a snapshot, which is named by its id. */
+  /** `null` for a snapshot, which is identified by its id. */
   readonly slug: string | null;
   readonly public: boolean;
   readonly regions: readonly string[];
@@ -63,10 +63,10 @@ const REGION_NAMES: Readonly<Record<string, string>> = {
 
 const REGION_SLUGS = Object.keys(REGION_NAMES);
 
-/** The older data centres, which do not get new kinds of machines. */
+/** The older data centres, which do not offer the newer droplet sizes. */
 const OLD = ["nyc2", "sfo2"];
 
-/** The regions that lack a size, by the beginning of the size's slug. DigitalOcean's own list changes from month to month. */
+/** Pairs of a size slug's prefix and the regions that do not offer those sizes. DigitalOcean's real list changes often. */
 const MISSING: readonly (readonly [string, readonly string[]])[] = [
   ["s-1vcpu-512mb-10gb", ["nyc2", "sfo2", "lon1"]],
   ["c-", ["nyc2", "blr1"]],
@@ -144,7 +144,7 @@ const ALL_IMAGES = {
   error_message: "",
 } as const;
 
-/** The images that every lab has from the beginning: the distributions, and some snapshots of the account's own. */
+/** The images that exist in every new lab: the public distributions, and a few snapshots with Docker installed. */
 export const IMAGES: readonly Image[] = [
   ...IMAGE_TABLE.map(([slug, id, distribution, name]) => ({
     ...ALL_IMAGES,
@@ -172,7 +172,7 @@ export function findSize(slug: string): Size | undefined {
   return SIZES.find(size => size.slug === slug);
 }
 
-/** Checks that a region offers a size. @throws 422, in DigitalOcean's words, if it does not. */
+/** Checks that a region offers a size. @throws 422, with DigitalOcean's error message, if it does not. */
 export function checkSizeInRegion(size: Size, region: string): void {
   if (!size.regions.includes(region)) throw unprocessable("Size is not available in this region.");
 }

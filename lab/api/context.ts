@@ -1,4 +1,4 @@
-/** The parts and settings of the API that every route uses. */
+/** The components and settings that all API routes share. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 
 import type { TypeBoxTypeProvider } from "@fastify/type-provider-typebox";
@@ -26,7 +26,7 @@ export type App = FastifyInstance<
   TypeBoxTypeProvider
 >;
 
-/** The parts of a lab's API. */
+/** The components of the lab's API server, which are passed to every route. */
 export interface Context {
   readonly settings: Settings;
   readonly store: Store;
@@ -42,7 +42,7 @@ export interface Context {
   readonly requests: RequestLog;
 }
 
-/** Returns the scheme and authority that a request was sent to, for the links in its answer. */
+/** Returns the scheme and authority that a request was sent to, for the links in its response. */
 export function baseOf(request: Pick<FastifyRequest, "protocol" | "host">): string {
   return `${request.protocol}://${request.host}`;
 }

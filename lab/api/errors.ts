@@ -1,4 +1,4 @@
-/** Errors in DigitalOcean's form: `{"id", "message", "request_id"}`, with the HTTP status that belongs to the id. */
+/** API errors in DigitalOcean's format: `{"id", "message", "request_id"}`, where the id depends on the HTTP status. */
 
 /** DigitalOcean's error ids, by HTTP status. */
 const IDS: Readonly<Record<number, string>> = {
@@ -21,7 +21,7 @@ export function errorId(status: number): string {
   return IDS[status] ?? (status >= 500 ? "server_error" : "error");
 }
 
-/** An error with the HTTP status of its answer. The client sees its message, so the message must hold no secret. */
+/** An error that becomes an HTTP error response. The client sees the message, so it must not contain secrets. */
 export class ApiError extends Error {
   public constructor(
     public readonly status: number,
@@ -32,7 +32,7 @@ export class ApiError extends Error {
   }
 }
 
-/** Returns a 404 error in DigitalOcean's words. */
+/** Returns a 404 error with DigitalOcean's error message. */
 export function notFound(): ApiError {
   return new ApiError(404, "The resource you were accessing could not be found.");
 }
@@ -42,7 +42,7 @@ export function unprocessable(message: string): ApiError {
   return new ApiError(422, message);
 }
 
-/** Returns the resource that a request names. @throws 404 if there is none. */
+/** Returns the result of a lookup if the resource was found. @throws 404 if `resource` is `undefined`. */
 export function existing<Resource>(resource: Resource | undefined): Resource {
   if (resource === undefined) throw notFound();
   return resource;

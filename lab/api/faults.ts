@@ -1,25 +1,25 @@
 /**
- * Faults on demand, to test what a client does when the API fails. This is an extension of the lab: DigitalOcean has nothing
- * like it.
+ * Fault injection: makes chosen API requests fail, to test how a client handles errors. This is not part of DigitalOcean's
+ * API.
  */
 import { unprocessable } from "./errors";
 
-/** The settings of a fault, as a request gives them. */
+/** Describes which API requests should fail, and how. This is the body of `POST /lab/faults`. */
 export interface FaultSpec {
   /** HTTP method, or `*` for all. */
   readonly method: string;
   /** A regular expression that must match some part of the path and query. */
   readonly path: string;
-  /** The status of the answer, 400 to 599. */
+  /** The status of the response, 400 to 599. */
   readonly status: number;
   /** The number of requests that fail; 1 by default. */
   readonly times?: number;
   readonly message?: string;
-  /** The number of matching requests that succeed before the fault begins; 0 by default. */
+  /** The number of matching requests that succeed before requests start to fail; 0 by default. */
   readonly after?: number;
 }
 
-/** A fault that hits a request. The request has no effect. */
+/** The injected error response for a request. The request itself is not executed. */
 export interface Fault {
   readonly status: number;
   readonly message: string;
@@ -32,11 +32,11 @@ interface Armed extends Fault {
   left: number;
 }
 
-/** The faults that are armed, oldest first. */
+/** The injected failures that are still waiting for matching requests, oldest first. */
 export class Faults {
   private armed: Armed[] = [];
 
-  /** Arms a fault. @throws 422 if the path is not a regular expression. */
+  /** Adds an injected failure. @throws 422 if `spec.path` is not a valid regular expression. */
   public add(spec: FaultSpec): void {
     let pattern: RegExp;
     try {
@@ -58,12 +58,12 @@ export class Faults {
     this.armed = [];
   }
 
-  /** The number of faults that still wait for a request. */
+  /** The number of injected failures that are still waiting for a matching request. */
   public get size(): number {
     return this.armed.length;
   }
 
-  /** Returns the fault that hits this request, if any. Each request counts only for the first fault that it matches. */
+  /** Returns the injected failure for this request, if any. If several match, only the oldest one counts the request. */
   public hit(method: string, url: string): Fault | undefined {
     const fault = this.armed.find(
       armed => (armed.method === "*" || armed.method === method) && armed.pattern.test(url),

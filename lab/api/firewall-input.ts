@@ -1,4 +1,4 @@
-/** Reads and checks the firewalls of requests, with DigitalOcean's schemas and limits. */
+/** Parses and validates the firewall settings in API requests, using DigitalOcean's schemas and limits. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import { isAddressOrRange } from "./addresses";
@@ -10,7 +10,7 @@ import { requireTags } from "./tagging";
 /** DigitalOcean's published limits for one firewall. `entries` are the sources or destinations of one rule. */
 const FIREWALL_LIMITS = { droplets: 10, tags: 5, rules: 50, entries: 1000 } as const;
 
-/** Returns the schema of a list that the provider may also send as `null`. */
+/** Returns the schema of a list that the DigitalOcean provider may also send as `null`. */
 function listOf<Item extends Parameters<typeof Type.Array>[0]>(item: Item) {
   return Type.Optional(Type.Union([Type.Array(item), Type.Null()]));
 }
@@ -26,13 +26,13 @@ const base = { protocol: Type.String(), ports: Type.Optional(Type.String()) };
 const Inbound = Type.Object({ ...base, sources: Peers });
 const Outbound = Type.Object({ ...base, destinations: Peers });
 
-/** The schema of a request's rules. */
+/** The schema of the firewall rules in a request body. */
 const RulesBody = Type.Object({
   inbound_rules: listOf(Inbound),
   outbound_rules: listOf(Outbound),
 });
 
-/** The schema of a whole firewall, to create or replace one. */
+/** The schema of a request body that creates or replaces a firewall. */
 export const FirewallBody = Type.Object({
   // DigitalOcean's documentation has this pattern, which needs at least two characters.
   name: Type.String({ pattern: "^[a-zA-Z0-9][a-zA-Z0-9.-]+$", maxLength: 255 }),
@@ -44,11 +44,11 @@ export const FirewallBody = Type.Object({
 /** The properties of a firewall that a request can change. */
 export type FirewallContent = Pick<FirewallRecord, "name" | "inbound" | "outbound" | "dropletIds" | "tags">;
 
-/** The rules of both directions. */
+/** A firewall's inbound and outbound rules. */
 export type Rules = Pick<FirewallRecord, "inbound" | "outbound">;
 
 /**
- * Reads a whole firewall.
+ * Validates a request body and returns the firewall's settings.
  * @param self - The firewall that is being replaced, if any.
  * @throws 409 if the name is taken; 422 if a rule is invalid, a limit is exceeded, or a droplet or tag does not exist.
  */
@@ -70,7 +70,7 @@ export function readFirewall(
   return content;
 }
 
-/** Reads the rules of both directions. @throws 422 if a rule is invalid. */
+/** Parses the inbound and outbound rules of a request. @throws 422 if a rule is invalid. */
 function readRules(store: Store, body: Static<typeof RulesBody>): Rules {
   return {
     inbound: (body.inbound_rules ?? []).map(rule => readRule(store, rule, rule.sources)),
@@ -85,7 +85,7 @@ export function readDropletIds(store: Store, ids: readonly number[]): number[] {
   return [...new Set(ids)];
 }
 
-/** Checks a firewall's size. @throws 422 if it has no rules, or more of anything than DigitalOcean allows. */
+/** Checks a firewall's size. @throws 422 if it has no rules, or exceeds one of DigitalOcean's limits. */
 function checkLimits(content: FirewallContent): void {
   const rules = [...content.inbound, ...content.outbound];
   if (rules.length === 0) throw unprocessable("at least one rule must be specified");
@@ -115,12 +115,12 @@ function readRule(
     throw unprocessable(`invalid protocol ${protocol}: tcp, udp and icmp are allowed`);
   }
   const { ports: sent = "" } = rule;
-  // ICMP has no ports, so a request need not send any. If it does, the answer has them, too.
+  // ICMP has no ports, so `ports` is optional for it. Ports that are sent anyway are returned in the response.
   const ports = protocol === "icmp" && sent === "" ? "0" : readPorts(sent);
   return { protocol, ports, target: readTarget(store, target) };
 }
 
-/** Normalizes a rule's ports. A request may say `"0"` or `"all"` for all ports; an answer always says `"0"`. */
+/** Normalizes a rule's ports. Requests may use `"0"` or `"all"` for all ports; responses always use `"0"`. */
 function readPorts(text: string): string {
   if (text === "all" || text === "0") return "0";
   const [, low, high] = /^(\d{1,5})(?:-(\d{1,5}))?$/.exec(text) ?? [];
@@ -130,7 +130,10 @@ function readPorts(text: string): string {
   return text;
 }
 
-/** Reads a rule's sources or destinations. Empty lists are left out, because the provider would see `[]` as a change. */
+/**
+ * Reads a rule's sources or destinations. Empty lists are left out, because the DigitalOcean provider would see `[]` as a
+ * change.
+ */
 function readTarget(store: Store, sent: Static<typeof Peers>): RuleTarget {
   const target: RuleTarget = {};
   if (sent.addresses?.length) {

@@ -1,24 +1,23 @@
 /**
- * Turns cloud firewalls into the rules of each host: finds the firewalls that apply to it, and the addresses that their rules
- * stand for. Pure: no I/O, no clock.
+ * Computes each droplet's packet filter rules from the account's cloud firewalls. The functions do no I/O and read no clock.
  *
- * As on DigitalOcean, a droplet's rules are the union of all firewalls that apply to it, by its id or by a tag. If a rule names
- * droplets or tags, it stands for all addresses of these droplets: public, private, IPv6, and the reserved IPs that they hold.
- * If it names load balancers, it stands for their public and private addresses.
+ * As on DigitalOcean, a droplet's rules are the union of all firewalls that apply to it by id or by tag. A rule that names
+ * droplets or tags matches all addresses of those droplets: public, private, IPv6, and assigned reserved IPs. A rule that
+ * names load balancers matches their public and private addresses.
  */
 import type { HostFirewall, HostRule } from "../hosts/hosts";
 import { asRange } from "./addresses";
 import type { FirewallRule, RuleTarget } from "./records";
 
-/** The properties of a droplet that matter to firewalls. */
+/** The properties of a droplet that are needed to resolve firewall rules. */
 export interface Member {
   readonly id: number;
   readonly tags: readonly string[];
-  /** All addresses at which it can be reached. */
+  /** All addresses at which the droplet can be reached. */
   readonly addresses: readonly string[];
 }
 
-/** The properties of a firewall that matter to hosts. */
+/** The properties of a firewall that are needed to compute a droplet's rules. */
 export interface FirewallView {
   readonly id: string;
   readonly dropletIds: readonly number[];
@@ -27,7 +26,7 @@ export interface FirewallView {
   readonly outbound: readonly FirewallRule[];
 }
 
-/** The properties of a load balancer that matter to firewalls. */
+/** The properties of a load balancer that are needed to resolve firewall rules. */
 export interface Balancer {
   readonly id: string;
   readonly addresses: readonly string[];
@@ -48,10 +47,10 @@ export function applies(
 }
 
 /**
- * Resolves the firewall of every droplet.
+ * Computes the firewall rules of every droplet.
  *
- * Droplets to which the same firewalls apply share one result. This saves much work in a cluster of a thousand nodes: it has
- * only a few kinds of nodes, and each of its rules stands for a thousand addresses.
+ * Droplets with the same set of firewalls share one result. This matters in a cluster of a thousand nodes, which has only a
+ * few such sets, while each rule expands to a thousand addresses.
  */
 export function resolveFirewalls(
   firewalls: readonly FirewallView[],
@@ -126,6 +125,6 @@ function resolveTarget(target: RuleTarget, index: MemberIndex): string[] {
     ...(target.addresses ?? []),
     ...[...named, ...tagged, ...balancers].flatMap(member => member.addresses),
   ].map(asRange);
-  // The ranges are sorted and unique, so that another order of the same ranges does not change the host's firewall.
+  // Sort and deduplicate the ranges, so that a mere change of order does not trigger a firewall update.
   return [...new Set(ranges)].sort();
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps the hosts' firewalls in sync with the records. Changes are batched and applied in the background. A droplet has at most
- * one update waiting, and that update applies the rules as they are when it runs.
+ * Keeps the packet filter rules in each droplet in sync with the account's cloud firewalls. Changes are batched and applied
+ * in the background. At most one update is queued per droplet, and it applies the rules that are current when it runs.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 
@@ -12,12 +12,12 @@ import type { Lanes } from "./lanes";
 import type { DropletRecord, FirewallRecord } from "./records";
 import type { Store } from "./store";
 
-/** Returns the name of the lane for all operations on a droplet's host. */
+/** Returns the name of the queue (lane) that serializes all operations on a droplet. */
 export function dropletLane(id: number): string {
   return `droplet/${id}`;
 }
 
-/** A droplet on which a firewall's current rules are not in force yet. */
+/** A droplet to which a firewall's current rules have not been applied yet. */
 export interface PendingChange {
   readonly droplet_id: number;
   readonly removing: boolean;
@@ -26,11 +26,11 @@ export interface PendingChange {
 
 /** Updates the firewalls of all hosts. */
 export class FirewallSync {
-  /** The {@link ResolvedFirewall.key} of the firewall that each host has, by the droplet's id. */
+  /** The {@link ResolvedFirewall.key} of the rules last applied to each droplet, by droplet id. */
   private readonly applied = new Map<number, string>();
-  /** Droplets with an update in their lane. */
+  /** The ids of the droplets that have a firewall update queued. */
   private readonly queued = new Set<number>();
-  /** Droplets whose last update failed. */
+  /** The ids of the droplets whose last firewall update failed. */
   private readonly failed = new Set<number>();
   private scheduled = false;
   private resolved: Map<number, ResolvedFirewall> | undefined;
@@ -41,24 +41,26 @@ export class FirewallSync {
     private readonly lanes: Lanes,
     private readonly log: (line: string) => void,
     /** A callback that runs once per batch of changes, because load balancers also depend on droplets and tags. */
-    private readonly also: () => void,
+    private readonly onBatch: () => void,
   ) {}
 
-  /** Notes that a firewall, droplet, tag, reserved IP, load balancer or NAT gateway changed. */
+  /**
+   * Schedules a firewall update. Call it after a firewall, droplet, tag, reserved IP, load balancer or NAT gateway changes.
+   */
   public changed(): void {
     this.resolved = undefined;
     if (this.scheduled) return;
     this.scheduled = true;
     void this.lanes.run("firewalls", async () => {
-      // Changes that come together, such as ten new droplets, become one update.
+      // Wait for one turn of the event loop, so that simultaneous changes (such as ten new droplets) cause only one update.
       await nextTurn();
       this.scheduled = false;
       this.enqueue();
-      this.also();
+      this.onBatch();
     });
   }
 
-  /** Returns the firewall to boot a host with, and notes it as applied. */
+  /** Returns the firewall rules to boot a droplet with, and records them as applied. */
   public take(id: number): HostFirewall {
     const resolved = this.current(id);
     this.applied.set(id, resolved.key);
@@ -66,13 +68,15 @@ export class FirewallSync {
     return resolved.firewall;
   }
 
-  /** Forgets which firewall a host has, because the host was removed or its firewall is unknown. */
+  /** Forgets which rules were applied to a droplet, because the droplet was removed or failed to start. */
   public forget(id: number): void {
     this.applied.delete(id);
     this.failed.delete(id);
   }
 
-  /** Returns whether a firewall's rules are in force on its droplets, and the droplets on which they are not yet. */
+  /**
+   * Returns whether a firewall's rules have been applied to all its droplets, and lists the droplets that are still waiting.
+   */
   public progress(firewall: FirewallRecord): {
     status: "waiting" | "succeeded" | "failed";
     pending: PendingChange[];
@@ -131,10 +135,10 @@ export class FirewallSync {
       this.applied.set(id, key);
       this.failed.delete(id);
     } catch (error) {
-      // The next change tries it again. Until then the firewall's status is `failed`.
+      // The next change retries the update. Until then, the API reports the firewall's status as `failed`.
       this.applied.delete(id);
       this.failed.add(id);
-      this.log(`firewall of droplet ${id} was not applied: ${messageOf(error)}`);
+      this.log(`could not apply the firewall of droplet ${id}: ${messageOf(error)}`);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The images of the catalogue, and the snapshots that were made of droplets. */
+/** Looks up droplet images: the built-in images of `catalog.ts`, and snapshots of droplets. */
 import { timestamp } from "./actions";
 import { type Image, IMAGES, type Size } from "./catalog";
 import { unprocessable } from "./errors";
@@ -15,7 +15,10 @@ export function findImage(store: Store, key: string | number): Image | undefined
   return allImages(store).find(image => image.slug === key || String(image.id) === String(key));
 }
 
-/** Checks that an image is in a region and fits a size's disk. @throws 422, in the lab's own words, if not. */
+/**
+ * Checks that an image is available in a region and fits on the disk of a droplet size.
+ * @throws 422 otherwise. The messages are not DigitalOcean's.
+ */
 export function checkImageFits(image: Image, size: Size, region: string): void {
   if (!image.regions.includes(region))
     throw unprocessable(`Image ${image.id} is not available in this region.`);
@@ -23,14 +26,14 @@ export function checkImageFits(image: Image, size: Size, region: string): void {
     throw unprocessable(`This image needs a larger disk, of at least ${image.min_disk_size} GB.`);
 }
 
-/** Returns the name of an image in a droplet's record: its slug, or the id of a snapshot. */
+/** Returns the value that identifies an image in a droplet's record: the slug, or the id for a snapshot. */
 export function imageKey({ slug, id }: Image): string {
   return slug ?? String(id);
 }
 
 /**
- * Returns the name by which hosts know an image: its slug, or the name of a snapshot of the catalogue. The names of other
- * snapshots need not be unique, so hosts know these by {@link hostSnapshot}.
+ * Returns the image name to pass to `Hosts`: the slug, or the name of a built-in snapshot. Snapshots made by users can have
+ * duplicate names, so {@link hostSnapshot} derives a name from their id instead.
  */
 export function hostImage(store: Store, key: string): string {
   if (store.snapshots.get(Number(key)) !== undefined) return hostSnapshot(Number(key));
@@ -38,7 +41,7 @@ export function hostImage(store: Store, key: string): string {
   return image?.slug ?? image?.name ?? key;
 }
 
-/** Returns the name by which hosts know a snapshot that was made of a droplet. */
+/** Returns the unique name under which `Hosts` stores a droplet snapshot. */
 export function hostSnapshot(id: number): string {
   return `snapshot-${id}`;
 }

@@ -1,14 +1,14 @@
 /** Lanes are named queues. The jobs of one lane run one after another, and different lanes run concurrently. */
 
-/** A set of lanes. An idle lane takes no memory. */
+/** A set of named job queues, called lanes. A lane uses no memory while it is idle. */
 export class Lanes {
   private readonly tails = new Map<string, Promise<unknown>>();
 
-  /** Runs a job when all earlier jobs of its lane have ended, even if they failed. */
+  /** Runs a job after all earlier jobs in the same lane have finished, whether they succeeded or failed. */
   public run<Result>(lane: string, job: () => Promise<Result>): Promise<Result> {
     const before = this.tails.get(lane) ?? Promise.resolve();
     const result = before.then(job, job);
-    // The lane goes on after a failure. The caller of `run` gets the failure through `result`.
+    // A failed job must not block later jobs in the queue. The caller still gets the error through `result`.
     const tail = result
       .catch(() => undefined)
       .finally(() => {
@@ -18,7 +18,7 @@ export class Lanes {
     return result;
   }
 
-  /** Resolves when no job runs or waits, including jobs that other jobs started. */
+  /** Resolves when no job is running or queued, including jobs that other jobs added. */
   public async settled(): Promise<void> {
     while (this.tails.size > 0) await Promise.all(this.tails.values());
   }

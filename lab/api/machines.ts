@@ -1,6 +1,7 @@
 /**
- * Keeps the hosts in sync with the droplets' records. Operations on one droplet run one after another. Requests do not wait for
- * them, except a request that deletes an assigned reserved IP. A failure ends the action as `errored` and is logged.
+ * Keeps the droplets' machines in sync with the API's droplet records. Operations on one droplet run sequentially, in the
+ * background. Only a request that deletes an assigned reserved IP waits for its operation. If an operation fails, the error
+ * is logged and the action gets the status `errored`.
  */
 import { messageOf } from "../engine/errors";
 import type { Hosts, HostSpec } from "../hosts/hosts";
@@ -16,7 +17,7 @@ import { networksOf } from "./networks-of";
 import type { ActionRecord, DropletRecord, ReservedIpRecord } from "./records";
 import type { Settings } from "./settings";
 import type { Store } from "./store";
-import { hostVolumes, noteMounted } from "./volumes";
+import { hostVolumes, recordMounted } from "./volumes";
 
 /** The parts of the API that {@link Machines} uses. */
 export interface MachineParts {
@@ -35,7 +36,9 @@ export interface MachineParts {
 export class Machines {
   public constructor(private readonly parts: MachineParts) {}
 
-  /** Boots a new droplet's host. Its addresses are known already, so the other droplets' firewalls let it in while it boots. */
+  /**
+   * Boots a new droplet. Its addresses are already allocated, so other droplets' firewalls can allow them during the boot.
+   */
   public boot(droplet: DropletRecord, action: ActionRecord): void {
     const { hosts, firewalls, behaviour } = this.parts;
     firewalls.changed();
@@ -46,7 +49,7 @@ export class Machines {
       try {
         await hosts.create(this.spec(droplet));
         droplet.status = "active";
-        noteMounted(this.parts.store, droplet.id);
+        recordMounted(this.parts.store, droplet.id);
       } catch (error) {
         droplet.status = "errored";
         firewalls.forget(droplet.id);
@@ -57,18 +60,18 @@ export class Machines {
     });
   }
 
-  /** Removes a droplet's host, then its record. If this fails, the droplet stays, and a client can delete it again. */
+  /** Removes a droplet's machine, then its record. If the removal fails, the record is kept and a client can retry. */
   public remove(droplet: DropletRecord): void {
     const { store, hosts, behaviour, log } = this.parts;
     droplet.deleting = true;
     store.changed();
-    const { removalMs } = behaviour.now;
+    const { removalMs } = behaviour.current;
     this.enqueue(dropletLane(droplet.id), async () => {
       try {
         await hosts.remove(droplet.id);
       } catch (error) {
         droplet.deleting = false;
-        log(`droplet ${droplet.id} was not removed: ${messageOf(error)}`);
+        log(`could not remove droplet ${droplet.id}: ${messageOf(error)}`);
         return;
       }
       await behaviour.pause(removalMs);
@@ -114,11 +117,11 @@ export class Machines {
       throw error;
     }
     droplet.status = "active";
-    noteMounted(store, droplet.id);
+    recordMounted(store, droplet.id);
     for (const reserved of store.reservedIps.all()) {
       if (reserved.dropletId === droplet.id) await hosts.attachAddress(droplet.id, reserved.ip);
     }
-    // The rules may have changed while it started.
+    // The firewall rules may have changed while the droplet was starting.
     firewalls.changed();
   }
 
@@ -130,7 +133,10 @@ export class Machines {
     store.snapshots.put(snapshot);
   }
 
-  /** Starts a host again after its operating system rebooted by itself, with its firewall, volumes and reserved IP. */
+  /**
+   * Restarts a droplet's container after a reboot from inside the droplet, and restores its firewall, volumes and reserved
+   * IP.
+   */
   public rebooted(id: number): void {
     const { store, log } = this.parts;
     this.enqueue(dropletLane(id), async () => {
@@ -139,12 +145,12 @@ export class Machines {
       try {
         await this.powerOn(droplet);
       } catch (error) {
-        log(`droplet ${id} did not come back from its reboot: ${messageOf(error)}`);
+        log(`droplet ${id} failed to start after its reboot: ${messageOf(error)}`);
       }
     });
   }
 
-  /** Moves a reserved IP to a droplet, or takes it away (`null`), and ends the action. */
+  /** Assigns a reserved IP to a droplet, or unassigns it if `to` is `null`, and then finishes the action. */
   public assign(reserved: ReservedIpRecord, to: DropletRecord | null, action: ActionRecord): void {
     const { store, hosts, firewalls, actions, log } = this.parts;
     reserved.locked = true;
@@ -158,7 +164,7 @@ export class Machines {
       reserved.dropletId = null;
       if (to === null) return;
       await this.onLane(to.id, async () => {
-        if (!store.droplets.get(to.id) || to.deleting) throw new Error(`droplet ${to.id} is gone`);
+        if (!store.droplets.get(to.id) || to.deleting) throw new Error(`droplet ${to.id} was deleted`);
         // A droplet that is off gets its reserved IP when it is powered on.
         if (to.status === "active") await hosts.attachAddress(to.id, reserved.ip);
         reserved.dropletId = to.id;
@@ -171,7 +177,7 @@ export class Machines {
         await move();
       } catch (error) {
         status = "errored";
-        log(`reserved IP ${reserved.ip} was not moved: ${messageOf(error)}`);
+        log(`could not move reserved IP ${reserved.ip}: ${messageOf(error)}`);
       }
       reserved.locked = false;
       reserved.nextDropletId = null;
@@ -181,12 +187,12 @@ export class Machines {
     });
   }
 
-  /** Runs an operation on a droplet after the earlier ones, and ends the action as `completed` or `errored`. */
+  /** Queues an operation on a droplet. When the operation finishes, marks the action as `completed` or `errored`. */
   public run(droplet: DropletRecord, action: ActionRecord, job: () => Promise<void>): void {
     this.runOn(dropletLane(droplet.id), action, job);
   }
 
-  /** Does the same as {@link run} for any other resource, in the lane of this name. */
+  /** Like {@link run}, but queues the operation in the named lane, for resources other than droplets. */
   public runOn(lane: string, action: ActionRecord, job: () => Promise<void>): void {
     const { actions, log } = this.parts;
     this.enqueue(lane, async () => {
@@ -206,7 +212,7 @@ export class Machines {
     try {
       await this.parts.store.flush();
     } catch (error) {
-      this.parts.log(`the state was not saved: ${messageOf(error)}`);
+      this.parts.log(`could not save the lab's state: ${messageOf(error)}`);
     }
   }
 
@@ -224,7 +230,7 @@ export class Machines {
 
   private pause(): Promise<void> {
     const { behaviour } = this.parts;
-    return behaviour.pause(behaviour.now.actionMs);
+    return behaviour.pause(behaviour.current.actionMs);
   }
 
   private spec(droplet: DropletRecord): HostSpec {

@@ -1,12 +1,12 @@
 /**
- * The metadata service, which droplets find at 169.254.169.254. It gives a droplet its own id, host name and user data. It
- * identifies the droplet by the request's source address, and answers 404 to everybody else.
+ * The metadata service, which droplets reach at 169.254.169.254. It returns a droplet's own id, host name and user data. It
+ * identifies the droplet by the request's source address, and responds with 404 to any other client.
  */
 import type { App, Context } from "./context";
 
 const ENTRIES = { id: "id", hostname: "name", "user-data": "userData" } as const;
 
-/** Adds the routes of the metadata service to `app`, a server of its own. */
+/** Adds the metadata service's routes to `app`, which must be a separate server from the API. */
 export function metadataRoutes(app: App, { store }: Context): void {
   for (const [entry, property] of Object.entries(ENTRIES)) {
     app.get(`/metadata/v1/${entry}`, (request, reply) => {

@@ -11,7 +11,7 @@ export function networksOf(
   machine: { readonly vpcId: string; readonly publicAddress: string; readonly privateAddress: string },
 ): Pick<HostSpec, "publicInterface" | "privateInterface" | "vpc"> {
   const vpc = store.vpcs.get(machine.vpcId);
-  if (vpc === undefined) throw new Error(`its VPC ${machine.vpcId} is gone`);
+  if (vpc === undefined) throw new Error(`the machine's VPC ${machine.vpcId} no longer exists`);
   return {
     publicInterface: {
       address: machine.publicAddress,

@@ -1,10 +1,13 @@
-/** DigitalOcean's paging: `?page=` from 1, and `?per_page=`, 20 by default and 200 at most. Answers have links and a total. */
+/**
+ * DigitalOcean's pagination: `?page=` starts at 1, and `?per_page=` is 20 by default and 200 at most. Responses include page
+ * links and a total.
+ */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 
 import { baseOf } from "./context";
 
-/** The schema of every list's query parameters. A list with more parameters spreads its properties into its own schema. */
+/** The pagination parameters that every list route accepts. Routes with more parameters extend this schema. */
 export const PageQuery = Type.Object({
   page: Type.Optional(Type.Integer({ minimum: 1 })),
   per_page: Type.Optional(Type.Integer({ minimum: 1, maximum: 200 })),
@@ -19,10 +22,10 @@ interface PageLinks {
 }
 
 /**
- * Returns one page of a list. The provider follows `links.pages.next` until it is absent, and finds out the current page from
- * `prev`, so both must be right.
- * @param key - The field of the answer that has the items.
- * @param shape - Turns an item into its form in the answer.
+ * Returns one page of a list. The DigitalOcean provider follows `links.pages.next` until it is absent, and derives the
+ * current page from `prev`, so both links must be correct.
+ * @param key - The field of the response that contains the items.
+ * @param shape - Converts an item to its JSON representation.
  */
 export function paginate<Item>(
   request: Pick<FastifyRequest, "protocol" | "host" | "url"> & { readonly query: Static<typeof PageQuery> },

@@ -1,8 +1,7 @@
 /**
- * Projects and the resources in them. Each droplet, volume, load balancer, domain and reserved IP belongs to one project: the
- * one that it was moved to, or the one that was the default when it was created. A reserved IP belongs to the project of the
- * droplet that holds it. According to reports, DigitalOcean's Projects API calls a reserved IP `do:floatingip:IP`, so the lab
- * does so, too.
+ * Projects and the resources in them. Each droplet, volume, load balancer, domain and reserved IP belongs to one project:
+ * the default project at the time of its creation, unless it was moved. An assigned reserved IP belongs to its droplet's
+ * project. DigitalOcean's Projects API reportedly identifies a reserved IP as `do:floatingip:IP`, and the lab does the same.
  */
 import { timestamp } from "./actions";
 import type { LoadBalancerRecord } from "./balancers/record";
@@ -11,10 +10,10 @@ import { unprocessable } from "./errors";
 import type { Assignment, DropletRecord, ProjectRecord, ReservedIpRecord, VolumeRecord } from "./records";
 import type { Store } from "./store";
 
-/** The id of the project that every account has from the beginning. */
+/** The id of the initial project, which every new account has. */
 const FIRST_ID = "00000000-0000-4000-8000-000000000001";
 
-/** Creates the project that every account has from the beginning, if there is no project. */
+/** Creates the account's initial project, if the account has no project. */
 export function ensureFirstProject(store: Store): void {
   if (store.projects.size > 0) return;
   store.projects.put({
@@ -46,24 +45,24 @@ export function projectOfReservedIp(store: Store, reserved: ReservedIpRecord): s
 }
 
 /** A resource that belongs to a project. */
-export interface Belonging {
-  /** Its name in DigitalOcean's Projects API, e.g. `do:droplet:400000001`. */
+export interface ProjectResource {
+  /** The resource's name in DigitalOcean's Projects API, e.g. `do:droplet:400000001`. */
   readonly urn: string;
-  /** Its path below `/v2/`. */
+  /** The resource's API path, relative to `/v2/`. */
   readonly path: string;
   readonly project: Assignment;
-  /** Whether it is a reserved IP that a droplet holds. Such an IP can only move with its droplet. */
+  /** True for a reserved IP that is assigned to a droplet. Such an IP changes projects only together with its droplet. */
   readonly held: boolean;
   readonly move: (to: Assignment) => void;
 }
 
 /** Returns the resources of all projects. */
-export function belongings(store: Store): Belonging[] {
+export function projectResources(store: Store): ProjectResource[] {
   const own = (
     kind: string,
     path: string,
     record: DomainRecord | DropletRecord | LoadBalancerRecord | VolumeRecord,
-  ): Belonging => ({
+  ): ProjectResource => ({
     urn: `do:${kind}:${record.id}`,
     path: `${path}/${record.id}`,
     project: record.project ?? { id: FIRST_ID, since: record.createdAt },

@@ -1,6 +1,6 @@
 /**
- * The rules for all requests and answers: the bearer token, the rate limits and their headers, DigitalOcean's error form, the
- * request id, and faults. No answer is sent before the state is saved.
+ * Handling that all API requests share: the bearer token, rate limits and their headers, DigitalOcean's error format,
+ * request ids, and injected failures. The state is saved before any response is sent.
  */
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
 
@@ -15,7 +15,7 @@ export interface ProtocolOptions {
   readonly log: (line: string) => void;
 }
 
-/** Returns whether a path is one of the lab's own, which need no token and do not count towards the rate limits. */
+/** Returns whether a path is one of the lab's control routes, which need no token and are not rate limited. */
 function isLabPath(url: string): boolean {
   return url.startsWith("/lab/");
 }
@@ -48,11 +48,11 @@ export function installProtocol(app: App, context: Context, options: ProtocolOpt
     }
     const fault = context.faults.hit(request.method, request.url);
     if (fault !== undefined) throw new ApiError(fault.status, fault.message);
-    await context.behaviour.pause(context.behaviour.now.responseMs);
+    await context.behaviour.pause(context.behaviour.current.responseMs);
   });
 
   app.addHook("onSend", async (_request, _reply, payload) => {
-    // A client may rely on an answer once it has it, so the state is saved first.
+    // Save the state before responding, so that a crash cannot lose a change that was confirmed to the client.
     await context.store.flush();
     return payload;
   });
@@ -71,7 +71,7 @@ export function installProtocol(app: App, context: Context, options: ProtocolOpt
   });
 
   app.setErrorHandler<FastifyError | ApiError>((error, request, reply) => {
-    const status = answerStatus(error);
+    const status = responseStatus(error);
     if (status >= 500 && !(error instanceof ApiError)) {
       log(`${request.method} ${request.url} failed: ${messageOf(error)}`);
     }
@@ -91,17 +91,20 @@ function sendError(request: FastifyRequest, reply: FastifyReply, status: number,
   return reply.code(status).send(errorBody(status, message, request.id));
 }
 
-function answerStatus(error: FastifyError | ApiError): number {
+function responseStatus(error: FastifyError | ApiError): number {
   if (error instanceof ApiError) return error.status;
   if (error.validation !== undefined) {
-    // An invalid id in the path names no resource: 404. An invalid body is well-formed JSON that cannot be processed: 422.
+    // An invalid id in the path cannot match any resource, so it gives 404. A body that violates the schema gives 422.
     if (error.validationContext === "params") return 404;
     return error.validationContext === "body" ? 422 : 400;
   }
   return error.statusCode !== undefined && error.statusCode >= 400 ? error.statusCode : 500;
 }
 
-/** Accepts requests without a body that say `Content-Type: application/json`: the provider sends them, mostly with DELETE. */
+/**
+ * Accepts requests with `Content-Type: application/json` but no body. The DigitalOcean provider sends these, mostly with
+ * DELETE.
+ */
 function acceptEmptyJson(app: App): void {
   const parse = app.getDefaultJsonParser("error", "error");
   app.removeContentTypeParser("application/json");

@@ -1,6 +1,6 @@
 /** DigitalOcean's two rate limits, per hour and per minute, as sliding windows. */
 
-/** The state of the limits, for the headers of an answer. */
+/** The state of the limits, for the headers of a response. */
 export interface RateState {
   readonly limited: boolean;
   /** Requests allowed per hour. */
@@ -16,7 +16,7 @@ export interface RateState {
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 
-/** Counts requests, and finds those that are over a limit. */
+/** Counts API requests and detects those that exceed a rate limit. */
 export class RateLimit {
   /** The times of the last hour's requests, oldest first, in milliseconds since the epoch. */
   private times: number[] = [];
@@ -28,7 +28,7 @@ export class RateLimit {
     private readonly now: () => number = Date.now,
   ) {}
 
-  /** Counts a request. A request over a limit is not counted, so that it is enough to wait for `retryAfter`. */
+  /** Counts a request. Rejected requests are not counted, so a client that waits for `retryAfter` is accepted again. */
   public take(): RateState {
     const now = this.now();
     this.times = this.times.slice(this.firstAfter(now - HOUR_MS));
@@ -41,7 +41,7 @@ export class RateLimit {
     const state = {
       limited,
       limit: this.perHour,
-      // DigitalOcean documents that this is also 0 if the limit per minute is exceeded.
+      // DigitalOcean documents that `remaining` is also 0 when only the per-minute limit is exceeded.
       remaining: limited ? 0 : this.perHour - this.times.length,
       reset: Math.ceil(((this.times[0] ?? now) + HOUR_MS) / 1000),
     };

@@ -1,13 +1,14 @@
-/** Makes records and hosts agree after a restart, and ends the operations that the restart interrupted. */
+/** After a server restart, reconciles the API's records with the droplets' machines, and finishes interrupted actions. */
 import { messageOf } from "../engine/errors";
 import { timestamp } from "./actions";
 import type { Context } from "./context";
 import type { DropletRecord } from "./records";
-import { hostVolumes, noteMounted } from "./volumes";
+import { hostVolumes, recordMounted } from "./volumes";
 
 /**
- * Makes records and hosts agree. The hosts follow the records, with one exception: a droplet is `active` only if its host runs.
- * A droplet without a host stays, as `off`, so that no record is lost because somebody removed a container.
+ * Reconciles the droplets' machines with the saved records. The records take precedence, except that a droplet is `active`
+ * only if its machine is running. A droplet whose container is missing gets the status `off`, so that removing a container
+ * by hand does not lose the record.
  */
 export async function reconcile(context: Context, log: (line: string) => void): Promise<void> {
   const { store, hosts, firewalls, machines } = context;
@@ -15,12 +16,12 @@ export async function reconcile(context: Context, log: (line: string) => void): 
   for (const droplet of store.droplets.all()) {
     if (droplet.hostless === true) continue;
     const running = await isRunning(context, droplet, log);
-    // A droplet whose boot never ended cannot be powered on. It has to be deleted.
+    // A droplet whose first boot never finished cannot be powered on. It can only be deleted.
     const interrupted = droplet.status === "new" || droplet.status === "errored";
     droplet.status = running ? "active" : interrupted ? "errored" : "off";
     if (droplet.deleting) machines.remove(droplet);
   }
-  endInterruptedActions(context);
+  finishInterruptedActions(context);
   await restoreVolumes(context, log);
   await restoreReservedIps(context, log);
   await context.balancers.restore();
@@ -36,36 +37,36 @@ async function isRunning(
 ): Promise<boolean> {
   try {
     const state = await context.hosts.state(droplet.id);
-    if (state === "missing") log(`droplet ${droplet.id} (${droplet.name}) has no host any more`);
+    if (state === "missing") log(`droplet ${droplet.id} (${droplet.name}) has lost its container`);
     return state === "running";
   } catch (error) {
-    log(`droplet ${droplet.id}: its host's state is unknown: ${messageOf(error)}`);
+    log(`could not inspect the container of droplet ${droplet.id}: ${messageOf(error)}`);
     return false;
   }
 }
 
-function endInterruptedActions({ store }: Context): void {
+function finishInterruptedActions({ store }: Context): void {
   for (const action of store.actions.all()) {
     if (action.status !== "in-progress") continue;
     const droplet =
       action.resourceType === "droplet" ? store.droplets.get(Number(action.resourceId)) : undefined;
-    // Only a create can be checked. Any other operation may or may not have taken effect, so it becomes `errored`, and a client
-    // can try it again.
+    // Only the result of a `create` action can be verified. Any other interrupted action may or may not have taken effect,
+    // so it is marked `errored`, and the client can retry it.
     action.status = action.type === "create" && droplet?.status === "active" ? "completed" : "errored";
     action.completedAt = timestamp();
   }
 }
 
-/** Cancels interrupted volume attachments, and gives each running host exactly the volumes of its droplet. */
+/** Cancels interrupted volume attachments, and makes each running droplet's volumes match the saved records. */
 async function restoreVolumes({ store, hosts }: Context, log: (line: string) => void): Promise<void> {
   for (const volume of store.volumes.all()) volume.nextDropletId = null;
   for (const { id, status, hostless } of store.droplets.all()) {
     if (status !== "active" || hostless === true) continue;
     try {
       await hosts.setVolumes(id, hostVolumes(store, id));
-      noteMounted(store, id);
+      recordMounted(store, id);
     } catch (error) {
-      log(`the volumes of droplet ${id} were not restored: ${messageOf(error)}`);
+      log(`could not reattach the volumes of droplet ${id}: ${messageOf(error)}`);
     }
   }
 }
@@ -80,7 +81,7 @@ async function restoreReservedIps(context: Context, log: (line: string) => void)
     try {
       await hosts.attachAddress(holder.id, reserved.ip);
     } catch (error) {
-      log(`reserved IP ${reserved.ip} was not restored: ${messageOf(error)}`);
+      log(`could not reattach reserved IP ${reserved.ip}: ${messageOf(error)}`);
     }
   }
 }

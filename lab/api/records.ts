@@ -1,6 +1,6 @@
 /**
- * The records of the lab's API: plain JSON, with one type for each kind of DigitalOcean's resources. Their form is the lab's
- * own; `shapes.ts` turns them into DigitalOcean's answers.
+ * The records that the lab's API stores: plain JSON, with one type for each kind of DigitalOcean resource. The format is
+ * internal to the lab; `shapes.ts` converts records to DigitalOcean's response format.
  */
 import type { HostFilesystem } from "../hosts/hosts";
 
@@ -15,7 +15,7 @@ export interface ProjectRecord {
   readonly name: string;
   readonly purpose: string;
   readonly isDefault: boolean;
-  /** The time at which a resource was last moved away from it, in milliseconds since the epoch. */
+  /** When a resource was last moved out of the project, in milliseconds since the epoch. */
   resourceLeftAt?: number;
   readonly createdAt: string;
 }
@@ -24,13 +24,13 @@ export interface ProjectRecord {
 export interface KeyRecord {
   readonly id: number;
   name: string;
-  /** The key exactly as it was sent, because the provider compares it with its input. */
+  /** The key exactly as it was sent, because the DigitalOcean provider compares it with its input. */
   readonly publicKey: string;
   /** MD5 fingerprint, `aa:bb:...`. */
   readonly fingerprint: string;
 }
 
-/** A tag. The resources that have it list it in their own `tags`. */
+/** A tag. Each tagged resource lists the tag's name in its own `tags` field. */
 export interface TagRecord {
   readonly name: string;
 }
@@ -43,16 +43,16 @@ export interface VpcRecord {
   /** CIDR range, e.g. `10.110.0.0/20`. */
   readonly range: string;
   isDefault: boolean;
-  /** The time at which a droplet in it was last removed, in milliseconds since the epoch. */
+  /** When a droplet was last removed from the VPC, in milliseconds since the epoch. */
   memberLeftAt?: number;
-  /** The time of creation: ISO 8601, UTC, whole seconds, like all times that are strings here. */
+  /** The creation time. Like all time strings in these records, it is ISO 8601 in UTC, with whole seconds. */
   readonly createdAt: string;
 }
 
 /**
- * The status of a droplet. `new`, `active` and `off` are DigitalOcean's. `errored` is the lab's own, and means that the host
- * could not be booted. If a new droplet gets any status other than `new` and `active`, the provider reports a failed create,
- * and names the status.
+ * The status of a droplet. `new`, `active` and `off` are DigitalOcean's values. `errored` exists only in the lab, and means
+ * that the droplet failed to boot. The DigitalOcean provider fails the creation, and reports the status, if a new droplet
+ * gets any status other than `new` or `active`.
  */
 export type DropletStatus = "new" | "active" | "off" | "errored";
 
@@ -65,29 +65,35 @@ export interface DropletRecord {
   readonly disk: number;
   /** The image's slug, or a snapshot's id. */
   readonly image: string;
-  /** The user data, kept to boot the host. It may hold secrets, so it is never logged; only the droplet's metadata shows it. */
+  /** The cloud-init user data. It may contain secrets, so it is never logged, and only the metadata service returns it. */
   readonly userData: string;
-  /** The public keys themselves, as they were when the droplet was created. */
+  /** The full text of the SSH public keys, copied when the droplet was created. */
   readonly sshKeys: readonly string[];
-  /** `backups`, `ipv6`, `monitoring`, `private_networking`, `droplet_agent`. */
+  /** The enabled features, out of `backups`, `ipv6`, `monitoring`, `private_networking` and `droplet_agent`. */
   features: string[];
   tags: string[];
   readonly vpcId: string;
   readonly publicAddress: string;
   readonly privateAddress: string;
   status: DropletStatus;
-  /** Whether it is being removed. It is still listed until its host is gone. */
+  /** Whether the droplet is being deleted. The API still lists it until its machine has been removed. */
   deleting: boolean;
-  /** Whether it has no public network. If so, it uses `publicAddress` only to reach the lab's services, and `/v2` hides it. */
+  /**
+   * Whether the droplet has no public network. Such a droplet uses `publicAddress` only to reach the lab's services, and the
+   * `/v2` routes do not report that address.
+   */
   readonly isPrivate?: boolean;
-  /** Whether it is only a record, without a machine. */
+  /** Whether the droplet is only a record, with no machine behind it. Seeded droplets are like this. */
   readonly hostless?: boolean;
-  /** The project. If this is absent, here or in any other record, the resource is in the account's first project. */
+  /** The droplet's project. In every kind of record, a missing `project` means the account's initial project. */
   project?: Assignment;
   readonly createdAt: string;
 }
 
-/** The sources or destinations of a firewall rule, as they were sent. The provider needs absent lists to stay absent. */
+/**
+ * The sources or destinations of a firewall rule. Lists that the request omitted must stay omitted, or the DigitalOcean
+ * provider sees a diff.
+ */
 export interface RuleTarget {
   addresses?: string[];
   droplet_ids?: number[];
@@ -95,7 +101,7 @@ export interface RuleTarget {
   tags?: string[];
 }
 
-/** One firewall rule of either direction. */
+/** An inbound or outbound firewall rule. */
 export interface FirewallRule {
   readonly protocol: "tcp" | "udp" | "icmp";
   /** `"22"`, `"8000-9000"`, or `"0"` for all ports. For icmp it is `"0"` if no ports were sent. */
@@ -119,13 +125,13 @@ export interface FirewallRecord {
 export interface ReservedIpRecord {
   readonly ip: string;
   readonly region: string;
-  /** The droplet that holds it, once the assignment is complete. */
+  /** The droplet that the IP is assigned to. Set only when the assignment has completed. */
   dropletId: number | null;
-  /** The droplet that is about to hold it. */
+  /** The droplet that the IP is being assigned to. */
   nextDropletId: number | null;
-  /** Whether it is being assigned or unassigned. */
+  /** Whether the IP is being assigned or unassigned. */
   locked: boolean;
-  /** The project that it belongs to while no droplet holds it. */
+  /** The project that the IP belongs to while it is not assigned to a droplet. */
   project?: Assignment;
 }
 
@@ -141,20 +147,20 @@ export interface VolumeRecord {
   /** The file system's label; may be empty. */
   readonly label: string;
   tags: string[];
-  /** The droplet that it is attached to. */
+  /** The droplet that the volume is attached to. */
   dropletId: number | null;
-  /** The droplet that it is being attached to. */
+  /** The droplet that the volume is being attached to. */
   nextDropletId: number | null;
   /**
-   * Whether a running droplet has had it, or it was made from a snapshot. If not, and it has a file system, the next droplet
-   * mounts it automatically.
+   * Whether the volume has ever been attached to a running droplet, or was created from a snapshot. While this is false, a
+   * volume with a file system is mounted automatically by the next droplet that gets it.
    */
   mounted: boolean;
   project?: Assignment;
   readonly createdAt: string;
 }
 
-/** A snapshot of a volume. It can outlive the volume. */
+/** A snapshot of a volume. The snapshot is kept when the volume is deleted. */
 export interface VolumeSnapshotRecord extends Pick<
   VolumeRecord,
   "id" | "name" | "region" | "size" | "filesystem" | "label" | "createdAt"
@@ -162,7 +168,7 @@ export interface VolumeSnapshotRecord extends Pick<
   readonly volumeId: string;
 }
 
-/** A NAT gateway, in the API's own form. */
+/** A NAT gateway, stored in the format that the API returns. */
 export interface NatGatewayRecord {
   readonly id: string;
   readonly name: string;
@@ -180,15 +186,15 @@ export interface ActionRecord {
   /** The droplet's id, the volume's id, or the reserved IP as a number, which is its id at DigitalOcean. */
   readonly resourceId: number | string;
   readonly region: string;
-  /** A droplet that is locked during the operation, besides the resource itself. */
+  /** A droplet that is also locked during the operation, such as the droplet that a volume is being attached to. */
   readonly dropletId?: number;
 }
 
-/** A snapshot that was made of a droplet. It is one of the account's own images. */
+/** A snapshot of a droplet. The API lists it among the account's private images. */
 export interface SnapshotRecord {
   readonly id: number;
   readonly name: string;
-  /** The id of the droplet that it was made of. That droplet may be gone. */
+  /** The id of the droplet that the snapshot was taken from. That droplet may have been deleted since. */
   readonly dropletId: number;
   readonly distribution: string;
   readonly region: string;
@@ -197,21 +203,21 @@ export interface SnapshotRecord {
   readonly createdAt: string;
 }
 
-/** The addresses of a pool that were used before. */
+/** The addresses of an address pool that were allocated and later freed. */
 export interface PoolRecord {
   readonly id: string;
-  /** The addresses in the order in which they were freed. An address that is in use again stays in the list, but is skipped. */
+  /** The freed addresses, oldest first. An address that has been reused stays in the list, and allocation skips it. */
   readonly freed: readonly string[];
 }
 
-/** The kinds of things that can be seeded, with the store's names. */
+/** The kinds of resources that `seed.ts` creates, named like the store's collections. */
 export type SeededKind = "keys" | "tags" | "vpcs" | "droplets" | "loadBalancers" | "firewalls";
 
-/** A thing that was seeded. */
+/** A seeded resource: one that the lab created to simulate another user of the account. */
 export interface SeededRecord {
   readonly kind: SeededKind;
-  /** Its id, or a tag's name. */
+  /** The resource's id, or the name for a tag. */
   readonly key: string | number;
-  /** Its properties when it was seeded. */
+  /** The resource's original properties, which are used to detect and undo changes. */
   readonly before: Readonly<Record<string, unknown>> & { readonly name: string };
 }

@@ -1,8 +1,8 @@
-/** The log of the last requests. It has no bodies and no headers, because these hold secrets. */
+/** A log of recent API requests. Bodies and headers are left out, because they contain secrets. */
 
-/** One answered request. */
+/** A completed API request. */
 export interface RequestEntry {
-  /** The time of the answer, ISO 8601. */
+  /** The time of the response, ISO 8601. */
   readonly time: string;
   readonly method: string;
   /** Path with query. */
@@ -20,7 +20,7 @@ export class RequestLog {
 
   public add(entry: RequestEntry): void {
     this.entries.push(entry);
-    // The log drops entries in batches, because each drop copies all the remaining ones.
+    // Old entries are dropped in batches, because dropping copies all the remaining entries.
     if (this.entries.length >= 2 * this.capacity) this.entries = this.entries.slice(-this.capacity);
   }
 

@@ -1,7 +1,7 @@
 /**
- * Seeds the account with resources that simulate another user's: VPCs, droplets, a load balancer, keys, tags and a firewall. A
- * test can then check that its program does not touch them. This is an extension of the lab. The droplets and the load balancer
- * have no machine, so nothing answers at their addresses.
+ * Seeds the account with resources that simulate another user's: VPCs, droplets, a load balancer, keys, tags and a firewall.
+ * A test can then check that its program leaves them unchanged. The seeded droplets and load balancer are only records, so
+ * nothing responds at their addresses.
  */
 import { newAddresses } from "./address-pools";
 import { readBalancer } from "./balancers/input";
@@ -12,7 +12,7 @@ import { remember, restore } from "./seeded";
 import { ensureTag } from "./tagging";
 import { createVpc, defaultVpc } from "./vpcs";
 
-const MADE = "2025-03-01T09:00:00Z";
+const CREATED_AT = "2025-03-01T09:00:00Z";
 const WORLD = { addresses: ["0.0.0.0/0", "::/0"] };
 
 /** Public keys by name. They are made up, so no private keys exist for them. */
@@ -24,19 +24,21 @@ const KEYS: Readonly<Record<string, string>> = {
 const HTTP = { entry_protocol: "http", entry_port: 80, target_protocol: "http", target_port: 80 } as const;
 const BALANCER = "5eed0000-0000-4000-8000-000000000002";
 
-/** Seeds the account. If it was seeded before, restores the seeded things that are gone or changed. */
+/**
+ * Creates resources that simulate another user of the account. If called again, restores those that were deleted or changed.
+ */
 export async function seed(context: Context): Promise<void> {
   const { store, firewalls } = context;
   if (store.seeded.size > 0) await restore(context);
-  else await plant(context);
+  else await createResources(context);
   store.changed();
   firewalls.changed();
 }
 
-async function plant(context: Context): Promise<void> {
+async function createResources(context: Context): Promise<void> {
   const { store } = context;
-  const home = await defaultVpc(context, "fra1");
-  const far = await defaultVpc(context, "nyc3");
+  const fraVpc = await defaultVpc(context, "fra1");
+  const nycVpc = await defaultVpc(context, "nyc3");
   const range = "10.20.0.0/16";
   const staging = await createVpc(context, { name: "staging", region: "fra1", description: "", range });
   const tags = ["production", "wiki"].map(name => ensureTag(store, name).name);
@@ -46,7 +48,7 @@ async function plant(context: Context): Promise<void> {
     return key;
   });
   const droplets = [
-    droplet(context, { name: "wiki", tags, status: "active" }, home),
+    droplet(context, { name: "wiki", tags, status: "active" }, fraVpc),
     droplet(context, { name: "build-agent", tags: [], status: "off" }, staging),
   ];
   store.loadBalancers.put({
@@ -54,27 +56,27 @@ async function plant(context: Context): Promise<void> {
     name: "front",
     content: readBalancer(store, { name: "front", forwarding_rules: [HTTP] }),
     status: "active",
-    region: home.region,
-    vpcId: home.id,
-    ...newAddresses(context, home),
-    createdAt: MADE,
+    region: fraVpc.region,
+    vpcId: fraVpc.id,
+    ...newAddresses(context, fraVpc),
+    createdAt: CREATED_AT,
   });
-  const wall = "5eed0000-0000-4000-8000-000000000001";
+  const firewallId = "5eed0000-0000-4000-8000-000000000001";
   store.firewalls.put({
-    id: wall,
+    id: firewallId,
     name: "wiki",
     inbound: ["80", "443"].map(ports => ({ protocol: "tcp", ports, target: WORLD })),
     outbound: [{ protocol: "tcp", ports: "0", target: WORLD }],
     dropletIds: [],
     tags: ["wiki"],
-    createdAt: MADE,
+    createdAt: CREATED_AT,
   });
-  for (const { id } of [home, far, staging]) remember(store, "vpcs", id);
+  for (const { id } of [fraVpc, nycVpc, staging]) remember(store, "vpcs", id);
   for (const tag of tags) remember(store, "tags", tag);
   for (const { id } of keys) remember(store, "keys", id);
   for (const { id } of droplets) remember(store, "droplets", id);
   remember(store, "loadBalancers", BALANCER);
-  remember(store, "firewalls", wall);
+  remember(store, "firewalls", firewallId);
 }
 
 function droplet(
@@ -83,7 +85,7 @@ function droplet(
   vpc: VpcRecord,
 ): DropletRecord {
   const { store } = context;
-  const made: DropletRecord = {
+  const record: DropletRecord = {
     id: store.newId(),
     ...about,
     region: vpc.region,
@@ -96,9 +98,9 @@ function droplet(
     vpcId: vpc.id,
     ...newAddresses(context, vpc),
     deleting: false,
-    createdAt: MADE,
+    createdAt: CREATED_AT,
     hostless: true,
   };
-  store.droplets.put(made);
-  return made;
+  store.droplets.put(record);
+  return record;
 }

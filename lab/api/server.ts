@@ -1,6 +1,6 @@
 /**
- * The lab's API server. It answers like DigitalOcean's API v2, as far as the provider and a swarm need it, and lets `Hosts` run
- * the machines.
+ * The lab's API server. It implements the parts of DigitalOcean's API v2 that the DigitalOcean provider and a swarm need,
+ * and delegates running the machines to `Hosts`.
  */
 import { randomUUID } from "node:crypto";
 
@@ -52,15 +52,15 @@ import { Store } from "./store";
 
 /** The options of a lab's API. */
 export interface ApiOptions {
-  /** The machines behind the droplets. */
+  /** The backend that runs the droplets' machines. */
   readonly hosts: Hosts;
-  /** The injected faults, to share them with another server. By default the API has its own. */
+  /** The list of injected failures. Pass one to share it with another server; by default the API creates its own. */
   readonly faults?: Faults;
-  /** The file for the state. Without it, the state is lost when the server ends. */
+  /** The file in which the state is saved. Without it, the state is lost when the server exits. */
   readonly stateFile?: string;
   /** CIDR range of the droplets' public addresses, e.g. `198.18.0.0/24`. Its first address is the gateway. */
   readonly publicRange: string;
-  /** Gets a line for each event that a person may want to know about, without secrets. By default nothing is logged. */
+  /** Receives the server's log lines, which contain no secrets. By default nothing is logged. */
   readonly log?: (line: string) => void;
   readonly limits?: {
     /** Reserved IPs per account; 3 by default. */
@@ -70,30 +70,30 @@ export interface ApiOptions {
     /** Requests per minute; 250 by default. */
     readonly requestsPerMinute?: number;
   };
-  /** The behaviour of the lab, until a test changes it. */
+  /** The lab's initial delays and limits, which a test can change later. */
   readonly behaviour?: Partial<BehaviourSettings>;
 }
 
-/** A lab's API that is ready. Listen with `app.listen({ host: "127.0.0.1", port })`, because it is for this machine only. */
+/** An API server that is ready to listen. Bind it to loopback only: `app.listen({ host: "127.0.0.1", port })`. */
 export interface Api {
   readonly app: App;
   /**
-   * The metadata service. Listen on the public network's gateway, where the hosts look for it. It identifies droplets by the
-   * source address of their requests.
+   * The metadata service. Bind it to the gateway address of the public network, where the droplets' requests arrive. It
+   * identifies droplets by the source address of their requests.
    */
   readonly metadata: App;
-  /** Starts a droplet's host again. Call it when the droplet's operating system has rebooted by itself and its host is off. */
+  /** Restarts a droplet's container. Call it when the container has exited because of a reboot from inside the droplet. */
   rebooted(id: number): void;
-  /** Finds the answers for the lab's name server. */
+  /** Resolves a DNS query against the account's domains, for the lab's name server. */
   readonly lookUp: LookUp;
-  /** Resolves when all operations on hosts have ended, including those that other operations started. */
+  /** Resolves when all operations on hosts have finished, including those that other operations started. */
   settled(): Promise<void>;
-  /** Stops answering, waits until all operations have ended, and saves the state. The hosts stay as they are. */
+  /** Stops listening, waits for all operations to finish, and saves the state. The droplets keep running. */
   close(): Promise<void>;
 }
 
 /**
- * Creates a lab's API: loads the state, prepares the hosts, and reconciles the two.
+ * Creates the API server: loads the saved state, prepares the hosts, and reconciles the hosts with the state.
  * @throws If a range or the state file is invalid, or the hosts cannot be prepared.
  */
 export async function createApi(options: ApiOptions): Promise<Api> {
@@ -112,7 +112,7 @@ export async function createApi(options: ApiOptions): Promise<Api> {
 
   const app: App = fastify({
     genReqId: () => randomUUID(),
-    // A tag's name is part of its path, and can have 255 characters.
+    // Tag names appear in URL paths, and can be up to 255 characters long.
     routerOptions: { maxParamLength: 255, ignoreDuplicateSlashes: true },
   }).withTypeProvider<TypeBoxTypeProvider>();
   app.setValidatorCompiler(TypeBoxValidatorCompiler);

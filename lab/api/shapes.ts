@@ -1,6 +1,6 @@
 /**
- * Turns records into the objects of DigitalOcean's answers, as in its public OpenAPI description. If some of these fields are
- * missing, the provider crashes or sees drift.
+ * Converts the lab's records to API responses, following DigitalOcean's public OpenAPI specification. The DigitalOcean
+ * provider crashes or reports drift if certain fields are missing.
  */
 import { gatewayOf, netmask, parseRange } from "./addresses";
 import { findRegion, findSize } from "./catalog";
@@ -21,15 +21,18 @@ import type {
   VpcRecord,
 } from "./records";
 
-/** A JSON object of an answer. */
+/** A JSON object in an API response. */
 export type Shape = Readonly<Record<string, unknown>>;
 
-/** Returns the API's answer for an SSH key. */
+/** Returns the API response for an SSH key. */
 export function keyShape(key: KeyRecord): Shape {
   return { id: key.id, fingerprint: key.fingerprint, public_key: key.publicKey, name: key.name };
 }
 
-/** Returns the API's answer for a tag, with the number of resources that have it. The provider reads all of these counts. */
+/**
+ * Returns the API response for a tag, with the number of resources that have it. The DigitalOcean provider reads all of
+ * these counts.
+ */
 export function tagShape({ store }: Context, { name }: TagRecord): Shape {
   const droplets = store.droplets.all().filter(({ tags }) => tags.includes(name)).length;
   const volumes = store.volumes.all().filter(({ tags }) => tags.includes(name)).length;
@@ -46,7 +49,7 @@ export function tagShape({ store }: Context, { name }: TagRecord): Shape {
   };
 }
 
-/** Returns the API's answer for a VPC. */
+/** Returns the API response for a VPC. */
 export function vpcShape(vpc: VpcRecord): Shape {
   return {
     id: vpc.id,
@@ -60,7 +63,7 @@ export function vpcShape(vpc: VpcRecord): Shape {
   };
 }
 
-/** Returns the API's answer for a droplet. Its user data and keys are never part of an answer. */
+/** Returns the API response for a droplet. Its user data and keys are never part of a response. */
 export function dropletShape(context: Context, droplet: DropletRecord): Shape {
   const size = findSize(droplet.size);
   return {
@@ -95,7 +98,7 @@ export function dropletShape(context: Context, droplet: DropletRecord): Shape {
 
 function networksShape(context: Context, droplet: DropletRecord): Shape {
   const vpc = context.store.vpcs.get(droplet.vpcId);
-  // As on DigitalOcean, a droplet has no addresses in answers until it has started.
+  // As on DigitalOcean, the API reports no addresses for a droplet until it has started.
   if (droplet.status === "new" || droplet.status === "errored" || vpc === undefined)
     return { v4: [], v6: [] };
   const { publicRange } = context.settings;
@@ -123,7 +126,7 @@ function networksShape(context: Context, droplet: DropletRecord): Shape {
   return { v4: droplet.isPrivate ? v4.slice(0, 1) : v4, v6: droplet.features.includes("ipv6") ? [v6] : [] };
 }
 
-/** Returns the API's answer for a firewall, with the droplets on which its rules are not in force yet. */
+/** Returns the API response for a firewall, including the droplets to which its rules have not been applied yet. */
 export function firewallShape(context: Context, firewall: FirewallRecord): Shape {
   const { status, pending } = context.firewalls.progress(firewall);
   return {
@@ -143,7 +146,7 @@ function ruleShape(rule: FirewallRule, side: "sources" | "destinations"): Shape 
   return { protocol: rule.protocol, ports: rule.ports, [side]: rule.target };
 }
 
-/** Returns the API's answer for a reserved IP, with the whole droplet that holds it. */
+/** Returns the API response for a reserved IP, including the full object of the droplet that it is assigned to. */
 export function reservedIpShape(context: Context, reserved: ReservedIpRecord): Shape {
   const droplet = reserved.dropletId === null ? undefined : context.store.droplets.get(reserved.dropletId);
   return {
@@ -158,7 +161,7 @@ export function reservedIpShape(context: Context, reserved: ReservedIpRecord): S
 /** The owner of the account and of all projects. */
 export const OWNER = { id: 1, uuid: "00000000-0000-4000-8000-000000000000" } as const;
 
-/** Returns the API's answer for a project. */
+/** Returns the API response for a project. */
 export function projectShape(project: ProjectRecord): Shape {
   return {
     id: project.id,
@@ -171,7 +174,7 @@ export function projectShape(project: ProjectRecord): Shape {
   };
 }
 
-/** Returns the API's answer for a volume. */
+/** Returns the API response for a volume. */
 export function volumeShape(volume: VolumeRecord): Shape {
   return {
     id: volume.id,
@@ -188,8 +191,8 @@ export function volumeShape(volume: VolumeRecord): Shape {
 }
 
 /**
- * Returns the API's answer for an action. An action of a volume has no `resource_id`, because that is a number and a volume's
- * id is not.
+ * Returns the API response for an action. For a volume's action, `resource_id` is `null`, because the field is numeric and
+ * volume ids are strings.
  */
 export function actionShape(action: ActionRecord): Shape {
   return {

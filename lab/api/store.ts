@@ -1,7 +1,7 @@
 /**
- * The lab's records, kept in memory and saved as one JSON file. The whole file is written under a temporary name and then
- * renamed, so that a crash leaves either the old state or the new one. Only its owner can read the file, because it holds user
- * data.
+ * The lab's records, held in memory and saved as one JSON file. The file is written under a temporary name and then renamed,
+ * so that a crash leaves either the old state or the new one. Only its owner can read the file, because it contains the
+ * droplets' cloud-init user data.
  */
 import { readFileSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
@@ -25,7 +25,7 @@ import type {
   VpcRecord,
 } from "./records";
 
-/** The number of actions that are kept. The oldest finished ones are forgotten first, so that the file stays small. */
+/** The maximum number of stored actions. The oldest finished actions are dropped, so that the state file stays small. */
 const ACTIONS_KEPT = 2000;
 
 /** The records of one kind by id, in the order in which they were added. */
@@ -64,16 +64,16 @@ export class Collection<Id extends string | number, Item> {
   }
 }
 
-/** A lab's state as it is saved. Besides these fields it has the records of each collection, by the collection's name. */
+/** The content of the state file. Besides these fields, it has one array of records for each collection. */
 interface State {
-  /** The version of the file's format. The lab refuses any other. */
+  /** The version of the file format. The lab refuses to load any other version. */
   readonly version: 1;
-  /** The next number that is free as an id. */
+  /** The next unused numeric id. */
   readonly nextId: number;
   readonly [collection: string]: unknown;
 }
 
-// DigitalOcean's ids are large, too. Small ids would hide bugs that confuse an id with an index.
+// Ids start at a large number, like DigitalOcean's. Small ids would hide bugs that confuse an id with an index.
 const EMPTY: State = { version: 1, nextId: 400_000_001 };
 
 function load(file: string | undefined): State {
@@ -90,12 +90,12 @@ function load(file: string | undefined): State {
   try {
     state = JSON.parse(text) as State;
   } catch {
-    // JSON.parse quotes the text in its message, and the text holds user data.
-    throw new Error(`${file} is not a state of the lab, as it is not JSON: ${advice}`);
+    // The error from JSON.parse is dropped, because it quotes the file, whose user data may contain secrets.
+    throw new Error(`the lab's state file ${file} is not valid JSON: ${advice}`);
   }
-  // The cast above checks nothing: the file may have another version, or may not be the lab's at all.
+  // The type cast does not validate anything: the file may have another format version, or not be a state file at all.
   if ((state as { version: unknown } | null)?.version !== 1) {
-    throw new Error(`${file} is not a state of this version of the lab: ${advice}`);
+    throw new Error(`${file} is not a state file for this version of the lab: ${advice}`);
   }
   return state;
 }
@@ -124,8 +124,8 @@ export class Store {
   private writing: Promise<void> | undefined;
 
   /**
-   * @param file - The file for the state; without it nothing is saved. If the file does not exist, the lab starts empty.
-   * @throws If the file cannot be read, or does not hold a state of this version.
+   * @param file - The state file; without it nothing is saved. If the file does not exist, the lab starts empty.
+   * @throws If the file cannot be read, or has another format version.
    */
   public constructor(private readonly file?: string) {
     const state = load(file);
@@ -134,23 +134,24 @@ export class Store {
       for (const item of (state[name] ?? []) as unknown[]) collection.put(item);
   }
 
-  /** Returns a number that no resource or action of this lab has had as its id. */
+  /** Returns a new id, unique among all resources and actions that this lab has ever had. */
   public newId(): number {
     this.changed();
     return this.nextId++;
   }
 
-  /** Notes that records changed; {@link Store.flush} writes them. */
+  /** Marks the records as changed, so that the next {@link Store.flush} saves them. */
   public changed(): void {
     this.dirty = true;
   }
 
   /**
-   * Resolves when all changes noted so far are on disk. Calls that overlap share a write.
-   * @throws If the file cannot be written. The changes stay noted, and the next call tries again.
+   * Resolves when all changes made so far are on disk. Concurrent calls share one write.
+   * @throws If the file cannot be written. The next call then tries again.
    */
   public async flush(): Promise<void> {
-    // The current write may have begun before the latest change. One more write is then enough for all waiting calls.
+    // A write in progress may have started before the latest change. Wait for it; one more write then covers all waiting
+    // callers.
     if (this.writing !== undefined) await this.writing;
     if (!this.dirty) return;
     this.writing ??= this.write().finally(() => (this.writing = undefined));
@@ -163,7 +164,7 @@ export class Store {
     if (this.file === undefined) return;
     const temporary = `${this.file}.${process.pid}.tmp`;
     try {
-      // A file that a crash left behind could have another mode, and writeFile would keep that.
+      // Remove any temporary file left by a crash, because writeFile would keep that file's permissions.
       await rm(temporary, { force: true });
       await writeFile(temporary, JSON.stringify(this.state()), { mode: 0o600 });
       await rename(temporary, this.file);

@@ -1,6 +1,6 @@
 /**
- * The rules for block storage volumes: their names, sizes and number, and which droplet can have which volume. Some error
- * messages are in DigitalOcean's own words, because clients look for these.
+ * The rules for block storage volumes: valid names, sizes and counts, and which volumes can be attached to which droplet.
+ * Some error messages are copied exactly from DigitalOcean, because clients match on them.
  */
 import type { HostVolume } from "../hosts/hosts";
 import type { Actions } from "./actions";
@@ -42,7 +42,7 @@ export function checkVolume({
     if (label !== "") throw unprocessable("filesystem_label may only be used with filesystem_type");
   } else if (Buffer.byteLength(label) > LABEL_LENGTHS[filesystem]) {
     throw unprocessable(
-      `filesystem_label is too long: ${filesystem} takes ${LABEL_LENGTHS[filesystem]} characters`,
+      `filesystem_label is too long: ${filesystem} allows at most ${LABEL_LENGTHS[filesystem]} characters`,
     );
   }
 }
@@ -54,10 +54,11 @@ function checkSize(size: number): void {
 }
 
 /**
- * Checks that there is room for a new volume.
- * @throws 409 if the region has a volume with this name; 403 if the account's limit or the region's capacity would be exceeded.
+ * Checks that a new volume's name is free, and that the volume fits within the account's limits.
+ * @throws 409 if the region has a volume with this name; 403 if the account's limit or the region's capacity would be
+ * exceeded.
  */
-export function checkRoom(
+export function checkNameAndLimits(
   { store, settings }: { store: Store; settings: Settings },
   wanted: Pick<VolumeRecord, "name" | "region" | "size">,
 ): void {
@@ -69,8 +70,8 @@ export function checkRoom(
 }
 
 function checkCapacity(store: Store, region: string, more: number): void {
-  const there = store.volumes.all().filter(volume => volume.region === region);
-  const used = there.reduce((sum, { size }) => sum + size, 0);
+  const inRegion = store.volumes.all().filter(volume => volume.region === region);
+  const used = inRegion.reduce((sum, { size }) => sum + size, 0);
   if (used + more > VOLUME_LIMITS.capacity) throw exceeded();
 }
 
@@ -90,7 +91,7 @@ export function isTaken({ dropletId, nextDropletId }: VolumeRecord): boolean {
   return dropletId !== null || nextDropletId !== null;
 }
 
-/** Checks a volume before it is attached to a droplet. @throws 422 if that is not possible now. */
+/** Checks that a volume can be attached to a droplet now. @throws 422 if it cannot. */
 export function checkAttachable(
   { store, actions }: { store: Store; actions: Actions },
   volume: VolumeRecord,
@@ -109,9 +110,9 @@ export function checkAttachable(
 }
 
 /**
- * Returns the volumes with these ids, for a new droplet.
- * @throws 422, in DigitalOcean's words, if a volume does not exist, is in another region or is taken, if there are too many
- * volumes, or if volumes are given for more than one droplet.
+ * Returns the volumes that a request wants attached to a new droplet.
+ * @throws 422, with DigitalOcean's error message, if a volume does not exist, is in another region or is already attached,
+ * if there are too many volumes, or if the request creates more than one droplet with volumes.
  */
 export function volumesForNew(
   store: Store,
@@ -133,18 +134,18 @@ export function volumesOf(store: Store, dropletId: number): VolumeRecord[] {
     .filter(volume => volume.dropletId === dropletId || volume.nextDropletId === dropletId);
 }
 
-/** Returns a droplet's volumes, like {@link volumesOf}, as its host sees them. */
+/** Returns the same volumes as {@link volumesOf}, in the format that `Hosts` accepts. */
 export function hostVolumes(store: Store, dropletId: number): HostVolume[] {
   return volumesOf(store, dropletId).map(asHostVolume);
 }
 
-/** Returns a volume as its host sees it. */
+/** Converts a volume's record to the format that `Hosts` accepts. */
 export function asHostVolume({ id, name, filesystem, mounted }: VolumeRecord): HostVolume {
   return { id, name, mount: mounted ? undefined : filesystem };
 }
 
-/** Notes that a running host has mounted its volumes, so that no host mounts them automatically again. */
-export function noteMounted(store: Store, dropletId: number): void {
+/** Records that a running droplet has mounted its volumes, so that they are never mounted automatically again. */
+export function recordMounted(store: Store, dropletId: number): void {
   for (const volume of volumesOf(store, dropletId)) volume.mounted = true;
   store.changed();
 }

@@ -11,7 +11,7 @@ import type { Store } from "./store";
 
 const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"].map(parseRange);
 
-/** Ranges that DigitalOcean keeps for itself, according to reports; it does not publish all of them. */
+/** Ranges that DigitalOcean reportedly reserves for its own use. DigitalOcean does not publish the full list. */
 const RESERVED = ["10.244.0.0/16", "10.245.0.0/16", "10.246.0.0/24", "10.229.0.0/16"].map(parseRange);
 
 /**
@@ -33,7 +33,9 @@ const DEFAULT_RANGES: Readonly<Record<string, string>> = {
   syd1: "10.126.0.0/20",
 };
 
-/** The range in which the lab chooses a VPC's range if the request gives none. DigitalOcean's own choices lie here, too. */
+/**
+ * The block from which the lab picks a VPC's range if the request specifies none. DigitalOcean picks from this block too.
+ */
 const GENERATED_WITHIN = "10.96.0.0/11";
 
 /**
@@ -78,15 +80,15 @@ export interface NewVpc {
 }
 
 /**
- * Creates a VPC and its network. The first VPC of a region becomes its default, whether a request or the lab itself creates it.
+ * Creates a VPC and its network. The first VPC in a region becomes the region's default VPC, even if a client created it.
  * @throws 422 like {@link checkVpcName} and {@link checkVpcRange}; an `Error` if the network cannot be created.
  */
 export function createVpc(context: Context, wanted: NewVpc): Promise<VpcRecord> {
-  // VPCs are created one after another, so that no two choose the same range.
-  return context.lanes.run("vpcs", () => createInTurn(context, wanted));
+  // VPCs are created sequentially, so that two concurrent requests cannot get the same range.
+  return context.lanes.run("vpcs", () => createInLane(context, wanted));
 }
 
-async function createInTurn({ store, hosts }: Context, wanted: NewVpc): Promise<VpcRecord> {
+async function createInLane({ store, hosts }: Context, wanted: NewVpc): Promise<VpcRecord> {
   checkVpcName(store, wanted.name);
   const taken = [...RESERVED, ...store.vpcs.all().map(vpc => parseRange(vpc.range))];
   const isDefault = findDefault(store, wanted.region) === undefined;
@@ -109,7 +111,7 @@ async function createInTurn({ store, hosts }: Context, wanted: NewVpc): Promise<
   return vpc;
 }
 
-/** Returns a region's default VPC, for droplets whose request names none, and creates it if there is none yet. */
+/** Returns a region's default VPC, and creates it if necessary. It is used when a request does not specify a VPC. */
 export async function defaultVpc(context: Context, region: string): Promise<VpcRecord> {
   const { store, lanes } = context;
   return lanes.run("vpcs", async () => {
@@ -120,7 +122,7 @@ export async function defaultVpc(context: Context, region: string): Promise<VpcR
       usual !== undefined &&
       !store.vpcs.all().some(vpc => overlaps(parseRange(vpc.range), parseRange(usual)));
     const range = free ? usual : undefined;
-    return createInTurn(context, { name: `default-${region}`, region, description: "", range });
+    return createInLane(context, { name: `default-${region}`, region, description: "", range });
   });
 }
 

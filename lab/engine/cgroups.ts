@@ -1,4 +1,4 @@
-/** Mounts control groups on a machine whose init system has mounted none, and gives each lab a group for its droplets. */
+/** Mounts cgroups if the machine's init system has not, and gives each lab a parent cgroup for its droplets. */
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rmdir } from "node:fs/promises";
 
@@ -8,7 +8,7 @@ import { type Report, searchPath } from "./prerequisites";
 
 const ROOT = "/sys/fs/cgroup";
 
-/** Mounts the kernel's control groups if nothing is mounted: version 2 if it is complete, otherwise version 1. */
+/** Mounts cgroups if none are mounted: v2 if it offers the cpu, memory and pids controllers, otherwise v1. */
 export async function ensureCgroups(report: Report): Promise<void> {
   const mounts = await readFile("/proc/mounts", "utf8");
   if (mounts.split("\n").some(line => / cgroup2? /.test(line))) return;
@@ -20,25 +20,28 @@ export async function ensureCgroups(report: Report): Promise<void> {
   await mountVersion1();
 }
 
-/** Returns the parent group of a lab's droplets, as an engine with this cgroup driver wants it. */
+/** Returns the parent cgroup of a lab's droplets, in the format that Docker expects for the given cgroup driver. */
 export function cgroupParent(lab: string, driver?: string): string {
   return driver === "systemd" ? sliceOf(lab) : `/${sliceOf(lab)}`;
 }
 
-/** Returns the CPU time that a lab's droplets have used, also those that are gone. */
+/** Returns the CPU time that a lab's droplets have used, including droplets that have been deleted. */
 export async function dropletCpuSeconds(lab: string): Promise<number> {
   const version1 = `${ROOT}/cpuacct/${sliceOf(lab)}/cpuacct.usage`;
   if (existsSync(version1)) return Number(await readFile(version1, "utf8")) / 1e9;
   const version2 = `${ROOT}/${sliceOf(lab)}/cpu.stat`;
-  // The group appears with the first droplet.
+  // The lab's cgroup does not exist until the first droplet starts.
   if (!existsSync(version2)) return 0;
   return Number(/^usage_usec (\d+)/m.exec(await readFile(version2, "utf8"))?.[1]) / 1e6;
 }
 
-/** Removes the group of a lab that has no droplets. Only root may; for others it stays until the machine restarts. */
+/**
+ * Removes the cgroup of a lab that has no droplets left. Without root this does nothing, and the cgroup remains until a
+ * reboot.
+ */
 export async function removeCgroup(lab: string): Promise<void> {
   if (process.getuid?.() !== 0 || !existsSync(ROOT)) return;
-  // Version 1 has a hierarchy for each controller.
+  // cgroup v1 has a separate hierarchy for each controller.
   for (const hierarchy of [".", ...(await readdir(ROOT))])
     if (existsSync(`${ROOT}/${hierarchy}/${sliceOf(lab)}`))
       await removeTree(`${ROOT}/${hierarchy}/${sliceOf(lab)}`);
@@ -50,7 +53,7 @@ async function removeTree(group: string): Promise<void> {
   await rmdir(group);
 }
 
-/** In the name of a systemd slice, a hyphen would begin another level. */
+/** Returns the name of a lab's systemd slice. Hyphens are replaced, because systemd reads them as nesting levels. */
 function sliceOf(lab: string): string {
   return `swarm_lab_${lab.replaceAll("-", "_")}.slice`;
 }

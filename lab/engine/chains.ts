@@ -1,4 +1,4 @@
-/** The packet filter chains that dockerd makes, and leaves behind when it ends. */
+/** Detects and removes the iptables chains that dockerd creates and leaves behind when it exits. */
 import { readdir, readFile, readlink } from "node:fs/promises";
 
 import execa from "execa";
@@ -16,19 +16,20 @@ const FILTER_CHAINS = [
   "DOCKER",
 ];
 
-/** Returns whether an engine has made its chains on this machine. If so, they belong to that engine. */
+/** Returns whether a Docker engine has already created its iptables chains on this machine. */
 export async function chainsExist(): Promise<boolean> {
   return (await iptables(["-t", "filter", "-S", "DOCKER-USER"])) === 0;
 }
 
 /**
- * Returns whether an engine runs in this machine's own network namespace, and so uses the chains. It may be the
- * system's engine or one of another lab home. The engines in droplets have network namespaces and chains of their own.
+ * Returns whether any dockerd is running in this machine's network namespace, and therefore needs Docker's iptables chains.
+ * It may be the system's engine, or one started with another `SWARM_LAB_HOME`. Engines inside droplets do not count, because
+ * they have their own network namespaces and chains.
  */
 export async function engineRuns(): Promise<boolean> {
   const own = await readlink("/proc/self/ns/net");
   for (const pid of (await readdir("/proc")).filter(name => /^\d+$/.test(name))) {
-    // A process may end while this loop looks at it.
+    // A process may exit while this loop inspects it, so read errors are ignored.
     const name = await readFile(`/proc/${pid}/comm`, "utf8").catch(() => "");
     if (name.trim() !== "dockerd") continue;
     if ((await readlink(`/proc/${pid}/ns/net`).catch(() => "")) === own) return true;
@@ -36,7 +37,7 @@ export async function engineRuns(): Promise<boolean> {
   return false;
 }
 
-/** Removes the chains that exist. Call it only when no engine runs. */
+/** Removes Docker's iptables chains. Call it only when no Docker engine is running. */
 export async function removeChains(): Promise<void> {
   for (const chain of FILTER_CHAINS) await iptables(["-t", "filter", "-D", "FORWARD", "-j", chain]);
   for (const chain of FILTER_CHAINS) await iptables(["-t", "filter", "-F", chain]);
@@ -48,7 +49,7 @@ export async function removeChains(): Promise<void> {
   await iptables(["-t", "nat", "-X", "DOCKER"]);
 }
 
-/** Returns the exit status. It may be an error: a chain that does not exist needs no removal. */
+/** Runs iptables and returns its exit status. It does not throw on failure, because a chain may simply not exist. */
 async function iptables(args: readonly string[]): Promise<number> {
   const { exitCode } = await execa("iptables", ["--wait", "5", ...args], {
     reject: false,

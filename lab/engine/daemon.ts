@@ -1,4 +1,4 @@
-/** Starts and stops the lab's own container engine, which has its own data, socket and log. */
+/** Starts and stops the lab's private Docker engine, which has its own data directory, socket and log. */
 import { spawn } from "node:child_process";
 import { access, mkdir, open, readFile, rm, writeFile } from "node:fs/promises";
 
@@ -14,25 +14,27 @@ const START_MS = 60_000;
 const STOP_MS = 30_000;
 
 /**
- * Starts a daemon, which outlives this process.
- * @param answers - Returns whether the daemon answers at its socket.
- * @throws If this user is not root, or if the daemon does not answer in time. The error has the end of the daemon's
- * log.
+ * Starts dockerd in the background. It keeps running after this process exits.
+ * @param responds - Returns whether the daemon responds on its socket.
+ * @throws If the user is not root, or if the daemon does not respond in time. A timeout error includes the tail of the
+ * daemon's log.
  */
-export async function startDaemon(answers: () => Promise<boolean>, report: Report): Promise<void> {
+export async function startDaemon(responds: () => Promise<boolean>, report: Report): Promise<void> {
   if (process.getuid?.() !== 0) {
-    throw new Error("no container engine answers, and starting one takes root: run as root, or start Docker");
+    throw new Error(
+      "no Docker engine is running, and starting one requires root: run as root, or start Docker",
+    );
   }
   const paths = enginePaths();
   report("starting a container engine");
   await ensureCgroups(report);
   await mkdir(paths.directory, { recursive: true, mode: 0o700 });
   await mkdir(paths.run, { recursive: true, mode: 0o700 });
-  // If another engine made the chains, they are not removed when this one stops.
+  // Record whether this daemon creates Docker's iptables chains. Chains that another engine created are not removed on stop.
   if (!(await chainsExist())) await writeFile(ownChainsMark(), "");
   const log = await open(paths.log, "w", 0o600);
-  // The lab's networks lead nowhere, so the engine makes no default bridge and does not turn this machine into a
-  // router. Networks that ask for no range get one from the block for benchmarks, which nothing else uses.
+  // The lab's networks are isolated by default, so the engine needs neither a default bridge nor IP forwarding. Networks
+  // without an explicit range get one from the block reserved for benchmarks (RFC 2544), which nothing else uses.
   const args = [
     `--pidfile=${paths.pidFile}`,
     `--data-root=${paths.dataRoot}`,
@@ -51,18 +53,18 @@ export async function startDaemon(answers: () => Promise<boolean>, report: Repor
   daemon.once("error", error => (failure = error));
   daemon.unref();
   await log.close();
-  const tail = async (): Promise<string> => `The end of ${paths.log}:\n${await lastLines(paths.log, 15)}`;
-  await waitFor({ what: "dockerd to answer", timeoutMs: START_MS, advice: tail }, async () => {
-    if (await answers()) return true;
+  const tail = async (): Promise<string> => `Last lines of ${paths.log}:\n${await lastLines(paths.log, 15)}`;
+  await waitFor({ what: "dockerd to respond", timeoutMs: START_MS, advice: tail }, async () => {
+    if (await responds()) return true;
     if (failure !== undefined) throw new Error("dockerd could not be started", { cause: failure });
     if (daemon.exitCode !== null) {
-      throw new Error(`dockerd ended with status ${daemon.exitCode}. ${await tail()}`);
+      throw new Error(`dockerd exited with status ${daemon.exitCode}. ${await tail()}`);
     }
     return undefined;
   });
 }
 
-/** Stops the daemon that a lab started, and leaves any other engine alone. */
+/** Stops the dockerd that the lab started. Never stops any other Docker engine. */
 export async function stopDaemon(report: Report): Promise<void> {
   const paths = enginePaths();
   const pid = await ownPid(paths.pidFile);
@@ -71,9 +73,9 @@ export async function stopDaemon(report: Report): Promise<void> {
   process.kill(pid, "SIGTERM");
   await waitFor(
     {
-      what: `dockerd (process ${pid}) to end`,
+      what: `dockerd (process ${pid}) to exit`,
       timeoutMs: STOP_MS,
-      advice: `See ${paths.log}; if it hangs, end it with: kill -9 ${pid}`,
+      advice: `See ${paths.log}; if it hangs, kill it with: kill -9 ${pid}`,
     },
     () => Promise.resolve(isAlive(pid) ? undefined : true),
   );
@@ -82,7 +84,10 @@ export async function stopDaemon(report: Report): Promise<void> {
   await rm(paths.run, { recursive: true, force: true });
 }
 
-/** dockerd mounts its data directory on itself. If it was killed, the mount stays, and no later dockerd takes it for its own. */
+/**
+ * Unmounts dockerd's data directory. dockerd bind-mounts the directory onto itself. If dockerd is killed, the mount remains,
+ * and a later dockerd does not clean it up.
+ */
 async function unmountData(): Promise<void> {
   const { dataRoot } = enginePaths();
   const mounts = await readFile("/proc/self/mounts", "utf8");
@@ -96,7 +101,7 @@ export async function removeData(): Promise<void> {
   await rm(enginePaths().directory, { recursive: true, force: true });
 }
 
-/** Returns whether an engine that a lab started has left data. The engine may be running or not. */
+/** Returns whether the lab's private Docker engine has a data directory, whether or not the engine is running. */
 export async function dataExists(): Promise<boolean> {
   return exists(enginePaths().dataRoot);
 }
@@ -112,7 +117,10 @@ function ownChainsMark(): string {
   return `${enginePaths().run}/own-chains`;
 }
 
-/** Returns the daemon's process id. A pid file outlives its process, so the number may belong to another process by now. */
+/**
+ * Returns the daemon's process id, or `undefined` if it is not running. The pid file may be stale and its id reused by
+ * another process, so the command line is checked too.
+ */
 async function ownPid(pidFile: string): Promise<number | undefined> {
   const pid = Number.parseInt(await readFile(pidFile, "utf8").catch(() => ""), 10);
   if (!(pid > 1) || !isAlive(pid)) return undefined;
@@ -122,6 +130,6 @@ async function ownPid(pidFile: string): Promise<number | undefined> {
 
 /** Returns the last lines of a file, for an error message. */
 export async function lastLines(file: string, count: number): Promise<string> {
-  const text = await readFile(file, "utf8").catch(() => "(there is none)");
+  const text = await readFile(file, "utf8").catch(() => "(the file could not be read)");
   return text.trimEnd().split("\n").slice(-count).join("\n");
 }

@@ -1,4 +1,4 @@
-/** Finds the container engine that answers, or starts one for the lab. */
+/** Finds a running Docker engine, or starts one for the lab. */
 import { access } from "node:fs/promises";
 
 import Docker from "dockerode";
@@ -8,14 +8,14 @@ import { enginePaths } from "./paths";
 import { ensurePrerequisites, NEEDS, type Report, requireLinux } from "./prerequisites";
 
 const SYSTEM_SOCKET = "/var/run/docker.sock";
-/** How long the engine may take to answer, in ms. An engine that hangs must not hang the lab. */
+/** The timeout for pinging a Docker engine, in ms, so that a hung engine does not block the lab. */
 const PROBE_MS = 5_000;
 
-/** An engine that answers. */
+/** A connection to a running Docker engine. */
 export interface Engine {
   readonly docker: Docker;
   readonly socket: string;
-  /** Whether a lab started it. If so, a lab may stop it. */
+  /** Whether the lab started this engine, and may therefore stop it. */
   readonly ours: boolean;
 }
 
@@ -29,7 +29,7 @@ export interface EngineInfo {
   readonly SecurityOptions?: readonly string[] | null;
 }
 
-/** Connects to the engine at a socket, without checking whether it answers. */
+/** Creates a client for the Docker engine at a socket, without checking that the engine responds. */
 export function connect(socket: string): Docker {
   return new Docker({ socketPath: socket });
 }
@@ -38,7 +38,9 @@ export async function engineInfo(docker: Docker): Promise<EngineInfo> {
   return (await docker.info()) as EngineInfo;
 }
 
-/** Returns the engine that answers already: the one at `DOCKER_HOST`, or else the lab's own, or else the system's. */
+/**
+ * Returns a running Docker engine: the one at `DOCKER_HOST` if that is set, otherwise the lab's own, otherwise the system's.
+ */
 export async function findEngine(): Promise<Engine | undefined> {
   requireLinux();
   const { socket: own } = enginePaths();
@@ -47,41 +49,43 @@ export async function findEngine(): Promise<Engine | undefined> {
     const socket = /^unix:\/\/(.+)$/.exec(chosen)?.[1];
     if (socket === undefined) {
       throw new Error(
-        `DOCKER_HOST is ${chosen}: the lab shares files with its droplets, so it needs an engine of this machine. ` +
-          "Unset DOCKER_HOST, or let it name a unix:// socket.",
+        `DOCKER_HOST is ${chosen}: the lab shares files with its droplets, so it needs a local Docker engine. ` +
+          "Unset DOCKER_HOST, or set it to a unix:// socket.",
       );
     }
-    if (!(await answers(socket))) {
-      throw new Error(`no engine answers at DOCKER_HOST (${chosen}). Start it, or unset DOCKER_HOST.`);
+    if (!(await responds(socket))) {
+      throw new Error(
+        `no Docker engine responds at DOCKER_HOST (${chosen}). Start the engine, or unset DOCKER_HOST.`,
+      );
     }
     return usable(socket, socket === own);
   }
-  if (await answers(own)) return usable(own, true);
-  if (await answers(SYSTEM_SOCKET)) return usable(SYSTEM_SOCKET, false);
+  if (await responds(own)) return usable(own, true);
+  if (await responds(SYSTEM_SOCKET)) return usable(SYSTEM_SOCKET, false);
   return undefined;
 }
 
 /**
- * Finds an engine, or starts one.
- * @throws If the engine cannot be used, or if it does not start. The error then has the end of its log.
+ * Finds a running Docker engine, or starts one.
+ * @throws If the engine is unsuitable or fails to start. A startup error includes the tail of the engine's log.
  */
 export async function ensureEngine(report: Report): Promise<Engine> {
   const found = await findEngine();
   if (found !== undefined) return found;
   await ensurePrerequisites(NEEDS.engine, report);
-  // On a machine with an init system, the installation of the package has started the engine.
+  // On a machine with an init system, installing the Docker package also starts the engine, so search again.
   const installed = await findEngine();
   if (installed !== undefined) return installed;
   const { socket } = enginePaths();
-  await startDaemon(() => answers(socket), report);
+  await startDaemon(() => responds(socket), report);
   return usable(socket, true);
 }
 
 /**
- * Returns whether an engine answers at a socket.
- * @throws If this user may not use the socket.
+ * Returns whether a Docker engine responds on a socket.
+ * @throws If the user has no permission to use the socket.
  */
-async function answers(socket: string): Promise<boolean> {
+async function responds(socket: string): Promise<boolean> {
   try {
     await access(socket);
     await new Docker({ socketPath: socket, timeout: PROBE_MS }).ping();
@@ -89,7 +93,7 @@ async function answers(socket: string): Promise<boolean> {
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "EACCES") {
       throw new Error(
-        `this user may not use the engine at ${socket}: run as root, or join the group "docker"`,
+        `this user has no permission to use the Docker engine at ${socket}: run as root, or join the group "docker"`,
         {
           cause: error,
         },
@@ -103,13 +107,17 @@ async function usable(socket: string, ours: boolean): Promise<Engine> {
   const docker = connect(socket);
   const info = await engineInfo(docker);
   const advice =
-    "Unset DOCKER_HOST, or stop that engine, and the lab starts one of its own when run as root.";
+    "Unset DOCKER_HOST, or stop that engine. When run as root, the lab then starts its own engine.";
   if (info.OSType !== "linux" || info.OperatingSystem === "Docker Desktop") {
     const kind = info.OperatingSystem ?? "unknown";
-    throw new Error(`the engine at ${socket} is not this machine's own (${kind}). ${advice}`);
+    throw new Error(
+      `the Docker engine at ${socket} does not run directly on this machine (${kind}). ${advice}`,
+    );
   }
   if (info.SecurityOptions?.some(option => option.includes("rootless")) === true) {
-    throw new Error(`the engine at ${socket} is rootless, and a droplet needs a rootful one. ${advice}`);
+    throw new Error(
+      `the Docker engine at ${socket} is rootless, but droplets need a rootful engine. ${advice}`,
+    );
   }
   return { docker, socket, ours };
 }

@@ -5,77 +5,81 @@ import * as path from "node:path";
 import { enginePaths } from "./paths";
 import type { Report } from "./prerequisites";
 
-/** A setting, as sysctl names it. */
+/** A sysctl setting and the minimum value that the lab needs. */
 export interface KernelSetting {
   readonly name: string;
-  /** The lowest value that is enough. */
-  readonly least: number;
+  /** The minimum value that the lab needs. */
+  readonly minimum: number;
   /** The reason for the setting, shown to a user who has to set it by hand. */
   readonly why: string;
 }
 
-/** IP forwarding, which only labs with egress need. */
+/** IP forwarding, which is needed only if the lab was started with `--egress`. */
 export const FORWARDING: KernelSetting = {
   name: "net.ipv4.ip_forward",
-  least: 1,
-  why: "this machine has to route for droplets with egress",
+  minimum: 1,
+  why: "--egress needs this machine to forward the droplets' packets",
 };
 
 /**
- * The limit of inotify instances per user. A droplet's systemd, engine and services use about ten, and to the kernel all
- * droplets are one user. Many systems allow 128, which a dozen droplets use up: the next droplet exits while it boots.
+ * The limit of inotify instances per user. A droplet's systemd, Docker engine and services use about ten, and all droplets
+ * count as the same user. The common limit of 128 is used up by a dozen droplets, and the next droplet then exits during
+ * boot.
  */
 export const INOTIFY: KernelSetting = {
   name: "fs.inotify.max_user_instances",
-  least: 1024,
-  why: "droplets that find none left end while they boot",
+  minimum: 1024,
+  why: "droplets fail to boot when the inotify instances run out",
 };
 
 /**
- * Makes a new network namespace take its settings from the one that it is made in. By default it takes those of this machine. But
- * Docker relies on the namespace of its routing mesh to inherit IP forwarding from the droplet.
+ * Makes a new network namespace inherit its settings from the namespace that creates it, rather than from this machine's
+ * initial namespace. Docker relies on the namespace of its routing mesh inheriting IP forwarding from the droplet.
  */
 export const INHERITANCE: KernelSetting = {
   name: "net.core.devconf_inherit_init_net",
-  least: 3,
-  why: "the routing mesh of a droplet would pass no answer on",
+  minimum: 3,
+  why: "with this value, Docker's routing mesh in the droplets cannot forward responses",
 };
 
 /**
- * Raises a setting that is too low, and saves its former value.
+ * Raises a sysctl setting if it is below the minimum, and saves the previous value so that it can be restored.
  * @param root - The directory of the kernel's settings.
- * @throws If this user may not change it. The error says what to do.
+ * @throws If the user has no permission to change the setting. The error includes the command to run.
  */
 export async function raise(setting: KernelSetting, report: Report, root = "/proc/sys"): Promise<void> {
-  const { name, least, why } = setting;
+  const { name, minimum, why } = setting;
   const file = fileOf(root, name);
   const before = (await readFile(file, "utf8")).trim();
-  if (Number(before) >= least) return;
+  if (Number(before) >= minimum) return;
   try {
-    await writeFile(file, String(least));
+    await writeFile(file, String(minimum));
   } catch (error) {
-    throw new Error(`${name} is ${before}: ${why}. Run as root, or set it with: sysctl -w ${name}=${least}`, {
-      cause: error,
-    });
+    throw new Error(
+      `${name} is ${before}: ${why}. Run as root, or set it with: sysctl -w ${name}=${minimum}`,
+      {
+        cause: error,
+      },
+    );
   }
-  report(`set ${name} from ${before} to ${least}, until the last lab is down`);
-  await mkdir(marks(), { recursive: true, mode: 0o700 });
-  await writeFile(path.join(marks(), name), before, { flag: "wx" }).catch((error: unknown) => {
-    // The value to restore is the one from before the first lab.
+  report(`set ${name} from ${before} to ${minimum}, until the last lab is down`);
+  await mkdir(savedValuesDirectory(), { recursive: true, mode: 0o700 });
+  await writeFile(path.join(savedValuesDirectory(), name), before, { flag: "wx" }).catch((error: unknown) => {
+    // Keep an existing file, because it has the original value from before any lab changed the setting.
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
   });
 }
 
 /** Restores the settings that {@link raise} changed, unless somebody else has changed them since. */
 export async function restoreKernel(report: Report, root = "/proc/sys"): Promise<void> {
-  for (const { name, least } of [FORWARDING, INOTIFY, INHERITANCE]) {
-    if (!(await readdir(marks()).catch((): string[] => [])).includes(name)) continue;
-    const before = (await readFile(path.join(marks(), name), "utf8")).trim();
-    if (Number(await readFile(fileOf(root, name), "utf8")) === least) {
+  for (const { name, minimum } of [FORWARDING, INOTIFY, INHERITANCE]) {
+    if (!(await readdir(savedValuesDirectory()).catch((): string[] => [])).includes(name)) continue;
+    const before = (await readFile(path.join(savedValuesDirectory(), name), "utf8")).trim();
+    if (Number(await readFile(fileOf(root, name), "utf8")) === minimum) {
       report(`setting ${name} back to ${before}`);
       await writeFile(fileOf(root, name), before);
     }
-    await rm(path.join(marks(), name), { force: true });
+    await rm(path.join(savedValuesDirectory(), name), { force: true });
   }
 }
 
@@ -83,6 +87,6 @@ function fileOf(root: string, name: string): string {
   return path.join(root, ...name.split("."));
 }
 
-function marks(): string {
+function savedValuesDirectory(): string {
   return path.join(enginePaths().directory, "kernel");
 }

@@ -1,6 +1,6 @@
 /**
- * Loop devices of this machine: block devices whose content is a file. The kernel lists them in /sys. Changing one
- * needs root and `losetup`.
+ * Manages this machine's loop devices (block devices backed by a file), which the kernel lists in /sys. Changing them
+ * requires root and `losetup`.
  */
 import { access, readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";
@@ -13,17 +13,17 @@ import { waitFor } from "./wait";
 
 const RELEASE_MS = 10_000;
 
-/** A loop device that has a file. */
+/** A loop device that is attached to a backing file. */
 export interface Loop {
   /** The minor device number: `/dev/loop0` has 0. */
   readonly minor: number;
   readonly file: string;
-  /** Whether it was detached while it was in use. It then disappears when nothing uses it any more. */
-  readonly ending: boolean;
+  /** Whether the device was detached while in use. The kernel then removes it when its last user closes it. */
+  readonly detaching: boolean;
 }
 
 /**
- * Lists all loop devices that have a file.
+ * Lists all loop devices that are attached to a backing file.
  * @param root - The directory where the kernel lists block devices.
  */
 export async function loops(root = "/sys/block"): Promise<Loop[]> {
@@ -32,10 +32,10 @@ export async function loops(root = "/sys/block"): Promise<Loop[]> {
     names.map(async name => {
       const read = (about: string) => readFile(path.join(root, name, "loop", about), "utf8");
       try {
-        const [file, ending] = await Promise.all([read("backing_file"), read("autoclear")]);
-        return { minor: Number(name.slice(4)), file: file.trim(), ending: ending.trim() === "1" };
+        const [file, autoclear] = await Promise.all([read("backing_file"), read("autoclear")]);
+        return { minor: Number(name.slice(4)), file: file.trim(), detaching: autoclear.trim() === "1" };
       } catch {
-        // The device has no file, or has just lost it.
+        // The loop device has no backing file, or was detached just now.
         return undefined;
       }
     }),
@@ -44,8 +44,8 @@ export async function loops(root = "/sys/block"): Promise<Loop[]> {
 }
 
 /**
- * Returns the minor number of a file's loop device, and makes the device if there is none.
- * @throws If this machine cannot make one. The error says what is missing.
+ * Returns the minor number of a file's loop device, and creates the device if there is none.
+ * @throws If this machine cannot create loop devices. The error says what is missing.
  */
 export async function makeLoop(file: string): Promise<number> {
   const existing = await findLoop(file);
@@ -60,34 +60,36 @@ export async function makeLoop(file: string): Promise<number> {
   return Number(device.replace("/dev/loop", ""));
 }
 
-/** Makes a loop device as large as its file has become. */
+/** Updates a loop device's capacity after its backing file has grown. */
 export async function growLoop(file: string): Promise<void> {
   const minor = await findLoop(file);
   if (minor !== undefined) await losetup(["--set-capacity", `/dev/loop${minor}`]);
 }
 
-/** Detaches the loop device of a file. A device that is still in use stays until it is released, and no other file gets it. */
-export async function endLoop(file: string): Promise<void> {
+/**
+ * Detaches a file's loop device. If the device is still in use, the kernel keeps it, with this file, until it is released.
+ */
+export async function detachLoop(file: string): Promise<void> {
   const minor = await findLoop(file);
   if (minor === undefined) return;
   await losetup(["--detach", `/dev/loop${minor}`]);
   await waitFor(
     {
-      what: `/dev/loop${minor} to let go of ${file}`,
+      what: `/dev/loop${minor} to be detached from ${file}`,
       timeoutMs: RELEASE_MS,
-      advice: "Is it still mounted on this machine?",
+      advice: "Is the device still mounted on this machine?",
     },
     async () => ((await findLoop(file)) === undefined ? true : undefined),
   );
 }
 
 /** Detaches the loop devices of all files below a directory. */
-export async function endLoopsBelow(directory: string): Promise<void> {
-  for (const { file } of await loops()) if (file.startsWith(`${directory}/`)) await endLoop(file);
+export async function detachLoopsBelow(directory: string): Promise<void> {
+  for (const { file } of await loops()) if (file.startsWith(`${directory}/`)) await detachLoop(file);
 }
 
 async function findLoop(file: string): Promise<number | undefined> {
-  return (await loops()).find(loop => loop.file === file && !loop.ending)?.minor;
+  return (await loops()).find(loop => loop.file === file && !loop.detaching)?.minor;
 }
 
 async function losetup(args: readonly string[]): Promise<string> {

@@ -2,17 +2,17 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 
-/** Returns whether the kernel has IPVS. It loads the modules first, as a droplet cannot. */
+/** Returns whether the kernel supports IPVS. Loads the kernel modules first, because droplets cannot load them. */
 export async function hasMesh(): Promise<boolean> {
-  // A kernel may have IPVS built in, or no modules at all, so the file decides.
-  // If there is no modprobe, execa would keep this process alive until the timeout.
-  await new Promise(ended =>
-    execFile("modprobe", ["--all", "ip_vs", "ip_vs_rr", "xt_ipvs"], { timeout: 60_000 }, ended),
+  // modprobe's result is ignored: IPVS may be built into the kernel, so only /proc/net/ip_vs is reliable. execa is not used
+  // here, because it would keep this process alive until the timeout if modprobe is missing.
+  await new Promise(resolve =>
+    execFile("modprobe", ["--all", "ip_vs", "ip_vs_rr", "xt_ipvs"], { timeout: 60_000 }, resolve),
   );
   return existsSync("/proc/net/ip_vs");
 }
 
-/** Returns the text of a compose file as it serves on this kernel: without IPVS, `ports: ["80:80"]` gets `mode: host`. */
+/** Adapts a compose file to this kernel. Without IPVS there is no routing mesh, so `ports: ["80:80"]` gets `mode: host`. */
 export async function forThisKernel(compose: string): Promise<string> {
   if (await hasMesh()) return compose;
   return compose.replaceAll(

@@ -1,4 +1,4 @@
-/** Removes a lab's objects from the container engine. */
+/** Removes a lab's containers, networks, images and volumes from the Docker engine. */
 import type Docker from "dockerode";
 
 import { stopDaemon } from "./daemon";
@@ -9,9 +9,9 @@ import type { Report } from "./prerequisites";
 import { waitFor } from "./wait";
 
 /**
- * Removes a lab's containers, networks, snapshots and volumes. An engine may keep counting a removed container as a member of a
- * network until it restarts. If the removal fails, this function therefore restarts the engine, but only if a lab started it
- * and no droplets run on it.
+ * Removes a lab's containers, networks, snapshots and volumes. Docker sometimes keeps a removed container's network endpoint
+ * until the engine restarts, which blocks the removal of the network. After a failure, this function therefore restarts the
+ * engine and retries, but only if the lab started the engine and no droplets are running on it.
  */
 export async function removeObjects({ docker, ours }: Engine, name: string, report: Report): Promise<void> {
   try {
@@ -27,11 +27,11 @@ export async function removeObjects({ docker, ours }: Engine, name: string, repo
 
 async function removeFrom(docker: Docker, name: string): Promise<void> {
   const filters = { label: [`${LAB_LABEL}=${name}`] };
-  // The engine may still be starting containers that the lab's server asked for before it ended.
+  // Retry in a loop, because Docker may still be starting containers that the lab's server requested before it exited.
   const options = {
-    what: `the networks of lab "${name}" to be free`,
+    what: `the networks of lab "${name}" to have no containers`,
     timeoutMs: 60_000,
-    advice: "Restart the container engine: it counts a container that is gone.",
+    advice: "Restart the Docker engine: it still lists a removed container as attached to a network.",
   };
   await waitFor(options, async () => {
     const containers = await docker.listContainers({ all: true, filters });
@@ -47,7 +47,7 @@ async function removeFrom(docker: Docker, name: string): Promise<void> {
   for (const { Name } of volumes) await docker.getVolume(Name).remove();
 }
 
-/** Removes a network, unless a container is in it. Returns whether it was removed. */
+/** Removes a network, unless a container is still attached to it. Returns whether the network was removed. */
 async function removeFree(network: Docker.Network): Promise<boolean> {
   try {
     await network.remove();

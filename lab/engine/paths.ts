@@ -1,9 +1,9 @@
-/** The directories of this machine's labs, and the label of their objects in the container engine. */
+/** The directories of this machine's labs, and the label of their objects in the Docker engine. */
 import { createHash } from "node:crypto";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
-/** The label of all containers, networks and volumes; its value is the lab's name. */
+/** The Docker label on all containers, networks and volumes of a lab. Its value is the lab's name. */
 export const LAB_LABEL = "digitalocean-swarm.lab";
 
 const NAME = /^[a-z0-9](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
@@ -30,7 +30,10 @@ export function labDirectory(name: string): string {
   return path.join(labHome(), name);
 }
 
-/** Returns the paths of the engine that a lab starts itself. No lab's name can begin with `_`, so they collide with no lab. */
+/**
+ * Returns the paths of the lab's private Docker engine. They cannot collide with a lab's directory, because lab names cannot
+ * begin with `_`.
+ */
 export function enginePaths(): {
   readonly directory: string;
   readonly dataRoot: string;
@@ -41,7 +44,7 @@ export function enginePaths(): {
 } {
   const home = labHome();
   const directory = path.join(home, "_engine");
-  // The socket is not below the home, because its path is limited to about a hundred characters.
+  // The socket is in /run rather than in the lab's directory, because socket paths are limited to about 100 characters.
   const suffix = createHash("sha256").update(home).digest("hex").slice(0, 8);
   const run = `/run/digitalocean-swarm-lab-${suffix}`;
   return {

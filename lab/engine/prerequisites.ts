@@ -1,4 +1,4 @@
-/** Checks what the lab needs from the machine that it runs on, and installs what is missing. */
+/** Checks that the programs that the lab needs are installed, and installs missing Debian packages. */
 import { readFile } from "node:fs/promises";
 
 import execa from "execa";
@@ -8,17 +8,17 @@ export interface Need {
   /** A command on the PATH, or an absolute path. */
   readonly command: string;
   readonly package: string;
-  /** The reason why it is needed, shown to a user who has to install it. */
+  /** What the lab uses the package for. Shown to a user who has to install it. */
   readonly why: string;
 }
 
-/** All needs, in groups. Each group is checked only when the lab is about to use it. */
+/** The lab's prerequisites, grouped by feature. Each group is checked only when the lab is about to use the feature. */
 export const NEEDS = {
-  /** Needed to start an engine on a machine where none answers. */
+  /** Needed to start a Docker engine if none is running. */
   engine: [
     { command: "dockerd", package: "docker.io", why: "runs the droplets" },
-    { command: "iptables", package: "iptables", why: "dockerd keeps the lab's networks apart with it" },
-    { command: "ip", package: "iproute2", why: "dockerd's networks" },
+    { command: "iptables", package: "iptables", why: "lets dockerd isolate the lab's networks" },
+    { command: "ip", package: "iproute2", why: "configures dockerd's networks" },
   ],
   /** Needed to build a droplet's image. */
   image: [
@@ -29,20 +29,22 @@ export const NEEDS = {
       why: "verifies the packages of the droplets' file system",
     },
   ],
-  /** Needed to build the package repository of stock droplets. */
+  /** Needed to build the package repository from which stock Debian droplets install Docker. */
   packages: [
-    { command: "patchelf", package: "patchelf", why: "lets a newer engine run on an older release" },
-    { command: "apt-ftparchive", package: "apt-utils", why: "lists the packages of the repository" },
+    {
+      command: "patchelf",
+      package: "patchelf",
+      why: "lets a newer Docker engine run on an older Debian release",
+    },
+    { command: "apt-ftparchive", package: "apt-utils", why: "indexes the package repository" },
     { command: "gpg", package: "gnupg", why: "signs the package repository" },
   ],
-  /** Needed to give stock droplets Debian's packages. */
-  cache: [
-    { command: "/usr/sbin/approx", package: "approx", why: "passes the Debian mirror on to stock droplets" },
-  ],
-  /** Needed to end TLS at a load balancer. */
-  certificates: [{ command: "openssl", package: "openssl", why: "makes certificates of load balancers" }],
-  /** Needed to give droplets volumes. */
-  volumes: [{ command: "losetup", package: "mount", why: "makes the droplets' volumes" }],
+  /** Needed to serve Debian packages to droplets. */
+  cache: [{ command: "/usr/sbin/approx", package: "approx", why: "caches the Debian mirror for droplets" }],
+  /** Needed to terminate TLS at a load balancer. */
+  certificates: [{ command: "openssl", package: "openssl", why: "creates certificates for load balancers" }],
+  /** Needed to attach block storage volumes to droplets. */
+  volumes: [{ command: "losetup", package: "mount", why: "attaches the droplets' volumes" }],
   /** Needed to create a volume with a file system. */
   ext4: [{ command: "mkfs.ext4", package: "e2fsprogs", why: "formats a droplet's volume" }],
   xfs: [{ command: "mkfs.xfs", package: "xfsprogs", why: "formats a droplet's volume" }],
@@ -50,25 +52,25 @@ export const NEEDS = {
   tests: [
     { command: "shellcheck", package: "shellcheck", why: "checks the shell scripts" },
     { command: "/usr/share/doc/python3-venv", package: "python3-venv", why: "installs ruff and mypy" },
-    { command: "ssh-keygen", package: "openssh-client", why: "makes keys for the droplets" },
-    { command: "iptables", package: "iptables", why: "makes host firewalls for the tests" },
-    { command: "nft", package: "nftables", why: "makes host firewalls for the tests" },
+    { command: "ssh-keygen", package: "openssh-client", why: "generates SSH keys for the droplets" },
+    { command: "iptables", package: "iptables", why: "sets up host firewalls for the tests" },
+    { command: "nft", package: "nftables", why: "sets up host firewalls for the tests" },
   ],
 } as const satisfies Record<string, readonly Need[]>;
 
-/** Receives a line of text for each step, for people to read. */
+/** A callback that receives one human-readable progress message per step. */
 export type Report = (line: string) => void;
 
 /** Checks that this is Linux, because a droplet is a Linux container with its own systemd. @throws If it is not. */
 export function requireLinux(platform: NodeJS.Platform = process.platform): void {
   if (platform === "linux") return;
   throw new Error(
-    `the lab needs Linux, and this is ${platform}: run it in a Linux machine or VM (Debian or Ubuntu, 2 GiB of ` +
-      "memory). The program itself needs no lab: with a DigitalOcean token, `pulumi up` works from here.",
+    `the lab needs Linux, but this system is ${platform}: run it in a Linux machine or VM (Debian or Ubuntu, 2 GiB of ` +
+      "memory). The Pulumi program does not need the lab: with a DigitalOcean token, `pulumi up` works from here.",
   );
 }
 
-/** Returns the needs that this machine does not meet. */
+/** Returns the prerequisites that are not installed on this machine. */
 export async function missing(needs: readonly Need[]): Promise<Need[]> {
   const found = await Promise.all(needs.map(need => exists(need.command)));
   return needs.filter((_need, index) => found[index] !== true);
@@ -83,14 +85,15 @@ async function exists(command: string): Promise<boolean> {
   return exitCode === 0;
 }
 
-/** Returns `PATH` with the directories of system commands. The daemons are there, and the `PATH` of a user often lacks them. */
+/** Returns `PATH` extended by the sbin directories, which contain the daemons and are often missing from a user's `PATH`. */
 export function searchPath(): string {
   return `${process.env.PATH ?? "/usr/bin:/bin"}:/usr/local/sbin:/usr/sbin:/sbin`;
 }
 
 /**
- * Installs the missing packages. This needs root on Debian or Ubuntu.
- * @throws On another system or as another user, with the packages to install; or if apt-get fails, with its last lines.
+ * Installs the missing packages. This requires root on Debian or Ubuntu.
+ * @throws If the packages cannot be installed automatically; the error lists them. Also if apt-get fails; the error includes
+ * its last lines of output.
  */
 export async function ensurePrerequisites(needs: readonly Need[], report: Report): Promise<void> {
   requireLinux();
@@ -99,15 +102,17 @@ export async function ensurePrerequisites(needs: readonly Need[], report: Report
   const packages = [...new Set(absent.map(need => need.package))];
   const list = absent.map(need => `  ${need.package} (${need.command}): ${need.why}`).join("\n");
   if (!(await isDebianLike())) {
-    throw new Error(`this machine lacks, by their Debian names:\n${list}\nInstall them and try again.`);
+    throw new Error(
+      `these packages are missing (Debian package names):\n${list}\nInstall them and try again.`,
+    );
   }
   if (process.getuid?.() !== 0) {
     const command = `sudo apt-get install --no-install-recommends ${packages.join(" ")}`;
-    throw new Error(`this machine lacks:\n${list}\nInstall them with: ${command}`);
+    throw new Error(`these packages are missing:\n${list}\nInstall them with: ${command}`);
   }
   report(`installing ${packages.join(", ")}`);
   if ((await aptGet(["install", ...packages])).exitCode === 0) return;
-  // A new machine has no package lists, and an old one has outdated ones. They are fetched only if the first try fails.
+  // apt's package lists may be missing or outdated. To save time, they are updated only after the first install has failed.
   report("fetching the package lists");
   const update = await aptGet(["update"]);
   const second = await aptGet(["install", ...packages]);

@@ -1,14 +1,14 @@
-/** Waits with a time limit. */
+/** Polls for a condition, with a timeout. */
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** The error when a wait has reached its time limit. */
+/** Thrown by {@link waitFor} when the timeout expires. */
 export class WaitTimeout extends Error {
   public override readonly name = "WaitTimeout";
 }
 
-/** The options of a wait. */
+/** The options of {@link waitFor}. */
 export interface WaitOptions {
-  /** The event that is waited for, as it reads after "waited 10 s for". */
+  /** Describes the awaited event. It completes the timeout message "waited 10 s for ...". */
   readonly what: string;
   readonly timeoutMs: number;
   /** The time between two calls of `probe`, in ms; 100 by default. */
@@ -18,8 +18,8 @@ export interface WaitOptions {
 }
 
 /**
- * Calls `probe` until it returns something other than `undefined`.
- * @throws {WaitTimeout} When the time is over. An error that `probe` throws is passed on.
+ * Calls `probe` until it returns something other than `undefined`. Errors from `probe` are rethrown.
+ * @throws {WaitTimeout} When the timeout expires.
  */
 export async function waitFor<Result>(
   options: WaitOptions,
@@ -38,7 +38,7 @@ export async function waitFor<Result>(
   }
 }
 
-/** Returns whether a process runs. */
+/** Returns whether a process with this id exists. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);

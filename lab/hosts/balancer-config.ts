@@ -7,7 +7,10 @@ import type { HostBalancer } from "./hosts";
 export const certificateFile = (names: readonly string[]): string =>
   `${createHash("sha256").update(names.join()).digest("hex").slice(0, 16)}.pem`;
 
-/** Renders the configuration. The API has validated all values. The path of the health check is the only free text. */
+/**
+ * Renders HAProxy's configuration. Values are not escaped, because the API has validated them, including the health check's
+ * path, which is the only free text.
+ */
 export function renderBalancer(balancer: HostBalancer): string {
   const { idleSeconds, leastConnections, forwarding } = balancer;
   return [
@@ -17,7 +20,7 @@ export function renderBalancer(balancer: HostBalancer): string {
     "  server-state-file /var/lib/haproxy/servers",
     "defaults",
     "  load-server-state-from-file global",
-    // A request that fails is not tried again.
+    // The load balancer does not retry failed requests.
     "  retries 0",
     "  timeout connect 5s",
     `  timeout client ${idleSeconds}s`,

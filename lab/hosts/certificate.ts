@@ -1,4 +1,7 @@
-/** Makes certificates. Each lab has an authority of its own, which a client must be told to trust. */
+/**
+ * Issues TLS certificates for load balancers. Each lab has its own certificate authority, which clients must be configured
+ * to trust.
+ */
 import { existsSync } from "node:fs";
 import { appendFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
@@ -7,9 +10,9 @@ import execa from "execa";
 
 import { ensurePrerequisites, NEEDS, searchPath } from "../engine/prerequisites";
 
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
-/** Returns the file with the certificate of a lab's authority. @param lab - The lab's directory. */
+/** Returns the path of the lab's CA certificate, and creates the CA if necessary. @param lab - The lab's directory. */
 export async function ensureAuthority(lab: string): Promise<string> {
   const file = path.join(lab, "authority.pem");
   if (!existsSync(file)) await writeFile(file, await request(keyOf(file), ["-subj", "/CN=lab authority"]));
@@ -44,7 +47,7 @@ async function request(keyFile: string, options: readonly string[]): Promise<str
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-noenc", "-keyout", keyFile];
   const { stdout } = await execa("openssl", ["req", "-x509", "-days", "90", ...key, ...options], {
     env: { PATH: searchPath() },
-    timeout: PATIENCE_MS,
+    timeout: TIMEOUT_MS,
   });
   return `${stdout}\n`;
 }

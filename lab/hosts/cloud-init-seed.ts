@@ -1,4 +1,4 @@
-/** Writes the files that cloud-init reads at a droplet's first boot: those of its NoCloud data source. */
+/** Renders the files of cloud-init's NoCloud data source, which cloud-init reads at a droplet's first boot. */
 import type { HostSpec } from "./hosts";
 
 /** The files of the NoCloud seed: their content by name. */
@@ -9,11 +9,11 @@ export interface CloudInitSeed {
 }
 
 /**
- * Renders a droplet's seed. The keys go into the metadata, as on DigitalOcean. So keys in the user data are added to
- * them and do not replace them.
+ * Renders a droplet's NoCloud files. As on DigitalOcean, the SSH keys are passed in the metadata, so keys in the user data
+ * are added to them instead of replacing them.
  */
 export function renderSeed(spec: Pick<HostSpec, "id" | "hostname" | "userData" | "sshKeys">): CloudInitSeed {
-  // JSON is YAML, and needs no quoting rules.
+  // cloud-init expects YAML. JSON is valid YAML, and JSON.stringify takes care of quoting.
   const metadata = {
     "instance-id": `${spec.id}`,
     "local-hostname": spec.hostname,

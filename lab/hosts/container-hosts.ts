@@ -1,13 +1,13 @@
-/** Hosts that are containers, each with its own systemd, sshd, cloud-init and Docker engine. */
+/** Runs droplets as containers, each with its own systemd, sshd, cloud-init and Docker engine. */
 import type Docker from "dockerode";
 
 import { type EngineInfo, engineInfo } from "../engine/engine";
-import { messageOf, unless } from "../engine/errors";
+import { messageOf, ignoreStatus } from "../engine/errors";
 import { FORWARDING, raise } from "../engine/kernel";
 import { LAB_LABEL } from "../engine/paths";
 import type { Report } from "../engine/prerequisites";
 import { ensureImage } from "../image/image";
-import { awaitBoot, awaitUnits, pullPlug, shutDown } from "./boot";
+import { awaitBoot, awaitUnits, forceOff, shutDown } from "./boot";
 import type { ContainerHostsOptions } from "./container-hosts-options";
 import { createMachine, DROPLET_LABEL, volumeName } from "./container-settings";
 import { DropletDirectories } from "./droplet-directories";
@@ -28,7 +28,7 @@ import { attaching, detaching } from "./reserved-address";
 import { Snapshots } from "./snapshots";
 import { Volumes } from "./volumes";
 
-/** The machines of one lab. The caller must do one thing at a time to each host, as the API does. */
+/** Runs the machines of one lab as containers. Callers must not run two operations on the same host concurrently. */
 export class ContainerHosts implements Hosts {
   private readonly docker: Docker;
   private readonly directories: DropletDirectories;
@@ -66,7 +66,7 @@ export class ContainerHosts implements Hosts {
     return this.do("create", spec.id, async () => {
       const existing = await this.find(spec.id);
       if (existing?.State === "running") return;
-      // A container that does not run may be half made, so the droplet is always created anew.
+      // A stopped container may be left over from an incomplete creation, so it is removed and created again.
       if (existing !== undefined) await this.remove(spec.id);
       try {
         await this.boot(spec);
@@ -81,11 +81,11 @@ export class ContainerHosts implements Hosts {
     return this.do("remove", id, async () => {
       const existing = await this.find(id);
       if (existing !== undefined) {
-        // This works as if the plug was pulled: data that was not yet written to a volume is lost.
+        // Detach the volumes without flushing them, as in a power cut: data that was not yet written is lost.
         if (existing.State === "running") await this.setVolumes(id, []);
-        await unless(404, this.docker.getContainer(existing.Id).remove({ force: true, v: true }));
+        await ignoreStatus(404, this.docker.getContainer(existing.Id).remove({ force: true, v: true }));
       }
-      await unless(404, this.docker.getVolume(volumeName(this.options.lab, id)).remove());
+      await ignoreStatus(404, this.docker.getVolume(volumeName(this.options.lab, id)).remove());
       await this.volumes.release(this.directories.of(id));
       await this.directories.remove(id);
     });
@@ -97,7 +97,7 @@ export class ContainerHosts implements Hosts {
       if (container.State !== "running") return;
       const machine = this.docker.getContainer(container.Id);
       if (!gracefully) await this.setVolumes(id, []);
-      await (gracefully ? shutDown(machine) : pullPlug(machine));
+      await (gracefully ? shutDown(machine) : forceOff(machine));
       await this.volumes.release(this.directories.of(id));
     });
   }
@@ -110,15 +110,15 @@ export class ContainerHosts implements Hosts {
         return this.setVolumes(id, volumes);
       }
       await this.directories.writeFirewall(id, firewall);
-      const end = await this.volumes.give(this.directories.of(id), volumes);
-      await end();
+      const detachUnused = await this.volumes.attach(this.directories.of(id), volumes);
+      await detachUnused();
       await this.docker.getContainer(container.Id).start();
       await awaitBoot(this.docker, container.Id);
     });
   }
 
   public state(id: number): Promise<HostState> {
-    return this.do("look at", id, async () => {
+    return this.do("inspect", id, async () => {
       const container = await this.find(id);
       if (container === undefined) return "missing";
       return container.State === "running" ? "running" : "off";
@@ -152,7 +152,7 @@ export class ContainerHosts implements Hosts {
   public detachAddress(id: number, address: string): Promise<void> {
     return this.do("detach an address from", id, async () => {
       const container = await this.find(id);
-      // A host that is off has no reserved IPs. After it is powered on, it gets those that it still holds.
+      // A stopped droplet has no reserved IP to remove. Its reserved IPs are added again when it is powered on.
       if (container?.State !== "running") return;
       await this.run(container.Id, detaching(address));
     });
@@ -184,9 +184,9 @@ export class ContainerHosts implements Hosts {
     return this.do("set the volumes of", id, async () => {
       if (volumes.length === 0 && !(await this.volumes.known(this.directories.of(id)))) return;
       const container = await this.get(id);
-      const end = await this.volumes.give(this.directories.of(id), volumes);
+      const detachUnused = await this.volumes.attach(this.directories.of(id), volumes);
       await this.run(container.Id, ["/usr/local/sbin/lab-volumes"]);
-      await end();
+      await detachUnused();
     });
   }
 
@@ -197,7 +197,7 @@ export class ContainerHosts implements Hosts {
     const directory = this.directories.of(spec.id);
     await this.directories.create(spec);
     await this.directories.writeFirewall(spec.id, spec.firewall);
-    await this.volumes.give(directory, spec.volumes);
+    await this.volumes.attach(directory, spec.volumes);
     const context = {
       lab: this.options.lab,
       image,
@@ -213,9 +213,9 @@ export class ContainerHosts implements Hosts {
     await awaitBoot(this.docker, container.id);
   }
 
-  /** Runs a command in a container. If the host was powered off meanwhile, the command is not needed, so that is no error. */
+  /** Runs a command in a container. Does nothing if the container has stopped in the meantime (Docker responds with 409). */
   private run(container: string, command: readonly string[]): Promise<unknown> {
-    return unless(409, runInside(this.docker, container, command));
+    return ignoreStatus(409, runInside(this.docker, container, command));
   }
 
   private async find(id: number): Promise<Docker.ContainerInfo | undefined> {
@@ -225,7 +225,7 @@ export class ContainerHosts implements Hosts {
 
   private async get(id: number): Promise<Docker.ContainerInfo> {
     const container = await this.find(id);
-    if (container === undefined) throw new Error("its container is missing");
+    if (container === undefined) throw new Error("the host's container is missing");
     return container;
   }
 

@@ -9,10 +9,10 @@ import type { HostSpec } from "./hosts";
 /** The label whose value is the droplet's id. */
 export const DROPLET_LABEL = "digitalocean-swarm.droplet";
 
-/** Adds a setting that the engine has had since 20.10 and `@types/dockerode` lacks. */
+/** Adds `CgroupnsMode`, which Docker has supported since 20.10 but `@types/dockerode` does not declare. */
 type HostConfig = Docker.HostConfig & { readonly CgroupnsMode: "private" | "host" };
 
-/** The inputs to a container's settings, other than the droplet itself. */
+/** The lab-wide values and paths that are needed, besides the droplet's specification, to configure its container. */
 export interface ContainerContext {
   readonly lab: string;
   readonly image: string;
@@ -20,23 +20,23 @@ export interface ContainerContext {
   /** The droplet's directory on this machine. */
   readonly directory: string;
   readonly info: EngineInfo;
-  /** Whether droplets may reach the world outside this machine. */
+  /** Whether droplets may reach the internet. */
   readonly egress: boolean;
-  /** How long a stock droplet's agents hold each lock at its first boot, in seconds. */
+  /** How long simulated agents hold each of the apt and dpkg locks when a stock Debian droplet first boots, in seconds. */
   readonly agentSeconds: number;
 }
 
 /**
- * Returns the name of the volume with a droplet's /var/lib/docker. It needs a volume, because an overlay file system
- * cannot be stacked on the container's own overlay.
+ * Returns the name of the Docker volume for a droplet's /var/lib/docker. That directory must be a volume, because the
+ * droplet's Docker engine cannot stack overlay file systems on the container's own overlay.
  */
 export function volumeName(lab: string, id: number): string {
   return `${lab}-droplet-${id}`;
 }
 
 /**
- * Returns the settings of a droplet's container. The container runs a whole operating system, so it gets nearly all
- * rights. It does not get `--privileged`, which fails if this machine itself lacks a capability.
+ * Returns the settings of a droplet's container. The container runs a full operating system, so it gets nearly all
+ * capabilities. `--privileged` is not used, because it fails if this machine itself lacks a capability.
  */
 export function containerSettings(spec: HostSpec, context: ContainerContext): Docker.ContainerCreateOptions {
   const { lab, image, publicNetwork, directory, info, egress, agentSeconds } = context;
@@ -50,7 +50,7 @@ export function containerSettings(spec: HostSpec, context: ContainerContext): Do
   if (spec.publicIpv6 !== undefined) environment.push(`LAB_IPV6=${spec.publicIpv6}`);
   if (!egress) environment.push("LAB_OFFLINE=1");
   if (info.CgroupVersion !== "2") {
-    // The systemd of trixie refuses version 1 of control groups without these flags.
+    // Debian 13's systemd refuses to run on cgroup v1 without these flags.
     const flags = "systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1";
     environment.push(`SYSTEMD_PROC_CMDLINE=${flags}`);
   }
@@ -59,13 +59,14 @@ export function containerSettings(spec: HostSpec, context: ContainerContext): Do
     NetworkMode: publicNetwork,
     CapAdd: ["ALL"],
     CapDrop: ["SYS_RESOURCE"],
-    // An empty list of masked paths is what `--security-opt systempaths=unconfined` means. Only the command line has
-    // that option and translates it; the engine does not know it.
+    // Empty `MaskedPaths` and `ReadonlyPaths` are the API's equivalent of `--security-opt systempaths=unconfined`, an option
+    // that only the Docker CLI understands.
     SecurityOpt: ["seccomp=unconfined", "apparmor=unconfined"],
     MaskedPaths: [],
     ReadonlyPaths: [],
     DeviceCgroupRules: ["a *:* rwm"],
-    // In this machine's cgroup namespace, systemd would remount and fill the file system that all containers share.
+    // Without a private cgroup namespace, the droplet's systemd would remount and modify the cgroup tree that all containers
+    // share.
     CgroupnsMode: "private",
     CgroupParent: cgroupParent(lab, info.CgroupDriver),
     Tmpfs: { "/run": "", "/run/lock": "", "/tmp": "exec" },
@@ -107,7 +108,7 @@ export function containerSettings(spec: HostSpec, context: ContainerContext): Do
   };
 }
 
-/** Creates the container in both its networks, and does not start it. */
+/** Creates a droplet's container and attaches it to the public network and its VPC, without starting it. */
 export async function createMachine(
   docker: Docker,
   spec: HostSpec,
@@ -121,8 +122,8 @@ export async function createMachine(
 }
 
 /**
- * Returns the option that names an interface. Engines before 28 ignore it: there the droplet's first process renames
- * the interfaces.
+ * Returns the driver option that sets a network interface's name. Docker ignores the option before version 28, so `lab-init`
+ * renames the interfaces inside the droplet if necessary.
  */
 export function interfaceName(name: "eth0" | "eth1"): Record<string, string> {
   return { "com.docker.network.endpoint.ifname": name };

@@ -1,4 +1,4 @@
-/** Keeps a directory for each droplet. The droplet sees it at `/opt/lab` and cannot write to it. */
+/** Manages a directory on this machine for each droplet. It is mounted read-only at `/opt/lab` in the droplet. */
 import { chmod, copyFile, mkdir, rename, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 

@@ -60,7 +60,7 @@ export async function runInside(
 ): Promise<void> {
   const { code, stdout, stderr } = await execIn(docker, containerId, command);
   if (code === 0) return;
-  const reason = stderr.trim() || stdout.trim() || "it printed nothing";
+  const reason = stderr.trim() || stdout.trim() || "no output";
   throw new Error(`"${command.join(" ")}" failed with status ${code ?? "?"}: ${reason}`);
 }
 

@@ -6,27 +6,30 @@ import { METADATA_ADDRESS } from "./metadata-ruleset";
 
 const TABLE = "table inet cloud_firewall";
 
-/** Allows IPv6 neighbour discovery, which works under any cloud firewall. IPv4 has ARP for this, which no rule here sees. */
+/**
+ * Allows IPv6 neighbour discovery, which cloud firewalls never block. IPv4 needs no such rule, because ARP bypasses this
+ * table.
+ */
 const NEIGHBOURS =
   "icmpv6 type { nd-router-solicit, nd-router-advert, nd-neighbor-solicit, nd-neighbor-advert } accept";
 
 /**
- * Allows requests to the metadata service. It is assumed that DigitalOcean's hypervisor answers them before any cloud
- * firewall can stop them; the assumption is on the safe side.
+ * Allows requests to the metadata service. The lab assumes that DigitalOcean's hypervisor serves them before a cloud
+ * firewall could block them. That is the cautious assumption for security tests.
  */
 const METADATA = `ip daddr ${METADATA_ADDRESS} tcp dport 80 accept`;
 
 /**
- * Renders a firewall as input for `nft -f`. It replaces the former rules in one transaction, so no packet meets a
- * mixture of old and new rules.
+ * Renders a firewall as input for `nft -f`. The new rules replace the old ones in one transaction, so no packet is filtered
+ * by a mixture of both.
  *
- * Inbound packets are judged after connection tracking (-200) and before destination NAT (-100). So the port that
- * counts is the one that the sender dialled, and published container ports are covered, as they are by a cloud firewall
- * outside the machine. Packets that no rule allows are dropped without an answer.
- * @throws If a range, port or protocol does not have the documented form. This prevents the injection of rules.
+ * Inbound packets are filtered after connection tracking (priority -200) and before destination NAT (-100). Rules therefore
+ * match the port that the sender connected to, and also cover published container ports, like a cloud firewall outside the
+ * machine. Packets that no rule allows are dropped silently.
+ * @throws If a range, port or protocol is malformed. This prevents the injection of rules.
  */
 export function renderRuleset(firewall: HostFirewall): string {
-  // The table is named first, so that its deletion succeeds on a host that has none.
+  // Declare the table before deleting it, because `delete` fails if the table does not exist.
   const lines = [TABLE, `delete ${TABLE}`];
   if (firewall.rules !== undefined) {
     lines.push(
@@ -40,7 +43,10 @@ export function renderRuleset(firewall: HostFirewall): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Closes the public interface. The lab's metadata service and name server stay reachable through it. */
+/**
+ * Renders rules that close the public interface of a private droplet. The lab's metadata service and name server stay
+ * reachable.
+ */
 function renderIsolation(hasNat: boolean): string {
   return `${TABLE} {
   chain no_way_in {

@@ -1,8 +1,9 @@
 /**
- * The interface between the lab's API and the machines behind it.
+ * The interface between the lab's API and the machines (hosts) that run droplets and load balancers.
  *
- * The API (lab/api) owns all records: ids, names, addresses, tags, rules, actions. A `Hosts` only makes the machines
- * match them. There are two: `ContainerHosts` boots containers. `NoHosts` boots nothing, and is for contract tests.
+ * The API (lab/api) owns all records: ids, names, addresses, tags, rules and actions. An implementation of `Hosts` only
+ * makes the machines match the records. `ContainerHosts` boots containers. `NoHosts` boots nothing, and is used to test the
+ * API.
  */
 
 /** One network interface of a host. */
@@ -23,7 +24,7 @@ export interface HostNetwork {
   readonly range: string;
 }
 
-/** The address and port on the public network where the lab's server answers for the metadata service. */
+/** The address and port on the lab's public network at which the metadata service listens. */
 export interface MetadataEndpoint {
   /** IPv4 address. */
   readonly address: string;
@@ -41,17 +42,17 @@ export interface HostVolumeSpec {
   readonly filesystem?: HostFilesystem;
   /** The file system's label; may be empty. */
   readonly label: string;
-  /** The id of a volume whose content it gets, in place of a new file system. */
+  /** The id of a volume or snapshot to copy the content from, instead of creating a new file system. */
   readonly copyOf?: string;
 }
 
-/** A volume that a host has: a block device at `/dev/disk/by-id/scsi-0DO_Volume_NAME`. */
+/** A volume attached to a host, which sees it as the block device `/dev/disk/by-id/scsi-0DO_Volume_NAME`. */
 export interface HostVolume {
   readonly id: string;
   readonly name: string;
   /**
-   * The volume's file system, if the host is to mount it. DigitalOcean's images do that when they see a volume for the
-   * first time: a systemd unit mounts it at `/mnt/NAME`, with underscores in place of hyphens.
+   * The volume's file system, set only if the host should mount the volume automatically. DigitalOcean's images do that when
+   * a volume is first attached: a systemd unit mounts it at `/mnt/NAME`, with underscores in place of hyphens.
    */
   readonly mount?: HostFilesystem;
 }
@@ -70,14 +71,14 @@ export interface HostSpec {
   /** Memory limit in MiB, from the droplet's size. */
   readonly memoryMiB: number;
   readonly publicInterface: HostInterface;
-  /** A further address of the public interface, with its prefix length, if the droplet was created with IPv6. */
+  /** The public IPv6 address with its prefix length, if the droplet was created with IPv6. */
   readonly publicIpv6?: string;
   readonly privateInterface: HostInterface;
   /** The VPC's network. */
   readonly vpc: HostNetwork;
   /** The volumes that the host has when it boots. */
   readonly volumes: readonly HostVolume[];
-  /** The firewall that is in force from the first packet on; see {@link HostFirewall}. */
+  /** The firewall rules, which are applied before the host sends or receives any packet; see {@link HostFirewall}. */
   readonly firewall: HostFirewall;
 }
 
@@ -91,12 +92,15 @@ export interface HostRule {
 }
 
 /**
- * The traffic that a cloud firewall allows. If `rules` is `undefined`, no firewall applies to the host and everything
- * passes, as on DigitalOcean. Otherwise everything that no rule allows is dropped, in each direction and at both
+ * The traffic that a cloud firewall allows. If `rules` is `undefined`, no firewall applies to the host and all traffic
+ * passes, as on DigitalOcean. Otherwise all traffic that no rule allows is dropped, in both directions and on both
  * interfaces.
  */
 export interface HostFirewall {
-  /** The isolation of a droplet without a public network: nothing enters `eth0`, and traffic leaves only if `hasNat` is set. */
+  /**
+   * Set for a droplet without a public network: `eth0` accepts no new connections, and allows outbound traffic only if
+   * `hasNat`.
+   */
   readonly isolated?: { readonly hasNat: boolean };
   readonly rules?: { readonly inbound: readonly HostRule[]; readonly outbound: readonly HostRule[] };
 }
@@ -104,25 +108,30 @@ export interface HostFirewall {
 /** The settings of a load balancer's machine. */
 export interface HostBalancer {
   readonly forwarding: readonly {
-    /** `http` adds the client's address to each request; `tcp` changes nothing. */
+    /**
+     * In `http` mode, the load balancer adds the client's address to each request. In `tcp` mode, it forwards the data
+     * unchanged.
+     */
     readonly mode: "http" | "tcp";
     readonly port: number;
     readonly targetPort: number;
-    /** The host names for which it terminates TLS, with a self-signed certificate. */
+    /** The host names for which the load balancer terminates TLS, with a certificate from the lab's own CA. */
     readonly tlsFor?: readonly string[];
   }[];
-  /** Addresses of the hosts behind it. */
+  /** The addresses of the droplets that the load balancer forwards to. */
   readonly targets: readonly string[];
-  /** Whether the next request goes to the host with the fewest connections, and not to the next host in turn. */
+  /** Whether each request is sent to the droplet with the fewest connections, instead of round robin. */
   readonly leastConnections: boolean;
   /** Whether HTTP requests are redirected to HTTPS. */
   readonly redirectToHttps: boolean;
-  /** Whether hosts are told the client's address by the PROXY protocol. */
+  /** Whether the load balancer passes the client's address to droplets with the PROXY protocol. */
   readonly proxyProtocol: boolean;
-  /** Whether one connection to a host carries several requests. */
+  /** Whether the load balancer reuses a connection to a droplet for several requests. */
   readonly keepAlive: boolean;
   readonly idleSeconds: number;
-  /** How it checks which hosts answer. With a `path` it sends an HTTP request; without one, a connection is enough. */
+  /**
+   * The health check. With a `path`, the load balancer sends an HTTP request; without one, it only opens a TCP connection.
+   */
   readonly check: {
     readonly path?: string;
     readonly port: number;
@@ -136,27 +145,29 @@ export interface HostBalancer {
 /** The state of a host. */
 export type HostState = "running" | "off" | "missing";
 
-/** The machines behind the API. Every method is idempotent, and rejects with an `Error` that names the host. */
+/**
+ * Runs the machines of droplets and load balancers. Every method is idempotent, and rejects with an `Error` that names the
+ * host.
+ */
 export interface Hosts {
-  /** Prepares the image and the public network, which all hosts share. `report` gets a line per step. */
+  /** Prepares the image and the public network, which all hosts share. `report` receives a progress message per step. */
   prepare(publicNetwork: HostNetwork, report: (line: string) => void): Promise<void>;
   createNetwork(network: HostNetwork): Promise<void>;
   removeNetwork(network: HostNetwork): Promise<void>;
   /**
-   * Boots a host. The promise resolves when its operating system runs, which is before cloud-init is done.
-   * @throws If the host does not stay up.
+   * Boots a host. Resolves when its operating system is running, without waiting for cloud-init.
+   * @throws If the host exits during boot.
    */
   create(spec: HostSpec): Promise<void>;
   /** Removes a host with its disk. */
   remove(id: number): Promise<void>;
   /**
-   * Turns a host off and releases its volumes. `powerOn` attaches them again.
-   * @param gracefully - Whether the operating system shuts down. Otherwise the plug is pulled, and data that was not
-   * written is lost.
-   * @throws If the operating system does not end.
+   * Powers a host off and releases its volumes. `powerOn` attaches them again.
+   * @param gracefully - Whether to shut the operating system down. Otherwise the host is killed, and unwritten data is lost.
+   * @throws If the operating system does not shut down in time.
    */
   powerOff(id: number, gracefully?: boolean): Promise<void>;
-  /** Starts a host that is off, with these volumes. `firewall` is in force from the first packet on. */
+  /** Starts a host that is off, with these volumes. `firewall` is applied before the host sends or receives any packet. */
   powerOn(id: number, firewall: HostFirewall, volumes: readonly HostVolume[]): Promise<void>;
   state(id: number): Promise<HostState>;
   /** Replaces the firewall of a running host. A host that is off gets it at its next `powerOn`. */
@@ -166,15 +177,15 @@ export interface Hosts {
   /** Adds a reserved IP to the host's public interface. */
   attachAddress(id: number, address: string): Promise<void>;
   detachAddress(id: number, address: string): Promise<void>;
-  /** Makes an image of a host, with everything on its own disk. New hosts can be created from it by this name. */
+  /** Saves a host's disk as an image, from which new hosts can be created under this name. */
   snapshot(id: number, name: string): Promise<void>;
   removeSnapshot(name: string): Promise<void>;
-  /** Creates a volume, which belongs to no host yet. */
+  /** Creates a volume that is not attached to any host. */
   createVolume(volume: HostVolumeSpec): Promise<void>;
-  /** Removes a volume that no host has, with all its data. */
+  /** Removes a detached volume and all its data. */
   removeVolume(id: string): Promise<void>;
-  /** Makes a volume larger. A host that has it sees the new size; the file system stays as it is. */
+  /** Enlarges a volume. The attached host sees the new device size, but the file system is not resized. */
   resizeVolume(id: string, size: number): Promise<void>;
-  /** Gives a running host these volumes and unplugs all others. A mount of an unplugged volume stops working. */
+  /** Attaches these volumes to a running host and detaches all others. Mounts of a detached volume stop working. */
   setVolumes(id: number, volumes: readonly HostVolume[]): Promise<void>;
 }

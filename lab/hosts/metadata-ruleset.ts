@@ -1,18 +1,19 @@
 /** Redirects a droplet's requests to the metadata service, with nftables rules in the droplet's own network namespace. */
 import type { MetadataEndpoint } from "./hosts";
 
-/** The address at which a droplet's processes reach the service. */
+/** The address at which processes in a droplet reach the metadata service. */
 export const METADATA_ADDRESS = "169.254.169.254";
 
 const TABLE = "table ip metadata_service";
 
 /**
- * Renders the rules as input for `nft -f`. The lab's server listens on the gateway of the public network. The rules
- * give requests the server's address as their destination, after the droplet's own rules have run. They give replies
- * the service's address as their source, before anything in the droplet sees them. So the droplet, with its own packet
- * filter and connection tracking, sees the service where DigitalOcean has it: at the other side of eth0.
+ * Renders the rules as input for `nft -f`. The lab's metadata server really listens on the gateway of the public network.
+ * The rules rewrite the destination of requests to that address, after the droplet's own rules have run, and rewrite the
+ * source of replies back before anything in the droplet sees them. To the droplet's own packet filter and connection
+ * tracking, the service therefore appears as it does on DigitalOcean: at 169.254.169.254, through eth0.
  *
- * All other packets to that address are dropped: with egress they would reach the metadata service of this machine.
+ * All other packets to 169.254.169.254 are dropped, because with `--egress` they would reach this machine's own metadata
+ * service.
  */
 export function renderMetadataRuleset({ address, port }: MetadataEndpoint): string {
   return `${TABLE}

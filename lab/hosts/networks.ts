@@ -1,4 +1,4 @@
-/** The networks of a lab, which are bridges of the container engine. */
+/** Manages a lab's public network and VPCs, which are Docker bridge networks. */
 import type Docker from "dockerode";
 
 import { statusOf } from "../engine/errors";
@@ -14,16 +14,16 @@ export class Networks {
   public constructor(
     private readonly docker: Docker,
     private readonly lab: string,
-    /** Whether droplets may reach the world outside this machine. */
+    /** Whether droplets may reach the internet. */
     private readonly egress: boolean,
   ) {}
 
-  /** The name of the public network in the container engine. */
+  /** The name of the public network in the Docker engine. */
   public get publicName(): string {
     return `${this.lab}-public`;
   }
 
-  /** Returns the name of a VPC's network in the container engine. */
+  /** Returns the name of a VPC's network in the Docker engine. */
   public vpcName(id: string): string {
     return `${this.lab}-vpc-${id}`;
   }
@@ -46,10 +46,10 @@ export class Networks {
   }
 
   /**
-   * Creates a VPC's network. The container engine is not told the VPC's range and picks another: it would refuse a
-   * range that a VPC of another lab has, while on DigitalOcean two accounts may well choose the same. This machine gets
-   * no address in the network, so that the range cannot hide any of its routes. The droplets set their private
-   * addresses themselves.
+   * Creates a VPC's network. Docker is not given the VPC's range and picks an unrelated one, because it would reject a range
+   * that another lab's VPC uses, whereas DigitalOcean lets two accounts use the same range. The droplets configure their
+   * private addresses themselves. This machine gets no address in the network, so that the range cannot shadow any of its
+   * routes.
    */
   public async createVpc(network: HostNetwork): Promise<void> {
     const name = this.vpcName(network.id);
@@ -62,12 +62,12 @@ export class Networks {
     });
   }
 
-  /** Removes a VPC's network. It waits up to 15 s for the last droplet to leave. */
+  /** Removes a VPC's network. Waits up to 15 s for the last droplet to be detached from it. */
   public async removeVpc(network: HostNetwork): Promise<void> {
     const name = this.vpcName(network.id);
     await waitFor(
       {
-        what: `the network ${name} to be without droplets`,
+        what: `the network ${name} to have no droplets`,
         timeoutMs: REMOVAL_MS,
         intervalMs: 250,
         advice: "Remove the droplets of that VPC first.",
@@ -109,7 +109,7 @@ export class Networks {
     } catch (error) {
       throw new Error(
         `the network ${name} (${network.range}) could not be created. If its range is in use on this machine, ` +
-          "choose another, or remove what uses it (docker network ls).",
+          "choose another range, or remove the network that uses it (docker network ls).",
         { cause: error },
       );
     }

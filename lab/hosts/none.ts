@@ -1,6 +1,4 @@
-/**
- * Hosts that boot nothing, for tests of the API. Every call is recorded.
- */
+/** A fake implementation of `Hosts` for testing the API. It boots nothing, and records every call. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type {
@@ -21,7 +19,7 @@ export interface HostCall {
 }
 
 /** The state of one simulated host. */
-export interface ImaginaryHost {
+export interface SimulatedHost {
   readonly spec: HostSpec;
   state: "running" | "off";
   firewall: HostFirewall;
@@ -32,8 +30,8 @@ export interface ImaginaryHost {
 
 /** In-memory hosts. */
 export class NoHosts implements Hosts {
-  /** All hosts by id, as their last call left them. */
-  public readonly hosts = new Map<number, ImaginaryHost>();
+  /** The current state of all simulated hosts, by id. */
+  public readonly hosts = new Map<number, SimulatedHost>();
   /** All volumes by id. */
   public readonly volumes = new Map<string, HostVolumeSpec>();
   /** The names of all snapshots. */
@@ -49,42 +47,42 @@ export class NoHosts implements Hosts {
   public constructor(private readonly delays: { readonly bootMs?: number; readonly otherMs?: number } = {}) {}
 
   public async prepare(publicNetwork: HostNetwork, report: (line: string) => void): Promise<void> {
-    await this.note("prepare", publicNetwork.id);
+    await this.record("prepare", publicNetwork.id);
     report("no hosts are booted in this lab");
   }
 
   public async createNetwork(network: HostNetwork): Promise<void> {
-    await this.note("createNetwork", network.id);
+    await this.record("createNetwork", network.id);
     this.networks.set(network.id, network);
   }
 
   public async removeNetwork(network: HostNetwork): Promise<void> {
-    await this.note("removeNetwork", network.id);
+    await this.record("removeNetwork", network.id);
     this.networks.delete(network.id);
   }
 
   public async create(spec: HostSpec): Promise<void> {
-    await this.note("create", spec.id);
+    await this.record("create", spec.id);
     if (this.hosts.has(spec.id)) return;
     const { firewall, volumes } = spec;
     this.hosts.set(spec.id, { spec, state: "running", firewall, addresses: new Set(), volumes });
   }
 
   public async remove(id: number): Promise<void> {
-    await this.note("remove", id);
+    await this.record("remove", id);
     this.hosts.delete(id);
   }
 
   public async powerOff(id: number): Promise<void> {
-    await this.note("powerOff", id);
+    await this.record("powerOff", id);
     const host = this.find(id);
     host.state = "off";
-    // As on a real host, a reserved IP is gone when the interface is.
+    // As on a real host, powering off removes reserved IPs from the network interface.
     host.addresses.clear();
   }
 
   public async powerOn(id: number, firewall: HostFirewall, volumes: readonly HostVolume[]): Promise<void> {
-    await this.note("powerOn", id);
+    await this.record("powerOn", id);
     Object.assign(this.find(id), { state: "running", firewall, volumes });
   }
 
@@ -93,55 +91,55 @@ export class NoHosts implements Hosts {
   }
 
   public async applyFirewall(id: number, firewall: HostFirewall): Promise<void> {
-    await this.note("applyFirewall", id);
+    await this.record("applyFirewall", id);
     this.find(id).firewall = firewall;
   }
 
   public async balance(id: number, balancer: HostBalancer): Promise<void> {
-    await this.note("balance", id);
+    await this.record("balance", id);
     this.find(id).balancer = balancer;
   }
 
   public async attachAddress(id: number, address: string): Promise<void> {
-    await this.note("attachAddress", id);
+    await this.record("attachAddress", id);
     this.find(id).addresses.add(address);
   }
 
   public async detachAddress(id: number, address: string): Promise<void> {
-    await this.note("detachAddress", id);
+    await this.record("detachAddress", id);
     this.find(id).addresses.delete(address);
   }
 
   public async snapshot(id: number, name: string): Promise<void> {
-    await this.note("snapshot", id);
+    await this.record("snapshot", id);
     this.find(id);
     this.snapshots.add(name);
   }
 
   public async removeSnapshot(name: string): Promise<void> {
-    await this.note("removeSnapshot", name);
+    await this.record("removeSnapshot", name);
     this.snapshots.delete(name);
   }
 
   public async createVolume(volume: HostVolumeSpec): Promise<void> {
-    await this.note("createVolume", volume.id);
+    await this.record("createVolume", volume.id);
     this.volumes.set(volume.id, volume);
   }
 
   public async removeVolume(id: string): Promise<void> {
-    await this.note("removeVolume", id);
+    await this.record("removeVolume", id);
     this.volumes.delete(id);
   }
 
   public async resizeVolume(id: string, size: number): Promise<void> {
-    await this.note("resizeVolume", id);
+    await this.record("resizeVolume", id);
     const volume = this.volumes.get(id);
     if (volume === undefined) throw new Error(`volume ${id} does not exist`);
     this.volumes.set(id, { ...volume, size });
   }
 
   public async setVolumes(id: number, volumes: readonly HostVolume[]): Promise<void> {
-    await this.note("setVolumes", id);
+    await this.record("setVolumes", id);
     this.find(id).volumes = volumes;
   }
 
@@ -150,7 +148,7 @@ export class NoHosts implements Hosts {
     return this.calls.filter(call => call.method === method).map(call => call.id);
   }
 
-  private async note(method: HostCall["method"], id: number | string): Promise<void> {
+  private async record(method: HostCall["method"], id: number | string): Promise<void> {
     const call = { method, id };
     this.calls.push(call);
     const delay = method === "create" ? this.delays.bootMs : this.delays.otherMs;
@@ -159,7 +157,7 @@ export class NoHosts implements Hosts {
     if (failure !== undefined) throw failure;
   }
 
-  private find(id: number): ImaginaryHost {
+  private find(id: number): SimulatedHost {
     const host = this.hosts.get(id);
     if (host === undefined) throw new Error(`host ${id} does not exist`);
     return host;

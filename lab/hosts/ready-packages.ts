@@ -5,8 +5,8 @@ import type { ContainerHostsOptions } from "./container-hosts-options";
 import type { HostSpec } from "./hosts";
 
 /**
- * Makes the package repository ready. If that fails, the droplet still boots; its own preparation then fails and says what it
- * cannot reach.
+ * Starts the package repository from which droplets install Docker. If that fails, the error is only logged and the droplet
+ * still boots. The droplet's own setup script then fails, and reports the address that it cannot reach.
  */
 export async function readyPackages(
   packages: ContainerHostsOptions["packages"],
@@ -16,6 +16,6 @@ export async function readyPackages(
   try {
     await packages?.(kindOf(image).engine === "none");
   } catch (error) {
-    report(`droplets have no packages: ${messageOf(error)}`);
+    report(`could not start the package repository for droplets: ${messageOf(error)}`);
   }
 }

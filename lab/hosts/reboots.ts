@@ -1,4 +1,4 @@
-/** Notices droplets that reboot themselves. */
+/** Detects reboots that are started from inside a droplet. */
 import { createInterface } from "node:readline";
 
 import type Docker from "dockerode";
@@ -8,23 +8,23 @@ import { LAB_LABEL } from "../engine/paths";
 import { waitFor } from "../engine/wait";
 import { DROPLET_LABEL } from "./container-settings";
 
-/** The exit status of a container whose system reboots: the kernel sends SIGHUP to its first process. */
+/** The exit status of a container after a reboot from inside: the kernel reports its init process as killed by SIGHUP. */
 const REBOOTED = 129;
 
-/** The part of the engine's event that is read here. */
-interface Ended {
+/** The fields of Docker's `die` event that this module reads. */
+interface DieEvent {
   readonly Actor: { readonly ID: string; readonly Attributes: Readonly<Record<string, string>> };
 }
 
-/** Waits until the engine lists a container as ended. That takes some time after the event. */
-async function ended(docker: Docker, id: string): Promise<void> {
+/** Waits until Docker lists a container as `exited`, which happens some time after the `die` event. */
+async function awaitExited(docker: Docker, id: string): Promise<void> {
   const filters = { id: [id], status: ["exited"] };
-  await waitFor({ what: `container ${id} to be listed as ended`, timeoutMs: 30_000 }, async () =>
+  await waitFor({ what: `container ${id} to be listed as exited`, timeoutMs: 30_000 }, async () =>
     (await docker.listContainers({ filters })).length > 0 ? true : undefined,
   );
 }
 
-/** Calls `rebooted` with a droplet's id whenever its operating system reboots by itself. Its container has ended by then. */
+/** Calls `rebooted` with a droplet's id whenever its container has exited because of a reboot from inside the droplet. */
 export async function watchReboots(
   docker: Docker,
   lab: string,
@@ -35,13 +35,13 @@ export async function watchReboots(
   try {
     const events = await docker.getEvents({ filters: { type: ["container"], event: ["die"], label } });
     createInterface({ input: events }).on("line", line => {
-      const { ID, Attributes } = (JSON.parse(line) as Ended).Actor;
+      const { ID, Attributes } = (JSON.parse(line) as DieEvent).Actor;
       if (Number(Attributes.exitCode) !== REBOOTED) return;
-      ended(docker, ID)
+      awaitExited(docker, ID)
         .then(() => rebooted(Number(Attributes[DROPLET_LABEL])))
         .catch((error: unknown) => report(messageOf(error)));
     });
   } catch (error) {
-    report(`droplets that reboot themselves stay off: ${messageOf(error)}`);
+    report(`could not watch Docker's events, so droplets that reboot will stay off: ${messageOf(error)}`);
   }
 }

@@ -1,10 +1,10 @@
-/** The commands that add and remove a reserved IP. They run in the droplet that holds it, on its public interface. */
+/** The shell commands that add a reserved IP to a droplet's public interface and remove it. They run inside the droplet. */
 
 const shell = (script: string, address: string): string[] => ["/bin/sh", "-c", script, "sh", address];
 
 /**
- * Returns the command that adds the address. It also announces the address, so that the neighbours and this machine
- * forget which droplet had it before.
+ * Returns the command that adds a reserved IP to eth0. It also sends a gratuitous ARP, so that other droplets and this
+ * machine stop sending the IP's traffic to the previous droplet.
  */
 export function attaching(address: string): string[] {
   return shell(
@@ -14,7 +14,7 @@ export function attaching(address: string): string[] {
   );
 }
 
-/** Returns the command that removes the address. */
+/** Returns the command that removes a reserved IP from eth0. */
 export function detaching(address: string): string[] {
   return shell(
     'ip address delete "$1/32" dev eth0 2>/dev/null; ! ip -brief address | grep -qF " $1/32"',

@@ -1,4 +1,6 @@
-/** Snapshots of hosts. The system's files are an image of the container engine, and /var/lib/docker is an archive beside it. */
+/**
+ * Droplet snapshots. Each consists of a Docker image of the droplet's container, and a tar archive of its /var/lib/docker.
+ */
 import { createReadStream, createWriteStream } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import * as path from "node:path";
@@ -6,13 +8,15 @@ import { pipeline } from "node:stream/promises";
 
 import type Docker from "dockerode";
 
-import { unless } from "../engine/errors";
+import { ignoreStatus } from "../engine/errors";
 
 const REPOSITORY = "digitalocean-swarm-lab/snapshot";
-/** This directory is a volume of its own, so an image of the container lacks it. */
+/** This directory is a Docker volume, so `docker commit` does not include it and it must be archived separately. */
 const DOCKER_ROOT = "/var/lib/docker";
 
-/** The snapshots of one lab. They have the lab's label, as their containers do, and so are removed with the lab. */
+/**
+ * The droplet snapshots of one lab. Their images inherit the lab's Docker label, so they are removed together with the lab.
+ */
 export class Snapshots {
   /** @param directory - The lab's own directory. */
   public constructor(
@@ -37,16 +41,15 @@ export class Snapshots {
     return found.length > 0 ? image : undefined;
   }
 
-  /** Adds /var/lib/docker to a container that was made from a snapshot and has not run yet. */
+  /** Restores the snapshot's /var/lib/docker into a container that was created from the snapshot and has not started yet. */
   public async complete(container: Docker.Container, name: string): Promise<void> {
     await container.putArchive(createReadStream(this.archive(name)), { path: path.dirname(DOCKER_ROOT) });
   }
 
   public async remove(name: string): Promise<void> {
     const image = this.docker.getImage(`${REPOSITORY}:${this.tag(name)}`);
-    // If droplets that were made from the snapshot still exist, the container engine keeps the image until the lab is
-    // removed.
-    await unless(404, unless(409, image.remove()));
+    // Docker refuses (409) to remove the image while droplets created from it exist. The image is then removed with the lab.
+    await ignoreStatus(404, ignoreStatus(409, image.remove()));
     await rm(this.archive(name), { force: true });
   }
 

@@ -1,7 +1,7 @@
 /**
- * The volumes of one lab. Each is a sparse file, and the droplet that has it sees it as a loop device. The file
- * `volumes` in a droplet's directory lists the droplet's volumes. Each line has the device's number, the id, the name,
- * and the file system to mount, or `-`. The program `lab-volumes` in the droplet makes the devices.
+ * The block storage volumes of one lab. Each is a sparse file, which the attached droplet sees as a loop device. The file
+ * `volumes` in a droplet's directory has one line per attached volume: the device number, the id, the name, and the file
+ * system to mount, or `-`. The program `lab-volumes` in the droplet reads that file and creates the device nodes.
  */
 import { chmod, mkdir, open, readFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import * as path from "node:path";
@@ -9,7 +9,7 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { messageOf } from "../engine/errors";
-import { endLoop, growLoop, makeLoop } from "../engine/loop";
+import { detachLoop, growLoop, makeLoop } from "../engine/loop";
 import { ensurePrerequisites, NEEDS, type Report, searchPath } from "../engine/prerequisites";
 import type { HostVolume, HostVolumeSpec } from "./hosts";
 
@@ -22,12 +22,12 @@ const FORMATS = {
   xfs: ["mkfs.xfs", "-q", "-f"],
 } as const;
 
-/** The files of the volumes, and the lists of the volumes that each droplet has. */
+/** Manages the volumes' backing files, and each droplet's list of attached volumes. */
 export class Volumes {
   /** @param directory - The lab's own directory. */
   public constructor(private readonly directory: string) {}
 
-  /** Creates a volume. @throws If the file or the file system cannot be made. The file is then removed. */
+  /** Creates a volume. @throws If creating the backing file or its file system fails. The file is then removed. */
   public async create(
     { id, size, filesystem, label, copyOf }: HostVolumeSpec,
     report: Report,
@@ -47,14 +47,14 @@ export class Volumes {
       }
     } catch (error) {
       await rm(file, { force: true });
-      throw new Error(`the volume ${id} of ${size} GiB could not be made: ${messageOf(error)}`, {
+      throw new Error(`the volume ${id} of ${size} GiB could not be created: ${messageOf(error)}`, {
         cause: error,
       });
     }
   }
 
   public async remove(id: string): Promise<void> {
-    await endLoop(this.fileOf(id));
+    await detachLoop(this.fileOf(id));
     await rm(this.fileOf(id), { force: true });
   }
 
@@ -64,11 +64,11 @@ export class Volumes {
   }
 
   /**
-   * Makes the loop devices of a droplet's volumes, and lists them in its directory.
-   * @returns A function that detaches the devices of the volumes that the droplet no longer has. Call it after the droplet has
+   * Creates the loop devices for a droplet's volumes, and writes the list of volumes to the droplet's directory.
+   * @returns A function that detaches the loop devices of volumes that are no longer listed. Call it after the droplet has
    * released them.
    */
-  public async give(directory: string, volumes: readonly HostVolume[]): Promise<() => Promise<void>> {
+  public async attach(directory: string, volumes: readonly HostVolume[]): Promise<() => Promise<void>> {
     const before = await listed(directory);
     if (volumes.length === 0 && !(await this.known(directory))) return () => Promise.resolve();
     if (volumes.length > 0) await ensurePrerequisites(NEEDS.volumes, () => undefined);
@@ -82,7 +82,7 @@ export class Volumes {
     await writeFile(`${file}.new`, lines.join(""), { mode: 0o600 });
     await rename(`${file}.new`, file);
     const kept = new Set(volumes.map(({ id }) => id));
-    return () => this.end(before.filter(id => !kept.has(id)));
+    return () => this.detach(before.filter(id => !kept.has(id)));
   }
 
   /** Returns whether a droplet has ever had volumes, even if it has none now. */
@@ -90,14 +90,14 @@ export class Volumes {
     return (await read(directory)) !== undefined;
   }
 
-  /** Detaches the devices of all volumes of a droplet that is off or gone, so that another droplet can have the volumes. */
+  /** Detaches all volumes of a stopped or deleted droplet, so that they can be attached to another droplet. */
   public async release(directory: string): Promise<void> {
-    const end = await this.give(directory, []);
-    await end();
+    const detach = await this.attach(directory, []);
+    await detach();
   }
 
-  private async end(ids: readonly string[]): Promise<void> {
-    for (const id of ids) await endLoop(this.fileOf(id));
+  private async detach(ids: readonly string[]): Promise<void> {
+    for (const id of ids) await detachLoop(this.fileOf(id));
   }
 
   private fileOf(id: string): string {

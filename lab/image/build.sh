@@ -1,19 +1,19 @@
 #!/bin/sh
-# Builds a droplet's root file system from Debian packages, as a tar that `docker import` takes.
+# Builds a droplet's root file system from Debian packages, as a tar archive for `docker import`.
 #
 #   build.sh <release> <engine> <output.tar>
 #
-# The engine is "none" for a stock droplet, "distribution" for the release's own, or a version of the lab's package
-# repository, such as 28.5.2. "haproxy" makes a load balancer.
+# <engine> is "none" for a stock droplet without Docker, "distribution" for the Debian release's own Docker package, or a
+# version from the lab's package repository, such as 28.5.2. "haproxy" builds a load balancer instead.
 #
 # Environment:
 #   LAB_MIRROR      Debian mirror to use; empty means mmdebstrap's default
 #   LAB_APT_OPTIONS apt options, one per line (the host's proxy settings)
-#   LAB_REPOSITORY  where the lab's package repository answers, for an engine that is a version
-#   LAB_REPOSITORY_KEY  the file with its key
-#   LAB_ENGINE_DIR  directory with programs that take the place of the engine's; may be empty
+#   LAB_REPOSITORY  URL of the lab's package repository, if <engine> is a version
+#   LAB_REPOSITORY_KEY  file with the repository's signing key
+#   LAB_ENGINE_DIR  directory with binaries that replace the Docker engine's; may be empty
 #
-# No container registry is needed: this is what makes the lab work on a closed network.
+# The build uses no container registry, so the lab works on a network that reaches only a Debian mirror.
 set -eu
 
 release=$1
@@ -24,7 +24,7 @@ here=$(cd -- "$(dirname -- "$0")" && pwd)
 packages=systemd,systemd-sysv,dbus,cloud-init,openssh-server,iproute2,iputils-ping,nftables,netbase,procps
 packages=$packages,kmod,busybox-static,e2fsprogs,sudo
 case $engine in
-  # Less than DigitalOcean's images have: what a preparation needs it must bring.
+  # Install fewer packages than DigitalOcean's images have, so that a setup script fails unless it installs what it needs.
   none) packages=$packages,apt,python3 ;;
   haproxy) packages=$packages,haproxy ;;
   distribution)
@@ -41,7 +41,7 @@ keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 [ -r "$keyring" ] || { echo "E: $keyring is missing: install debian-archive-keyring" >&2; exit 1; }
 
 set -- --variant=minbase --format=tar --mode=root "--include=$packages" "--keyring=$keyring"
-# Documentation and translations are half of the files and nobody reads them in a droplet that lives for minutes.
+# Skip documentation and translations, which are half of the files and are not needed in a test droplet.
 for path in doc man info locale lintian bash-completion zoneinfo/right; do
   set -- "$@" "--dpkgopt=path-exclude=/usr/share/$path/*"
 done
@@ -58,9 +58,9 @@ set -- "$@" "--customize-hook='$here/customize.sh' \"\$1\" $release"
 set -- "$@" "$release" "$output"
 [ -z "${LAB_MIRROR:-}" ] || set -- "$@" "$LAB_MIRROR"
 if [ -n "${LAB_REPOSITORY:-}" ]; then
-  # A mirror that is named takes the place of the default one.
+  # mmdebstrap drops its default mirror as soon as any source is given, so list the default explicitly.
   [ -n "${LAB_MIRROR:-}" ] || set -- "$@" http://deb.debian.org/debian
-  # It is on this machine, whatever proxy leads out of it, and its key lies where only root may read.
+  # The lab's repository is local, so bypass any proxy. Only root can read its key file, so apt must download as root.
   host=${LAB_REPOSITORY#http://}
   set -- "--aptopt=Acquire::http::Proxy::${host%%[:/]*} \"DIRECT\"" "$@" \
     '--aptopt=APT::Sandbox::User "root"' \

@@ -1,16 +1,16 @@
-/** Runs a build and reports its steps. */
+/** Runs the script that builds an image or the package repository, and reports its progress. */
 import { createInterface } from "node:readline";
 
 import execa from "execa";
 
 import { type Report, searchPath } from "../engine/prerequisites";
 
-/** How mmdebstrap announces its steps, and what they are. */
+/** Pairs of an mmdebstrap progress message and the description that the user sees for that step. */
 const STEPS = [
   ["running apt-get update", "fetching Debian's list of packages"],
   ["downloading packages", "fetching the packages"],
-  ["extracting archives", "unpacking them"],
-  ["installing remaining packages", "installing them, which takes longest"],
+  ["extracting archives", "unpacking the packages"],
+  ["installing remaining packages", "installing the packages (the slowest step)"],
   ["creating tarball", "packing the result"],
 ] as const;
 
@@ -19,13 +19,13 @@ export interface Build {
   readonly command: readonly [string, ...string[]];
   readonly environment: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
-  /** The name of the thing that is built, for the error. */
+  /** A name for the result of the build, used in progress and error messages. */
   readonly what: string;
-  /** Receives each step. */
+  /** Receives a progress message for each step. */
   readonly report: Report;
 }
 
-/** Runs a build script. @throws If it fails or takes too long. The error has the end of its output. */
+/** Runs a build script. @throws If it fails or times out. The error includes the last lines of its output. */
 export async function runBuild({ command, environment, timeoutMs, what, report }: Build): Promise<void> {
   const [program, ...args] = command;
   const build = execa(program, args, {
@@ -41,7 +41,7 @@ export async function runBuild({ command, environment, timeoutMs, what, report }
     for await (const line of createInterface({ input: build.all })) {
       tail.push(line);
       if (tail.length > 20) tail.shift();
-      const step = STEPS.findIndex(([said]) => line.startsWith(`I: ${said}`));
+      const step = STEPS.findIndex(([prefix]) => line.startsWith(`I: ${prefix}`));
       if (step >= 0) report(`  ${what}, step ${step + 1} of ${STEPS.length}: ${STEPS[step]?.[1]}`);
     }
   }
@@ -51,7 +51,7 @@ export async function runBuild({ command, environment, timeoutMs, what, report }
   const { LAB_MIRROR: named = "" } = environment;
   const mirror = named === "" ? "Debian's default mirror" : named;
   throw new Error(
-    `building ${what} from ${mirror} ${reason}. Check that the mirror can be reached. The end of its output:\n` +
+    `building ${what} from ${mirror} ${reason}. Check that the mirror can be reached. Last lines of the build's output:\n` +
       tail.join("\n"),
   );
 }

@@ -6,8 +6,8 @@ set -eu
 root=$1
 here=$(cd -- "$(dirname -- "$0")" && pwd)
 
-# These units only cost boot time in a container, or undo the lab's own settings:
-# nftables.service would flush the cloud firewall at boot.
+# Mask units that only slow down the boot in a container, or that undo the lab's settings. For example, nftables.service
+# would flush the cloud firewall at boot.
 for unit in \
   apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer \
   systemd-tmpfiles-clean.timer getty.target getty-static.service console-getty.service container-getty@.service \
@@ -27,11 +27,11 @@ for unit in docker.service ssh.service lab-agents.service; do
     ln -sf "$from/systemd/system/$unit" "$root/etc/systemd/system/multi-user.target.wants/$unit"
   done
 done
-# With the engine, which a stock droplet gets later.
+# Load the test image whenever Docker starts. This also covers stock droplets, which install Docker later.
 ln -sf /etc/systemd/system/lab-workload.service "$root/etc/systemd/system/docker.service.wants/"
 ln -sf /usr/lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"
 
-# Packages come from the lab. What the image was built from and with goes, this machine's proxy among it.
+# Droplets get their packages from the lab. Remove the build's apt sources and settings, including this machine's proxy.
 sed -i "s/@RELEASE@/$2/g" "$root/etc/apt/sources.list.d/debian.sources"
 rm -f "$root/etc/apt/sources.list" "$root"/etc/apt/sources.list.d/*.list "$root/etc/apt/apt.conf.d/99mmdebstrap"
 
@@ -39,7 +39,7 @@ rm -f "$root/etc/apt/sources.list" "$root"/etc/apt/sources.list.d/*.list "$root/
 rm -f "$root"/etc/ssh/ssh_host_*
 : >"$root/etc/machine-id"
 rm -f "$root/var/lib/dbus/machine-id"
-# No password at all opens root's account; only keys do.
+# Disable password login for root; only SSH keys work.
 chroot "$root" usermod --password '*' root
 chmod 0755 "$root/usr/local/sbin/lab-init" "$root/usr/local/sbin/lab-volumes"
 
@@ -49,6 +49,6 @@ rm -rf "$root"/var/cache/apt/* "$root"/var/lib/apt/lists/* "$root"/var/log/* "$r
   "$root"/usr/share/doc "$root"/usr/share/man "$root"/usr/share/locale "$root"/var/lib/docker
 find "$root/usr/lib/python3" -name tests -type d -prune -exec rm -rf {} +
 
-# As in an image that has booted before. Without them each droplet would make the linker's cache and the journal's catalogue
-# anew; /usr must not be newer than they are.
+# Mark the system as up to date, or systemd would rebuild the linker cache and the journal catalog in every new droplet.
+# This must come last, because these files must not be older than /usr.
 touch "$root/etc/.updated" "$root/var/.updated"

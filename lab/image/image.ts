@@ -1,4 +1,6 @@
-/** The droplets' images: built from Debian packages on this machine, once per recipe. */
+/**
+ * Builds the droplets' Docker images from Debian packages. An image is rebuilt only when its build scripts or files change.
+ */
 import { mkdir, rm } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -24,14 +26,14 @@ const IMPORT_MS = 3 * 60_000;
 const building = new Map<string, Promise<void>>();
 
 /**
- * Returns the name of the image that stands in for one of DigitalOcean's, and builds the image if it is missing.
+ * Returns the name of the local image that simulates a DigitalOcean image, and builds it if it is missing.
  * @param name - A slug, or a snapshot's name.
- * @throws If it cannot be built, with the end of the build's output.
+ * @throws If the build fails. The error includes the last lines of the build's output.
  */
 export async function ensureImage(docker: Docker, name: string, report: Report): Promise<string> {
   const kind = kindOf(name);
-  const own = kind.takesOwnEngine ? await ownEngine() : undefined;
-  // The packages that an engine comes from are part of the recipe too.
+  const own = kind.acceptsOwnEngine ? await ownEngine() : undefined;
+  // If Docker is installed from the lab's package repository, the scripts that build the repository are hashed too.
   const hash = await recipeHash(
     __dirname,
     ...(isFromRepository(kind.engine) ? [path.join(__dirname, "..", "packages")] : []),
@@ -71,7 +73,7 @@ async function imageExists(docker: Docker, image: string): Promise<boolean> {
 interface Wanted {
   readonly kind: Kind;
   readonly image: string;
-  /** The directory that `SWARM_LAB_ENGINE` names; empty if there is none. */
+  /** The value of `SWARM_LAB_ENGINE` as an absolute path; empty if no custom Docker engine is used. */
   readonly engineDirectory: string;
 }
 

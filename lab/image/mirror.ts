@@ -2,8 +2,8 @@
 import execa from "execa";
 
 /**
- * Chooses the mirror from what `apt-get indextargets` lists, one `URI origin label` per line.
- * @returns `undefined` if there is no Debian mirror among them, as on Ubuntu.
+ * Picks the Debian mirror from the output of `apt-get indextargets`, which has one `URI origin label` per line.
+ * @returns `undefined` if the output lists no Debian mirror, as on Ubuntu.
  */
 export function chooseMirror(targets: string): string | undefined {
   const archives = targets
@@ -11,8 +11,8 @@ export function chooseMirror(targets: string): string | undefined {
     .map(line => line.trim().split(/\s+/))
     .map(([uri = "", origin = "", label = ""]) => ({ uri: uri.replace(/\/+$/, ""), origin, label }))
     .filter(archive => /^https?:\/\//.test(archive.uri));
-  // Origin and label are known only after the package lists were fetched; until then, the mirror is recognized by its URI. The
-  // security archive has another label.
+  // The label distinguishes the main archive from the security archive. apt knows origin and label only after it has fetched
+  // the package lists, so fall back to recognizing the mirror by its URI.
   const named = archives.find(archive => archive.origin === "Debian" && archive.label === "Debian");
   return (named ?? archives.find(archive => archive.uri.endsWith("/debian")))?.uri;
 }

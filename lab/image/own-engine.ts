@@ -1,13 +1,15 @@
-/** A custom Docker engine for the fast droplets: `SWARM_LAB_ENGINE=DIRECTORY`. */
+/**
+ * Supports `SWARM_LAB_ENGINE=DIRECTORY`, which replaces the Docker engine that is preinstalled in the default droplet image.
+ */
 import { access, constants } from "node:fs/promises";
 import * as path from "node:path";
 
 import { recipeHash } from "./recipe";
 
-/** The programs that an engine needs. The directory's other files are copied, too. */
+/** The binaries that the `SWARM_LAB_ENGINE` directory must contain. Other executables in it are copied too. */
 const PROGRAMS = ["dockerd", "docker", "containerd", "containerd-shim-runc-v2", "runc"];
 
-/** A directory of engine programs. */
+/** A directory with the binaries of a custom Docker engine. */
 export interface OwnEngine {
   readonly directory: string;
   /** The hash of the directory's files. It is part of the image's name, so different programs give a different image. */
@@ -15,9 +17,9 @@ export interface OwnEngine {
 }
 
 /**
- * Returns the directory that `SWARM_LAB_ENGINE` names.
- * @returns `undefined` if it is not set.
- * @throws If a program is missing there.
+ * Returns the directory that `SWARM_LAB_ENGINE` names, and a hash of its files.
+ * @returns `undefined` if the variable is not set.
+ * @throws If the directory lacks a required binary.
  */
 export async function ownEngine(
   environment: NodeJS.ProcessEnv = process.env,
@@ -27,7 +29,7 @@ export async function ownEngine(
   const directory = path.resolve(chosen);
   for (const program of PROGRAMS) {
     await access(path.join(directory, program), constants.X_OK).catch(() => {
-      throw new Error(`SWARM_LAB_ENGINE is ${chosen}, and there is no program ${program} there`);
+      throw new Error(`SWARM_LAB_ENGINE is ${chosen}, but that directory has no executable ${program}`);
     });
   }
   return { directory, hash: await recipeHash(directory) };

@@ -1,12 +1,9 @@
-/** Makes a short hash of all that a build depends on. */
+/** Computes a short hash of a build's input files, which is used as the build's cache key. */
 import { createHash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";
 
-/**
- * Hashes all files that a build is made of, so that a change gives a new result. The TypeScript beside them is left
- * out.
- */
+/** Hashes all files in these directories except TypeScript files, so that a changed build input causes a rebuild. */
 export async function recipeHash(...directories: readonly string[]): Promise<string> {
   const hash = createHash("sha256");
   for (const directory of directories) {

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Makes the image that services in the lab run, lab/workload:1, as a `docker load` archive inside the root file
-# system $1. It is busybox alone: there is no registry to pull anything from. The archive is put together by hand so
-# that every droplet's engine ends up with the same image ID.
+# Builds lab/workload:1, the image that test services run, as a `docker load` archive inside the root file system $1. The
+# image contains only busybox, because the lab has no registry to pull from. The archive is assembled by hand so that the
+# image has the same ID on every droplet.
 set -eu
 
 root=$1

@@ -1,9 +1,9 @@
-/** A name server for droplets. It answers at once, even if there is no such name. */
+/** A DNS server for droplets. It responds immediately, with NXDOMAIN for unknown names. */
 import { createSocket, type Socket } from "node:dgram";
 
 import { AUTHORITATIVE_ANSWER, decode, encode } from "dns-packet";
 
-/** A record in an answer. */
+/** A record in a DNS response. */
 export interface Answer {
   readonly name: string;
   readonly type: "A" | "NS";
@@ -11,31 +11,35 @@ export interface Answer {
   readonly data: string;
 }
 
-/** Returns the records of a name, or `undefined` if there is no such name. */
+/** Returns the DNS records with this name and type, or `undefined` if the name does not exist. */
 export type LookUp = (name: string, type: string) => Answer[] | undefined;
 
 const NO_SUCH_NAME = 3;
 
-/** A name server that answers by UDP. */
+/** A DNS server that listens on UDP. */
 export class NameServer {
   private readonly socket: Socket = createSocket("udp4");
 
   public constructor(lookUp: LookUp) {
     this.socket.on("message", (message, { address, port }) => {
-      const answer = answerTo(message, lookUp);
-      if (answer !== undefined) this.socket.send(answer, port, address);
+      const response = responseTo(message, lookUp);
+      if (response !== undefined) this.socket.send(response, port, address);
     });
   }
 
   /**
-   * Starts to listen.
-   * @returns The port, which is a free one if `port` is 0.
-   * @throws If the port is taken, or if only root may use it.
+   * Starts listening.
+   * @returns The port that was bound. If `port` is 0, a free port is chosen.
+   * @throws If the port is in use, or requires root.
    */
   public listen(address: string, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       this.socket.once("error", error =>
-        reject(new Error(`could not answer at ${address}:${port}: ${error.message}`, { cause: error })),
+        reject(
+          new Error(`the DNS server could not listen at ${address}:${port}: ${error.message}`, {
+            cause: error,
+          }),
+        ),
       );
       this.socket.bind(port, address, () => resolve(this.socket.address().port));
     });
@@ -46,12 +50,12 @@ export class NameServer {
   }
 }
 
-function answerTo(message: Buffer, lookUp: LookUp): Buffer | undefined {
+function responseTo(message: Buffer, lookUp: LookUp): Buffer | undefined {
   let query;
   try {
     query = decode(message);
   } catch {
-    // The message was not a DNS message.
+    // Ignore packets that are not valid DNS messages.
     return undefined;
   }
   const [question] = query.questions ?? [];

@@ -1,7 +1,7 @@
 /**
- * A cache of the Debian mirror for droplets. It is Debian's own program approx, which is started anew for each
- * connection, with the connection as its standard input. It serves only what its configuration names, so no droplet
- * gets out through it.
+ * A caching proxy for the Debian mirror, which droplets install packages from. It runs Debian's program approx, once per
+ * connection, with the connection as its standard input. approx serves only the configured mirror, so droplets cannot use it
+ * to reach other hosts.
  */
 import { spawn } from "node:child_process";
 import { access, mkdir, writeFile } from "node:fs/promises";
@@ -32,8 +32,8 @@ export function approxConfig(settings: {
     `$cache ${settings.cache}`,
     `$user ${settings.user}`,
     `$group ${settings.group}`,
-    // Droplets that boot together ask for the same files, so a process waits up to 60 s for another one that is downloading the
-    // same file.
+    // Droplets that boot together request the same files, so wait up to 60 s if another approx process is downloading a
+    // file.
     "$max_wait 60",
     // A cached package list is checked again after 10 minutes, because a stale one would not match an updated mirror.
     "$interval 10",
@@ -42,10 +42,7 @@ export function approxConfig(settings: {
   ].join("\n");
 }
 
-/**
- * Creates the server of a cache in a directory, which several labs may share. It prepares the cache when the first
- * droplet asks.
- */
+/** Creates the caching server. Several labs may share its directory. The cache is set up on the first connection. */
 export function approxServer(directory: string, report: Report): Server {
   let ready: Promise<Cache> | undefined;
   const start = async (): Promise<Cache> => {
@@ -56,7 +53,7 @@ export function approxServer(directory: string, report: Report): Server {
       throw error;
     }
   };
-  // The server must not read from the connection itself, because approx would miss that part.
+  // Pause new connections, because approx would never see any data that this process reads from them.
   return createServer({ pauseOnConnect: true }, socket => {
     ready ??= start();
     ready.then(
@@ -76,13 +73,13 @@ interface Cache {
 }
 
 async function readyCache(directory: string, report: Report): Promise<Cache> {
-  const wasThere = await access(PROGRAM).then(
+  const wasInstalled = await access(PROGRAM).then(
     () => true,
     () => false,
   );
   await ensurePrerequisites(NEEDS.cache, report);
-  // The package brings a service that listens on the whole network. The lab does not need it.
-  if (!wasThere)
+  // Installing the approx package enables a socket that listens on all interfaces. The lab does not need it, so disable it.
+  if (!wasInstalled)
     await execa("systemctl", ["disable", "--now", "approx.socket"], { reject: false, timeout: 20_000 });
   const cache = path.join(directory, "cache");
   await mkdir(cache, { recursive: true, mode: 0o700 });
@@ -98,7 +95,7 @@ function serve(socket: Socket, { config, environment }: Cache): void {
     stdio: [socket, socket, "ignore"],
     env: environment,
   });
-  // If the connection or approx ends, the other one has nothing left to do.
+  // Close the connection when approx exits or fails, or when the connection itself fails.
   child.once("error", () => socket.destroy());
   child.once("exit", () => socket.destroy());
   socket.once("error", () => socket.destroy());

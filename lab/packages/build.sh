@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds a signed package repository that is laid out like Docker's, https://download.docker.com: the engines of several
-# Debian releases, repackaged so that each can be installed on each release that a droplet can be.
+# Builds a signed package repository with the layout of Docker's, https://download.docker.com. It contains the Docker
+# engines of several Debian releases, repackaged so that each engine can be installed on every release that droplets run.
 #
 #   build.sh <output directory>
 #
@@ -14,7 +14,7 @@ here=$(cd -- "$(dirname -- "$0")" && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/lab-packages.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-# Takes a release's engine apart: its packages and all that they need, unpacked and not installed.
+# Unpacks a Debian release's Docker packages and their dependencies into a directory, without installing them.
 extract() {
   include=docker.io
   # bookworm's docker.io still contains the client.
@@ -22,7 +22,7 @@ extract() {
   set -- --variant=extract --format=dir --mode=root "--include=$include" \
     --keyring=/usr/share/keyrings/debian-archive-keyring.gpg \
     '--aptopt=Acquire::Languages "none"' '--aptopt=Acquire::Retries "3"' "$@"
-  # The mirror's copy of a release that is not out yet may be older than that release allows.
+  # The mirror's copy of an unreleased Debian version may be past its Valid-Until date, so skip that check.
   set -- '--aptopt=Acquire::Check-Valid-Until "false"' "$@"
   while IFS= read -r option; do
     [ -z "$option" ] || set -- "--aptopt=$option" "$@"
@@ -45,5 +45,5 @@ for from in bookworm trixie forky; do
 done
 echo "I: signing the repository..." >&2
 "$here/sign.sh" "$output/linux/debian" "$work/gpg"
-# apt takes a key for armored by its file's name, and Docker's has another one.
+# apt recognizes an ASCII-armored key only by the extension .asc, and Docker's layout names the key file "gpg".
 cp "$output/linux/debian/gpg" "$output/key.asc"

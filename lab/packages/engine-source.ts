@@ -1,4 +1,4 @@
-/** Provides the engine for an image while the image is built. */
+/** Makes the requested Docker version available for installation while a droplet image is being built. */
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 
@@ -8,9 +8,9 @@ import { ensureRepository, packageVersions } from "./repository";
 import { listen, repositoryServer } from "./server";
 
 /**
- * Calls `build` with the engine, in the form that `lab/image/build.sh` takes, and with the environment variables for
- * it. If the engine is given as a version, the package repository answers on loopback until `build` is done.
- * @throws If the repository has no such version.
+ * Calls `build` with the engine argument and the environment variables for `lab/image/build.sh`. If the image needs a
+ * specific Docker version, the package repository is served on loopback until `build` finishes.
+ * @throws If the repository does not have that version.
  */
 export async function withEngineOf(
   { engine, release }: Kind,
@@ -38,7 +38,7 @@ export async function withEngineOf(
   }
 }
 
-/** Returns the newest version of a series such as `28.5`. `versions` must have the newest one first. */
+/** Returns the newest version in a series such as `28.5`. `versions` must be sorted newest first. */
 function chooseVersion(versions: readonly string[], series: string): string | undefined {
   return versions.find(version => version.replace(/^\d+:/, "").startsWith(`${series}.`));
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Makes Docker's three packages from a Debian release's engine: docker-ce, docker-ce-cli and containerd.io, with the names,
-# versions, relations and units of Docker's own.
+# Repackages a Debian release's Docker engine as docker-ce, docker-ce-cli and containerd.io, with the names, versions,
+# dependencies and systemd units of Docker's official packages.
 #
-#   repackage.sh <tree it comes from> <tree of the release it is for> <codename of that release> <pool>
+#   repackage.sh <unpacked source release> <unpacked target release> <target codename> <pool>
 set -eu
 
 from=$1
@@ -18,10 +18,11 @@ mkdir -p "$pool"
 case $codename in
   bookworm) number=12 ;;
   trixie) number=13 ;;
-  *) echo "E: no droplet is $codename" >&2 && exit 1 ;;
+  *) echo "E: droplets do not support the release $codename" >&2 && exit 1 ;;
 esac
 
-# Runs a program of the tree by the tree's own loader: it may need a newer libc than this machine has.
+# Runs a program from the unpacked release with that release's dynamic loader, as it may need a newer libc than this machine
+# has.
 run() {
   program=$1
   shift
@@ -31,11 +32,11 @@ run() {
 
 where() { find "$from/usr/bin" "$from/usr/sbin" -name "$1" -type f | head -n 1; }
 
-# The newest version of libc that a file names.
+# Prints the newest glibc symbol version that a file mentions.
 libc_of() { grep -aoE 'GLIBC_2\.[0-9]+' "$1" | sort -Vu | tail -n 1; }
 
-# install_program PACKAGE NAME [NAME IN THE TREE]: as Docker has it, in /usr/bin. What needs a newer libc than its new
-# release has brings its own libraries, in a directory of its own.
+# install_program PACKAGE NAME [SOURCE NAME]: installs a program in /usr/bin, where Docker's packages have it. A program
+# that needs a newer libc than the target release has is bundled with its libraries, in a private directory.
 install_program() {
   source=$(where "${3:-$2}")
   [ -n "$source" ] || { echo "E: there is no ${3:-$2} in $from" >&2 && exit 1; }
@@ -53,7 +54,7 @@ install_program() {
   patchelf --set-interpreter "$private/$loader" --set-rpath "$private" "$program"
 }
 
-# Copies all libraries that a file needs, and those that they need.
+# Copies the shared libraries that the file $1 needs into the directory $2, recursively.
 bring() {
   for library in $(patchelf --print-needed "$1"); do
     [ ! -e "$2/$library" ] || continue
@@ -62,7 +63,7 @@ bring() {
   done
 }
 
-# pack PACKAGE VERSION: reads the rest of the control file from stdin.
+# pack PACKAGE VERSION: builds the .deb file. The remaining fields of the control file are read from stdin.
 pack() {
   mkdir -p "$work/$1/DEBIAN"
   {
@@ -71,11 +72,11 @@ pack() {
     cat
   } >"$work/$1/DEBIAN/control"
   [ ! -d "$work/$1/etc" ] || (cd "$work/$1" && find etc -type f -printf '/%p\n' >DEBIAN/conffiles)
-  # Docker's file names have no epoch.
+  # The file names of Docker's packages omit the version's epoch (such as "5:").
   dpkg-deb --root-owner-group -Zgzip -z1 --build "$work/$1" "$pool/$1_${2#*:}_$arch.deb" >&2
 }
 
-# units PACKAGE UNIT...: with what debhelper makes of them.
+# units PACKAGE UNIT...: adds systemd units to a package, with maintainer scripts like those that debhelper generates.
 units() {
   package=$1
   shift
@@ -91,7 +92,7 @@ plain() { grep -oE '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1; }
 engine=$(run "$(where dockerd)" --version | plain)
 containerd=$(run "$(where containerd)" --version | plain)
 suffix=-1~debian.$number~$codename
-# Before 23.0 Docker's engine had other versions than today.
+# Docker's packages used a different version format before 23.0.
 case $engine in
   20.*) engine=5:$engine~3-0~debian-$codename ;;
   *) engine=5:$engine$suffix ;;

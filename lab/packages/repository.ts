@@ -1,4 +1,6 @@
-/** A package repository like Docker's. It is made from Debian's packages, once per recipe. */
+/**
+ * Builds an imitation of Docker's apt repository from Debian's packages. It is rebuilt only when the build scripts change.
+ */
 import { mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -12,12 +14,12 @@ import { hostMirror, hostProxyOptions } from "../image/mirror";
 import { recipeHash } from "../image/recipe";
 
 const BUILD_MS = 15 * 60_000;
-const LOOK_MS = 30_000;
+const PROBE_MS = 30_000;
 
-/** The directory of this machine's repositories, one per recipe. */
+/** The directory that holds the built package repositories, one for each version of the build scripts. */
 export const repositoriesDirectory = (): string => path.join(labHome(), "_packages");
 
-/** Returns the directory of the repository for the current recipe. The repository may not have been built yet. */
+/** Returns the repository's directory for the current build scripts. The repository may not have been built yet. */
 export async function repositoryDirectory(): Promise<string> {
   return path.join(repositoriesDirectory(), await recipeHash(__dirname));
 }
@@ -30,9 +32,8 @@ export async function isRepositoryBuilt(): Promise<boolean> {
 let building: Promise<string> | undefined;
 
 /**
- * Builds the repository unless it exists, and returns its directory. The directory has what
- * `https://download.docker.com` has at its root.
- * @throws If it cannot be built, for example because no mirror has the packages.
+ * Builds the repository unless it exists, and returns its directory, which has the layout of `https://download.docker.com`.
+ * @throws If the build fails, for example because no mirror has the packages.
  */
 export function ensureRepository(report: Report): Promise<string> {
   building ??= build(report).finally(() => (building = undefined));
@@ -57,7 +58,7 @@ function versionsOf(packages: string, name: string): string[] {
     .split("\n\n")
     .filter(entry => entry.split("\n").includes(`Package: ${name}`))
     .flatMap(entry => /^Version: (.+)$/m.exec(entry)?.[1] ?? [])
-    .sort((one, other) => other.localeCompare(one, "en", { numeric: true }));
+    .sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
 }
 
 async function build(report: Report): Promise<string> {
@@ -66,7 +67,7 @@ async function build(report: Report): Promise<string> {
   await ensurePrerequisites([...NEEDS.image, ...NEEDS.packages], report);
   const partial = `${directory}.${process.pid}`;
   await mkdir(repositoriesDirectory(), { recursive: true, mode: 0o700 });
-  report("building the package repository of stock droplets (once, about a minute)");
+  report("building the Docker package repository for droplets (once, about a minute)");
   try {
     await runBuild({
       command: [path.join(__dirname, "build.sh"), partial],
@@ -76,7 +77,7 @@ async function build(report: Report): Promise<string> {
       report,
     });
     await rename(partial, directory).catch(async (error: unknown) => {
-      // The server of another lab may have been faster. It has built the same repository.
+      // The rename fails if another lab has built the same repository in the meantime. That repository is used instead.
       if (!(await isRepositoryBuilt())) throw error;
     });
   } finally {
@@ -86,18 +87,18 @@ async function build(report: Report): Promise<string> {
 }
 
 /**
- * Checks whether stock droplets can have packages on this machine.
- * @returns The reason why not, for a person to read; `undefined` if they can.
+ * Checks whether droplets can install packages on this machine, which needs a Debian mirror and the Docker repository.
+ * @returns A human-readable reason if they cannot; `undefined` if they can.
  */
 export async function whyNoPackages(report: Report): Promise<string | undefined> {
   const mirror = (await hostMirror()) ?? "http://deb.debian.org/debian";
   const { exitCode, stderr } = await execa(
     "curl",
     ["--silent", "--show-error", "--fail", "--head", "--max-time", "20", `${mirror}/dists/trixie/InRelease`],
-    { reject: false, timeout: LOOK_MS, env: { PATH: searchPath(), ...(await proxyEnvironment()) } },
+    { reject: false, timeout: PROBE_MS, env: { PATH: searchPath(), ...(await proxyEnvironment()) } },
   );
   if (exitCode !== 0)
-    return `this machine reaches no Debian mirror (${mirror}: ${stderr.trim() || "no answer"})`;
+    return `this machine cannot reach a Debian mirror (${mirror}: ${stderr.trim() || "no answer"})`;
   try {
     await ensureRepository(report);
     return undefined;
@@ -111,7 +112,7 @@ export async function proxyEnvironment(): Promise<Record<string, string>> {
   return proxyVariables(await hostProxyOptions());
 }
 
-/** Translates apt's options, one per line, for {@link proxyEnvironment}. */
+/** Converts apt's proxy options, one per line, to the variables `http_proxy` and `https_proxy`. */
 export function proxyVariables(options: string): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const [, scheme = "", value = ""] of options.matchAll(/^Acquire::(https?)::Proxy "([^"]+)"$/gim))

@@ -1,4 +1,4 @@
-/** The servers that droplets get packages from. They use two ports of the gateway's address on the lab's public network. */
+/** The servers from which droplets install packages. They listen on two ports of the public network's gateway address. */
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import {
@@ -14,13 +14,13 @@ import type { Report } from "../engine/prerequisites";
 import { approxServer } from "./approx";
 import { ensureRepository, repositoriesDirectory } from "./repository";
 
-/** The port of the Debian mirror, which is behind a cache and answers at `/debian`. */
+/** The port of the cached Debian mirror, which is served at `/debian`. */
 export const MIRROR_PORT = 3142;
-/** The port of the stand-in for Docker's repository, which answers at `/linux/debian`. */
+/** The port of the imitation of Docker's apt repository, which is served at `/linux/debian`. */
 export const REPOSITORY_PORT = 3143;
 
-/** Decides whether a request fails, and with which status; see the lab's faults. */
-export type Refusal = (method: string, path: string) => { readonly status: number } | undefined;
+/** Returns the HTTP status of an injected failure for a request, or `undefined` to serve the request normally. */
+export type FaultLookup = (method: string, path: string) => { readonly status: number } | undefined;
 
 /** The package servers of one lab. */
 export class PackageServers {
@@ -30,7 +30,7 @@ export class PackageServers {
   /** @param gateway - This machine's address on the lab's public network. */
   public constructor(
     private readonly gateway: string,
-    private readonly refusal: Refusal,
+    private readonly findFault: FaultLookup,
     private readonly report: Report,
   ) {}
 
@@ -39,7 +39,7 @@ export class PackageServers {
     await this.listen(approxServer(repositoriesDirectory(), this.report), MIRROR_PORT);
   }
 
-  /** Serves the stand-in for Docker's repository, unless it is served already. @throws If it cannot be built. */
+  /** Starts serving the imitation of Docker's apt repository, unless it is already served. @throws If it cannot be built. */
   public serveDocker(): Promise<void> {
     this.started ??= this.serveRepository().catch((error: unknown) => {
       this.started = undefined;
@@ -54,7 +54,7 @@ export class PackageServers {
   }
 
   private async serveRepository(): Promise<void> {
-    await this.listen(repositoryServer(await ensureRepository(this.report), this.refusal), REPOSITORY_PORT);
+    await this.listen(repositoryServer(await ensureRepository(this.report), this.findFault), REPOSITORY_PORT);
     this.report(`droplets get Docker's packages from ${this.gateway}`);
   }
 
@@ -65,20 +65,20 @@ export class PackageServers {
 }
 
 /** Creates a server for the files of a repository. It serves nothing outside of that directory. */
-export function repositoryServer(directory: string, refusal: Refusal = () => undefined): HttpServer {
+export function repositoryServer(directory: string, findFault: FaultLookup = () => undefined): HttpServer {
   return createServer((request, response) => {
-    answer(directory, refusal, request, response).catch(() => response.destroy());
+    respond(directory, findFault, request, response).catch(() => response.destroy());
   });
 }
 
-async function answer(
+async function respond(
   directory: string,
-  refusal: Refusal,
+  findFault: FaultLookup,
   { method = "GET", url = "/" }: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   const end = (status: number) => response.writeHead(status).end(`${status}\n`);
-  const fault = refusal(method, url);
+  const fault = findFault(method, url);
   if (fault !== undefined) return void end(fault.status);
   if (method !== "GET" && method !== "HEAD") return void end(405);
   // A normalized absolute path cannot lead out of the directory.

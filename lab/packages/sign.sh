@@ -1,5 +1,5 @@
 #!/bin/sh
-# Indexes and signs the packages of a repository, with a key that is made for it and thrown away.
+# Indexes and signs a package repository, with a throwaway key.
 #
 #   sign.sh <repository> <directory for the key>
 set -eu
@@ -22,7 +22,7 @@ for dist in dists/*; do
     gzip -k9n "$index/Packages"
   done
   codename=$(basename "$dist")
-  # Written aside: it lists all files of its directory.
+  # Write the Release file elsewhere first, because it lists all files in its directory and would include itself.
   apt-ftparchive \
     -o APT::FTPArchive::Release::Origin=Docker \
     -o 'APT::FTPArchive::Release::Label=Docker CE' \

@@ -1,4 +1,4 @@
-/** Keeps the machines of load balancers in sync with their records, and with changes to droplets and tags. */
+/** Keeps the HAProxy containers that simulate load balancers in sync with the API's load balancers, droplets and tags. */
 import { messageOf } from "../../engine/errors";
 import type { HostBalancer, Hosts } from "../../hosts/hosts";
 import { type AddressPools, PUBLIC_POOL } from "../address-pools";
@@ -18,10 +18,10 @@ export interface BalancerParts {
   readonly log: (line: string) => void;
 }
 
-/** Starts, changes and removes the machines of all load balancers. */
+/** Creates, configures and removes the machines that run the load balancers. */
 export class Balancers {
-  /** The settings that each machine got last, as JSON, by the load balancer's id. */
-  private readonly told = new Map<string, string>();
+  /** The settings last applied to each load balancer's machine, as JSON, by load balancer id. */
+  private readonly applied = new Map<string, string>();
 
   public constructor(private readonly parts: BalancerParts) {}
 
@@ -41,16 +41,16 @@ export class Balancers {
           volumes: [],
           firewall: {},
         });
-        await this.tell(balancer, hostId);
+        await this.configure(balancer, hostId);
         balancer.status = "active";
       } catch (error) {
         balancer.status = "errored";
-        log(`load balancer ${balancer.name} does not run: ${messageOf(error)}`);
+        log(`load balancer ${balancer.name} failed to start: ${messageOf(error)}`);
       }
     });
   }
 
-  /** Removes a load balancer and its machine. @throws If the machine cannot be removed; then both stay. */
+  /** Removes a load balancer's machine and its record. @throws If the machine cannot be removed. The record is then kept. */
   public async remove(balancer: LoadBalancerRecord): Promise<void> {
     const { store, hosts, lanes, addresses } = this.parts;
     await lanes.run(laneOf(balancer), async () => {
@@ -58,22 +58,24 @@ export class Balancers {
       if (!store.loadBalancers.delete(balancer.id)) return;
       addresses.free(PUBLIC_POOL, balancer.publicAddress);
       addresses.free(balancer.vpcId, balancer.privateAddress);
-      this.told.delete(balancer.id);
+      this.applied.delete(balancer.id);
       store.changed();
     });
   }
 
-  /** Notes that a load balancer, a droplet or a tag changed. */
+  /**
+   * Reconfigures every load balancer whose settings are out of date. Call it after a load balancer, droplet or tag changes.
+   */
   public changed(): void {
     for (const balancer of this.parts.store.loadBalancers.all())
       if (
         balancer.status === "active" &&
-        this.told.get(balancer.id) !== JSON.stringify(this.wanted(balancer))
+        this.applied.get(balancer.id) !== JSON.stringify(this.wanted(balancer))
       )
-        this.enqueue(balancer, hostId => this.tell(balancer, hostId));
+        this.enqueue(balancer, hostId => this.configure(balancer, hostId));
   }
 
-  /** Finds out after a restart which machines run, and sends them their settings again. */
+  /** After a server restart, checks which load balancer machines are running and applies their settings again. */
   public async restore(): Promise<void> {
     const { store, hosts } = this.parts;
     for (const balancer of store.loadBalancers.all())
@@ -93,17 +95,17 @@ export class Balancers {
         store.changed();
         await store.flush();
       })
-      // The next change tries it again.
+      // If the job fails, the next call of `changed` retries the configuration.
       .catch((error: unknown) => log(`load balancer ${balancer.name}: ${messageOf(error)}`));
   }
 
-  private async tell(balancer: LoadBalancerRecord, hostId: number): Promise<void> {
+  private async configure(balancer: LoadBalancerRecord, hostId: number): Promise<void> {
     const wanted = this.wanted(balancer);
     await this.parts.hosts.balance(hostId, wanted);
-    this.told.set(balancer.id, JSON.stringify(wanted));
+    this.applied.set(balancer.id, JSON.stringify(wanted));
   }
 
-  /** Returns the settings for a load balancer's machine, which only reaches droplets in its own VPC. */
+  /** Returns the settings that a load balancer's machine should have. Only droplets in the same VPC become targets. */
   private wanted({ content, vpcId }: LoadBalancerRecord): HostBalancer {
     const { health_check: check } = content;
     const { certificates, droplets } = this.parts.store;

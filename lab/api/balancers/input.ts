@@ -1,6 +1,6 @@
 /**
- * Reads and checks the load balancers of requests. The lab refuses some settings that DigitalOcean accepts, because its load
- * balancers do not support them.
+ * Parses and validates the load balancer settings in API requests. The lab rejects some settings that DigitalOcean accepts,
+ * because the simulated load balancers do not support them.
  */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
@@ -30,7 +30,7 @@ const Check = Type.Object({
   unhealthy_threshold: Type.Optional(Type.Integer({ minimum: 2, maximum: 10 })),
 });
 
-/** The schema of a whole load balancer, to create or replace one. */
+/** The schema of a request body that creates or replaces a load balancer. */
 export const BalancerBody = Type.Object({
   name: Type.String({ pattern: "^[a-zA-Z0-9][a-zA-Z0-9.-]*$", maxLength: 255 }),
   region: Type.Optional(Type.String()),
@@ -64,13 +64,16 @@ export const BalancerBody = Type.Object({
   ),
 });
 
-/** Returns the string, or `undefined` if it is empty: the provider sends an empty string for a setting that is not set. */
-export const said = (text?: string): string | undefined => (text === "" ? undefined : text);
+/**
+ * Returns the string, or `undefined` if it is empty: the DigitalOcean provider sends an empty string for a setting that is
+ * not set.
+ */
+export const nonEmpty = (text?: string): string | undefined => (text === "" ? undefined : text);
 
 /**
- * Reads a whole load balancer.
- * @throws 422 if it is invalid, names a tag, droplet or certificate that does not exist, or needs something that the lab does
- * not have.
+ * Validates a request body and returns the load balancer's settings, with defaults applied.
+ * @throws 422 if the body is invalid, names a tag, droplet or certificate that does not exist, or uses a feature that the
+ * lab does not support.
  */
 export function readBalancer(store: Store, body: Static<typeof BalancerBody>): BalancerContent {
   const rules = body.forwarding_rules.map(rule => readRule(store, rule));
@@ -101,23 +104,27 @@ function readRule(store: Store, sent: Static<typeof Rule>): ForwardingRule {
   const { entry_protocol, target_protocol, tls_passthrough = false, certificate_id = "" } = sent;
   const endsTls = certificate_id !== "";
   if ((entry_protocol === "https") !== (tls_passthrough || endsTls) || (tls_passthrough && endsTls))
-    throw unprocessable("https needs a certificate or tls_passthrough, and nothing else can have either");
+    throw unprocessable(
+      "https rules need either a certificate or tls_passthrough; other protocols accept neither",
+    );
   const certificate = store.certificates.get(certificate_id);
   if (endsTls && certificate === undefined) throw unprocessable("the certificate does not exist");
   if (certificate && stateOf(certificate) !== "verified")
     throw unprocessable("the certificate is not verified");
   if (target_protocol !== (endsTls ? "http" : entry_protocol))
-    throw unprocessable("The lab's load balancers forward a protocol as it comes, and HTTPS as HTTP.");
+    throw unprocessable(
+      "In the lab, target_protocol must equal entry_protocol, or be http if the rule has a certificate.",
+    );
   return { ...sent, certificate_id, tls_passthrough };
 }
 
-/** Reads a health check. By default it checks the target port of the first rule, with DigitalOcean's default times. */
+/** Fills in a health check's defaults: the target port of the first forwarding rule, and DigitalOcean's default timings. */
 function readCheck(sent: Static<typeof Check>, first?: ForwardingRule): HealthCheck {
   const protocol = sent.protocol ?? (first?.entry_protocol === "http" ? "http" : "tcp");
   return {
     protocol,
     port: sent.port ?? first?.target_port ?? 80,
-    path: protocol === "http" ? (said(sent.path) ?? "/") : "",
+    path: protocol === "http" ? (nonEmpty(sent.path) ?? "/") : "",
     check_interval_seconds: sent.check_interval_seconds ?? 10,
     response_timeout_seconds: sent.response_timeout_seconds ?? 5,
     healthy_threshold: sent.healthy_threshold ?? 5,

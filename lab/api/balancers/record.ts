@@ -7,12 +7,12 @@ export interface ForwardingRule {
   readonly entry_port: number;
   readonly target_protocol: "http" | "https" | "tcp";
   readonly target_port: number;
-  /** The id of the certificate with which the load balancer terminates TLS; empty if it does not. */
+  /** The id of the certificate that the load balancer uses to terminate TLS; empty if this rule does not terminate TLS. */
   readonly certificate_id: string;
   readonly tls_passthrough: boolean;
 }
 
-/** The check with which a load balancer finds out which droplets answer. Its times are in seconds. */
+/** The health check that a load balancer runs against its droplets. Times are in seconds. */
 export interface HealthCheck {
   readonly protocol: "http" | "tcp";
   readonly port: number;
@@ -23,7 +23,7 @@ export interface HealthCheck {
   readonly unhealthy_threshold: number;
 }
 
-/** The settings of a load balancer that a request can give, with the names of DigitalOcean's API. */
+/** The load balancer settings that a request can set, named as in DigitalOcean's API. */
 export interface BalancerContent {
   readonly name: string;
   readonly forwarding_rules: readonly ForwardingRule[];
@@ -40,13 +40,13 @@ export interface BalancerContent {
   readonly http_idle_timeout_seconds: number;
 }
 
-/** A certificate for load balancers. The record holds no key: the lab makes one for each machine that uses it. */
+/** A certificate for load balancers. No private key is stored here: the lab generates one for each load balancer. */
 export interface CertificateRecord {
   readonly id: string;
   readonly name: string;
-  /** The DNS names that it is valid for. */
+  /** The DNS names that the certificate is valid for. */
   readonly domains: readonly string[];
-  /** Until then it is `pending`, in milliseconds since the epoch. */
+  /** The time at which the certificate stops being `pending`, in milliseconds since the epoch. */
   readonly issuedAt: number;
   hasFailed: boolean;
   readonly createdAt: string;
@@ -54,16 +54,16 @@ export interface CertificateRecord {
 
 export interface LoadBalancerRecord {
   readonly id: string;
-  /** The same name as in `content`. */
+  /** A copy of `content.name`. */
   name: string;
   content: BalancerContent;
   readonly region: string;
   readonly vpcId: string;
   readonly publicAddress: string;
-  /** The address from which it sends requests to droplets. */
+  /** The address from which the load balancer sends requests to droplets. */
   readonly privateAddress: string;
   status: "new" | "active" | "errored";
-  /** The id of its machine. A seeded load balancer has no machine. */
+  /** The id of the machine that runs the load balancer. Absent for a seeded load balancer, which is only a record. */
   readonly hostId?: number;
   readonly createdAt: string;
   project?: Assignment;

@@ -1,11 +1,11 @@
-/** Finds the answers of the lab's name server. It knows only the account's domains. */
+/** Resolves DNS queries for the lab's name server, which knows only the domains in the simulated account. */
 import type { Answer } from "../../names/server";
 import type { Context } from "../context";
 
-/** Returns the records of a name that have this type, or `undefined` if there is no such name. */
-export function lookUp({ store, behaviour }: Context, asked: string, type: string): Answer[] | undefined {
-  const name = asked.toLowerCase();
-  const { undelegated } = behaviour.now;
+/** Returns the DNS records with this name and type, or `undefined` if the name does not exist. */
+export function lookUp({ store, behaviour }: Context, queried: string, type: string): Answer[] | undefined {
+  const name = queried.toLowerCase();
+  const { undelegated } = behaviour.current;
   if (type === "NS" && store.domains.get(name)) {
     const provider = undelegated.includes(name) ? "registrar.example" : "digitalocean.com";
     return [1, 2, 3].map(number => ({ name, type, ttl: 1800, data: `ns${number}.${provider}` }));

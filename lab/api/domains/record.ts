@@ -15,7 +15,7 @@ export interface NameRecord {
 
 /** A domain with its records. */
 export interface DomainRecord {
-  /** Its name. */
+  /** The domain name. */
   readonly id: string;
   records: NameRecord[];
   readonly createdAt: string;

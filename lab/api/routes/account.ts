@@ -1,4 +1,4 @@
-/** `/v2/account`. */
+/** The API route `/v2/account`. */
 import type { App, Context } from "../context";
 import { OWNER } from "../shapes";
 
@@ -16,5 +16,5 @@ export function accountRoutes(app: App, { settings, behaviour }: Context): void 
     status_message: "",
     team: { uuid: "00000000-0000-4000-8000-000000000002", name: "The lab" },
   };
-  app.get("/v2/account", () => ({ account: { ...account, droplet_limit: behaviour.now.dropletLimit } }));
+  app.get("/v2/account", () => ({ account: { ...account, droplet_limit: behaviour.current.dropletLimit } }));
 }

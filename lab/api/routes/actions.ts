@@ -1,4 +1,4 @@
-/** `/v2/actions`: the actions of all resources. */
+/** The API routes under `/v2/actions`: the actions of all resources. */
 import { Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";

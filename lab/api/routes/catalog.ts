@@ -1,4 +1,4 @@
-/** `/v2/sizes`. */
+/** The API route `/v2/sizes`. */
 import { SIZES } from "../catalog";
 import type { App } from "../context";
 import { PageQuery, paginate } from "../paging";

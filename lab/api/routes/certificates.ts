@@ -1,4 +1,4 @@
-/** `/v2/certificates`, only for certificates of the type `lets_encrypt`. */
+/** The API routes under `/v2/certificates`, only for certificates of the type `lets_encrypt`. */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";
@@ -26,14 +26,14 @@ export function certificateRoutes(app: App, { store, behaviour }: Context): void
     const { name, dns_names: domains } = request.body;
     if (store.certificates.all().some(other => other.name === name))
       throw unprocessable("name must be unique per account");
-    const { certificateMs, certificatesFail, undelegated } = behaviour.now;
+    const { certificateMs, certificatesFail, undelegated } = behaviour.current;
     for (const domain of domains) {
       const isIn = (zone: string) => domain === zone || domain.endsWith(`.${zone}`);
       if (!store.domains.all().some(({ id }) => isIn(id)))
         throw unprocessable(`${domain} is in no domain of this account`);
       if (undelegated.some(isIn)) throw unprocessable(`failed to validate nameserver records of ${domain}`);
     }
-    // Let's Encrypt refuses a name that a wildcard of the same request covers.
+    // Let's Encrypt rejects a request that lists both a wildcard and a name that the wildcard covers.
     const isRedundant = domains.some(
       domain => !domain.startsWith("*") && domains.includes(domain.replace(/^[^.]+/, "*")),
     );
@@ -53,7 +53,9 @@ export function certificateRoutes(app: App, { store, behaviour }: Context): void
   const ListQuery = Type.Object({ ...PageQuery.properties, name: Type.Optional(Type.String()) });
   app.get("/v2/certificates", { schema: { querystring: ListQuery } }, request => {
     const { name } = request.query;
-    const found = store.certificates.all().filter(one => name === undefined || one.name === name);
+    const found = store.certificates
+      .all()
+      .filter(certificate => name === undefined || certificate.name === name);
     return paginate(request, "certificates", found, certificateShape);
   });
 

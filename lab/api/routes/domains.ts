@@ -1,4 +1,4 @@
-/** `/v2/domains`, and the records of domains. */
+/** The API routes for domains and their DNS records: `/v2/domains`. */
 import { isIPv4 } from "node:net";
 
 import { type Static, Type } from "@fastify/type-provider-typebox";
@@ -87,14 +87,14 @@ export function domainRoutes(app: App, { store }: Context): void {
   });
 }
 
-/** Reads a domain's record. @throws 422 if it is invalid, or not an A record. */
+/** Validates the DNS record in a request. @throws 422 if it is invalid, or not an A record. */
 function readRecord({
   type = "",
   name = "",
   data = "",
   ttl = 1800,
 }: Static<typeof RecordBody>): Omit<NameRecord, "id"> {
-  if (type !== "A") throw unprocessable(`The lab has no records of type ${type}.`);
+  if (type !== "A") throw unprocessable(`The lab does not support DNS records of type ${type}.`);
   if (!NAME.test(name)) throw unprocessable("Name is not valid");
   if (!isIPv4(data)) throw unprocessable("IP address did not match IPv4 format");
   return { type, name, data, ttl };

@@ -1,4 +1,4 @@
-/** `/v2/droplets/:id/actions`: power, name, snapshots and backups. */
+/** The API routes under `/v2/droplets/:id/actions`: powering on and off, renaming, snapshots and backups. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
@@ -15,10 +15,10 @@ const ActionBody = Type.Object({
 });
 type ActionRequest = Static<typeof ActionBody>;
 
-/** The work of an action, which runs after the droplet's earlier operations. */
+/** A function that performs a droplet action. It runs after the droplet's earlier operations have finished. */
 type Job = () => Promise<void>;
 
-/** Checks the request for an action, and returns the work to do. */
+/** Validates the request for a droplet action, and returns the function that performs the action. */
 type Operation = (context: Context, droplet: DropletRecord, body: ActionRequest) => Job;
 
 /** Serves a droplet's actions. */
@@ -63,7 +63,7 @@ export function dropletActionRoutes(app: App, context: Context): void {
 }
 
 const powerOff: Operation = ({ machines }, droplet) => {
-  // The provider looks for exactly this text, and then goes on.
+  // The DigitalOcean provider ignores this error only if the message has exactly this text.
   if (droplet.status === "off") throw unprocessable("Droplet is already powered off.");
   return () => machines.powerOff(droplet);
 };
@@ -104,13 +104,13 @@ const disableBackups: Operation = (_context, droplet) =>
 /** Does nothing, because every droplet is in a VPC. */
 const enablePrivateNetworking: Operation = () => change(() => undefined);
 
-/** Makes a snapshot. The API's description requires a name, but without one DigitalOcean makes one up. */
+/** Takes a snapshot. DigitalOcean's API specification requires a name, but the real API generates one if it is missing. */
 const snapshot: Operation = ({ machines }, droplet, body) => {
   const name = body.name ?? `${droplet.name}-${Date.now()}`;
   return () => machines.snapshot(droplet, name);
 };
 
-/** Returns the work of an action that only changes the record. */
+/** Wraps a synchronous change of a droplet's record as a {@link Job}. */
 function change(job: () => void): Job {
   return () => {
     job();

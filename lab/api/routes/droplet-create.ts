@@ -16,12 +16,12 @@ import { defaultVpc } from "../vpcs";
 import { findKey } from "./keys";
 
 /** DigitalOcean's limits for one request: the number of droplets, and the size of the user data. */
-const MAX_AT_ONCE = 10;
+const MAX_PER_REQUEST = 10;
 const USER_DATA_BYTES = 64 * 1024;
 const NAME = /^[a-zA-Z0-9]?[a-z0-9A-Z.-]*[a-z0-9A-Z]$/;
 
 const Slug = Type.Union([Type.String(), Type.Integer()]);
-/** A volume's id. The provider sends it in an object. */
+/** A volume's id. The DigitalOcean provider sends it in an object. */
 const Volume = Type.Union([Type.String(), Type.Object({ id: Type.String() })]);
 const CreateBody = Type.Object({
   name: Type.Optional(Type.String()),
@@ -43,14 +43,14 @@ const CreateBody = Type.Object({
 });
 type CreateRequest = Static<typeof CreateBody>;
 
-/** Checks a droplet's name. @throws 422, in DigitalOcean's words, if it is invalid. */
+/** Checks a droplet's name. @throws 422, with DigitalOcean's error message, if it is invalid. */
 export function checkDropletName(name: string): void {
   if (name.length > 255 || !NAME.test(name)) {
     throw unprocessable("Only valid hostname characters are allowed. (a-z, A-Z, 0-9, . and -)");
   }
 }
 
-/** Serves the creation of droplets. They are `new` in the answer, and boot afterwards. */
+/** Serves the creation of droplets. The response reports them with the status `new`, and they boot in the background. */
 export function dropletCreateRoutes(app: App, context: Context): void {
   app.post("/v2/droplets", { schema: { body: CreateBody } }, async (request, reply) => {
     const { body } = request;
@@ -72,8 +72,8 @@ function namesOf(body: CreateRequest): { names: string[]; single: boolean } {
   const single = body.names === undefined;
   const names = body.names ?? (body.name === undefined ? [] : [body.name]);
   if (names.length === 0) throw unprocessable("Name can't be blank");
-  if (names.length > MAX_AT_ONCE) {
-    throw unprocessable(`Failed to resolve: up to ${MAX_AT_ONCE} Droplets can be created at a time`);
+  if (names.length > MAX_PER_REQUEST) {
+    throw unprocessable(`Failed to resolve: up to ${MAX_PER_REQUEST} Droplets can be created at a time`);
   }
   names.forEach(checkDropletName);
   return { names, single };
@@ -128,8 +128,8 @@ function check({ store }: Context, body: CreateRequest): Plan {
 }
 
 /**
- * Returns the features that are on, with DigitalOcean's names. If `monitoring` were missing, the provider would replace the
- * droplet after a refresh.
+ * Returns the droplet's enabled features, with DigitalOcean's names. If `monitoring` were left out, the DigitalOcean
+ * provider would replace the droplet after a refresh.
  */
 function featuresOf(body: CreateRequest): string[] {
   const switches: [string, boolean][] = [
@@ -152,8 +152,8 @@ async function chooseVpc(context: Context, body: CreateRequest, region: string):
 }
 
 /**
- * Creates all droplets or none. It has no `await`, so that no other request can use up the limits or the free addresses before
- * the droplets are recorded.
+ * Creates either all requested droplets or none. The function is synchronous, so that no other request can use up the
+ * droplet limit or the free addresses before the droplets are recorded.
  */
 function createAll(
   context: Context,
@@ -161,7 +161,7 @@ function createAll(
   plan: Plan & { vpc: VpcRecord },
 ): { droplet: DropletRecord; action: ActionRecord }[] {
   const { store, actions, machines, behaviour } = context;
-  if (store.droplets.size + names.length > behaviour.now.dropletLimit) {
+  if (store.droplets.size + names.length > behaviour.current.dropletLimit) {
     throw unprocessable("creating this/these droplet(s) will exceed your droplet limit");
   }
   const { vpc, volumeIds, ...rest } = plan;
@@ -192,7 +192,7 @@ function createAll(
     });
     return { droplet, action };
   });
-  // The droplets boot when all are recorded, so that the firewall of each one knows the others from the start.
+  // Boot the droplets only after all are recorded, so that each droplet's first firewall rules already include the others.
   for (const { droplet, action } of created) machines.boot(droplet, action);
   return created;
 }

@@ -1,4 +1,4 @@
-/** `/v2/droplets`: reading and deleting. Creating is in `droplet-create.ts`. */
+/** The API routes under `/v2/droplets`: reading and deleting. Creating is in `droplet-create.ts`. */
 import { Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
@@ -25,7 +25,7 @@ export function dropletRoutes(app: App, context: Context): void {
   });
   const withTag = (tag: string): DropletRecord[] =>
     store.droplets.all().filter(droplet => droplet.tags.includes(tag));
-  // A client whose connection broke may delete a droplet again while it is being removed. That is no error.
+  // A client that lost its connection may repeat the DELETE while the droplet is being removed. The repeat succeeds too.
   const remove = (droplet: DropletRecord): void => {
     if (!droplet.deleting) machines.remove(droplet);
   };

@@ -1,4 +1,4 @@
-/** `/v2/firewalls`: whole cloud firewalls. */
+/** The API routes for cloud firewalls: `/v2/firewalls`. A firewall can only be replaced as a whole, not rule by rule. */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";

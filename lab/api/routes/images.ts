@@ -1,4 +1,4 @@
-/** `/v2/images`, and the snapshots of a droplet. */
+/** The API routes under `/v2/images`, and the snapshots of a droplet. */
 import { Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";

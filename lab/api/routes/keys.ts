@@ -1,4 +1,4 @@
-/** `/v2/account/keys`: SSH keys. */
+/** The API routes under `/v2/account/keys`: SSH keys. */
 import { createHash } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";
@@ -20,7 +20,7 @@ const KEY_TYPES = /^(ssh-rsa|ssh-dss|ssh-ed25519|ecdsa-sha2-nistp(256|384|521)|s
 export function fingerprintOf(publicKey: string): string {
   const [type = "", blob = ""] = publicKey.trim().split(/\s+/);
   const bytes = Buffer.from(blob, "base64");
-  // The blob begins with the length and the name of the type. If they do not match, the key is damaged.
+  // The decoded key begins with the length and name of its type. If that name differs from `type`, the key is corrupt.
   const named = bytes.length > 4 + type.length && bytes.subarray(4, 4 + type.length).toString() === type;
   if (!KEY_TYPES.test(type) || !named) {
     throw unprocessable("Key invalid, key should be of the format `type key [comment]`");

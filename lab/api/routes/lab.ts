@@ -1,14 +1,15 @@
 /**
- * `/lab`: routes that DigitalOcean does not have, for faults, the log of requests, a list of resources and more. They need no
- * token, return nothing secret, and do not count towards the rate limits.
+ * `/lab`: the lab's control routes, which DigitalOcean does not have. They need no token, return no secrets, and are not
+ * rate limited.
  *
- * - `POST /lab/faults` arms a fault: `{method, path, status, times?, message?, after?}`, see `faults.ts`.
- * - `DELETE /lab/faults` disarms all faults.
- * - `POST /lab/behaviour` makes the lab slower or less reliable, see `behaviour.ts`; `DELETE` makes it behave as usual again.
- * - `GET /lab/requests?count=` returns the last requests, oldest first.
- * - `GET /lab/status` lists what the account has. `GET /lab/addresses?count=` returns the addresses that come next.
- * - `POST /lab/seed` creates or restores resources that simulate another user's, see `seed.ts`. `GET` says
- *   which of them are gone or changed. `DELETE` makes the account like a new one.
+ * - `POST /lab/faults` injects a failure: `{method, path, status, times?, message?, after?}`, see `faults.ts`.
+ * - `DELETE /lab/faults` removes all injected failures.
+ * - `POST /lab/behaviour` makes the lab slower or less reliable, see `behaviour.ts`. `DELETE` restores the defaults.
+ * - `GET /lab/requests?count=` returns the most recent requests, oldest first.
+ * - `GET /lab/status` lists the account's resources.
+ * - `GET /lab/addresses?count=` returns the addresses that will be allocated next.
+ * - `POST /lab/seed` creates or restores resources that simulate another user of the account, see `seed.ts`.
+ * - `GET /lab/seed` lists the seeded resources that were deleted or changed. `DELETE` resets the account.
  */
 import { Type } from "@fastify/type-provider-typebox";
 
@@ -47,7 +48,7 @@ const BehaviourBody = Type.Partial(
   { additionalProperties: false },
 );
 
-/** Serves the lab's own routes. */
+/** Serves the control routes under `/lab`, which tests use to inspect the lab and to inject failures. */
 export function labRoutes(app: App, context: Context): void {
   const { faults, requests, behaviour, firewalls, store } = context;
 
@@ -67,7 +68,7 @@ export function labRoutes(app: App, context: Context): void {
       for (const certificate of store.certificates.all()) certificate.hasFailed = true;
       store.changed();
     }
-    return behaviour.now;
+    return behaviour.current;
   });
 
   app.delete("/lab/behaviour", (_request, reply) => {
@@ -91,7 +92,7 @@ export function labRoutes(app: App, context: Context): void {
 
   const CountQuery = Type.Object({ count: Type.Optional(Type.Integer({ minimum: 1, maximum: 100 })) });
   app.get("/lab/addresses", { schema: { querystring: CountQuery } }, request =>
-    addressesToCome(context, request.query.count ?? 1),
+    nextAddresses(context, request.query.count ?? 1),
   );
 
   const RequestsQuery = Type.Object({ count: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000 })) });
@@ -103,10 +104,10 @@ export function labRoutes(app: App, context: Context): void {
 }
 
 /**
- * Returns the public addresses of the next `count` droplets and those of the next `count` reserved IPs. Each list is right only
- * if nothing else takes an address meanwhile.
+ * Predicts the public addresses of the next `count` droplets, and of the next `count` reserved IPs. Each prediction holds
+ * only if nothing else allocates an address in the meantime.
  */
-function addressesToCome({ store, settings, addresses }: Context, count: number): Shape {
+function nextAddresses({ store, settings, addresses }: Context, count: number): Shape {
   const next = (source: Source): string[] => {
     const taken = takenAddresses(store);
     const found: string[] = [];
@@ -124,12 +125,12 @@ function addressesToCome({ store, settings, addresses }: Context, count: number)
   };
 }
 
-/** Lists what the account has. The public range distinguishes this lab from another one on the same port. */
+/** Lists the account's resources. Clients use `public_range` to check that the expected lab is listening on the port. */
 function status({ store, settings }: Context): Shape {
   const named = ({ id, name }: { id: string | number; name: string }) => ({ id, name });
-  const listed = (kind: SeededKind) => (thing: { id: string | number; name: string }) => ({
-    ...named(thing),
-    seeded: isSeeded(store, kind, thing.id),
+  const listed = (kind: SeededKind) => (resource: { id: string | number; name: string }) => ({
+    ...named(resource),
+    seeded: isSeeded(store, kind, resource.id),
   });
   return {
     public_range: settings.publicRange,

@@ -1,11 +1,11 @@
-/** `/v2/load_balancers`. */
+/** The API routes for load balancers: `/v2/load_balancers`. */
 import { randomUUID } from "node:crypto";
 
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
 import { newAddresses } from "../address-pools";
-import { BalancerBody, readBalancer, said } from "../balancers/input";
+import { BalancerBody, readBalancer, nonEmpty } from "../balancers/input";
 import type { LoadBalancerRecord } from "../balancers/record";
 import { findRegion, requireRegion } from "../catalog";
 import type { App, Context } from "../context";
@@ -39,7 +39,7 @@ export function loadBalancerRoutes(app: App, context: Context): void {
       ...newAddresses(context, vpc),
       status: "new",
       hostId: store.newId(),
-      project: assignment(store, said(body.project_id)),
+      project: assignment(store, nonEmpty(body.project_id)),
       createdAt: timestamp(),
     };
     store.loadBalancers.put(balancer);
@@ -62,9 +62,9 @@ export function loadBalancerRoutes(app: App, context: Context): void {
     const balancer = find(request.params.id);
     const { name, region, vpc_uuid } = request.body;
     checkName(name, balancer);
-    if ((said(region) ?? balancer.region) !== balancer.region)
+    if ((nonEmpty(region) ?? balancer.region) !== balancer.region)
       throw unprocessable("region cannot be changed");
-    if ((said(vpc_uuid) ?? balancer.vpcId) !== balancer.vpcId)
+    if ((nonEmpty(vpc_uuid) ?? balancer.vpcId) !== balancer.vpcId)
       throw unprocessable("vpc_uuid cannot be changed");
     Object.assign(balancer, { name, content: readBalancer(store, request.body) });
     store.changed();
@@ -84,17 +84,17 @@ async function vpcFor(context: Context, body: Static<typeof BalancerBody>): Prom
   if (vpc_uuid === "") return defaultVpc(context, requireRegion(region).slug);
   const vpc = context.store.vpcs.get(vpc_uuid);
   if (vpc === undefined) throw unprocessable("the VPC does not exist");
-  if (vpc.region !== (said(region) ?? vpc.region)) throw unprocessable("the VPC is in another region");
+  if (vpc.region !== (nonEmpty(region) ?? vpc.region)) throw unprocessable("the VPC is in another region");
   return vpc;
 }
 
-/** Returns the API's answer for a load balancer, with the fields that the provider reads. */
+/** Returns the API response for a load balancer, with the fields that the DigitalOcean provider reads. */
 function loadBalancerShape(balancer: LoadBalancerRecord): Shape {
   const { status, content } = balancer;
   return {
     id: balancer.id,
     ...content,
-    // A load balancer has no address in answers until it is ready.
+    // The API reports a load balancer's address only once the load balancer is active.
     ip: status === "active" ? balancer.publicAddress : "",
     status,
     created_at: balancer.createdAt,

@@ -1,4 +1,7 @@
-/** `/v2/vpc_nat_gateways`. A gateway lets droplets without a public network connect out. The lab translates no addresses. */
+/**
+ * The API routes under `/v2/vpc_nat_gateways`. A NAT gateway lets droplets without a public network make outbound
+ * connections. The lab only allows that traffic, and does not translate addresses.
+ */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";
@@ -21,7 +24,7 @@ const params = Type.Object({ id: Type.String() });
 export function natGatewayRoutes(app: App, { store, firewalls }: Context): void {
   const find = (id: string): NatGatewayRecord => {
     const gateway = store.natGateways.get(id);
-    // The provider looks for these words.
+    // The DigitalOcean provider detects a deleted gateway by this exact message.
     if (!gateway) throw new ApiError(404, `nat gateway with id ${id} not found`);
     return gateway;
   };

@@ -1,4 +1,6 @@
-/** `/v2/projects`, and the resources in projects. In a path, the id `default` stands for the default project. */
+/**
+ * The API routes under `/v2/projects`, and the resources in projects. In a path, the id `default` means the default project.
+ */
 import { randomUUID } from "node:crypto";
 
 import { Type } from "@fastify/type-provider-typebox";
@@ -7,7 +9,7 @@ import { timestamp } from "../actions";
 import { type App, baseOf, type Context } from "../context";
 import { ApiError, existing } from "../errors";
 import { PageQuery, paginate } from "../paging";
-import { type Belonging, belongings, findProject } from "../projects";
+import { type ProjectResource, projectResources, findProject } from "../projects";
 import type { ProjectRecord } from "../records";
 import { projectShape, type Shape } from "../shapes";
 
@@ -17,20 +19,21 @@ const CreateBody = Type.Object({
 });
 
 /**
- * The kinds of resources that DigitalOcean's Projects API accepts, with its names for them. It calls a reserved IP `FloatingIp`,
- * but accepts `reservedip`, too.
+ * The resource types that DigitalOcean's Projects API accepts, spelled as in its error message. The API calls a reserved IP
+ * `FloatingIp`, but also accepts `reservedip`.
  */
 const KINDS =
   "AppPlatformApp Bucket Database Domain DomainRecord Droplet Firewall FloatingIp Image Kubernetes LoadBalancer " +
   "MarketplaceApp Saas Volume";
-const TAKEN = new Set(["reservedip", "space", "dbaas", ...KINDS.toLowerCase().split(" ")]);
+const ACCEPTED_KINDS = new Set(["reservedip", "space", "dbaas", ...KINDS.toLowerCase().split(" ")]);
 
 /** Serves projects (create, list, get, delete) and their resources (list, move into a project). */
 export function projectRoutes(app: App, context: Context): void {
   const { store, behaviour } = context;
   const params = Type.Object({ id: Type.String() });
   const find = (id: string): ProjectRecord => existing(findProject(store, id));
-  const resourcesOf = ({ id }: ProjectRecord) => belongings(store).filter(({ project }) => project.id === id);
+  const resourcesOf = ({ id }: ProjectRecord) =>
+    projectResources(store).filter(({ project }) => project.id === id);
 
   app.post("/v2/projects", { schema: { body: CreateBody } }, (request, reply) => {
     const { name, purpose } = request.body;
@@ -60,8 +63,9 @@ export function projectRoutes(app: App, context: Context): void {
   app.delete("/v2/projects/:id", { schema: { params } }, (request, reply) => {
     const project = find(request.params.id);
     if (project.isDefault) throw new ApiError(412, "cannot delete the default project");
-    // According to the provider's authors, a resource still counts for a while after it was moved away.
-    const leaving = Date.now() - (project.resourceLeftAt ?? 0) < behaviour.now.membersMs;
+    // According to the DigitalOcean provider's authors, DigitalOcean still counts a resource for a while after it has left
+    // the project.
+    const leaving = Date.now() - (project.resourceLeftAt ?? 0) < behaviour.current.membersMs;
     if (leaving || resourcesOf(project).length > 0) {
       throw new ApiError(412, "cannot delete a project with resources. move or remove the resources first");
     }
@@ -80,9 +84,9 @@ export function projectRoutes(app: App, context: Context): void {
   app.post("/v2/projects/:id/resources", { schema: { params, body: AssignBody } }, request => {
     const project = find(request.params.id);
     const base = baseOf(request);
-    const all = new Map(belongings(store).map(resource => [resource.urn, resource]));
-    const asked = request.body.resources.map(urn => ({ urn, resource: all.get(known(urn)) }));
-    const moving = asked.flatMap(({ resource }) =>
+    const all = new Map(projectResources(store).map(resource => [resource.urn, resource]));
+    const requested = request.body.resources.map(urn => ({ urn, resource: all.get(canonicalUrn(urn)) }));
+    const moving = requested.flatMap(({ resource }) =>
       resource?.project.id === project.id ? [] : (resource ?? []),
     );
     if (moving.some(({ held }) => held)) {
@@ -92,7 +96,7 @@ export function projectRoutes(app: App, context: Context): void {
       );
     }
     const to = { id: project.id, since: timestamp() };
-    const resources = asked.map(({ urn, resource }) => {
+    const resources = requested.map(({ urn, resource }) => {
       if (resource === undefined) return { urn, status: "not_found" };
       if (resource.project.id === project.id) return resourceShape(resource, base, "already_assigned");
       resource.move(to);
@@ -105,15 +109,15 @@ export function projectRoutes(app: App, context: Context): void {
   });
 }
 
-/** Returns the URN by which the Projects API knows a resource. @throws 400 if it does not accept this kind of resource. */
-function known(urn: string): string {
+/** Returns the canonical form of a resource's URN. @throws 400 if the Projects API does not accept the resource type. */
+function canonicalUrn(urn: string): string {
   const [, kind = "", id = ""] = /^do:([a-z]+):(.+)$/.exec(urn) ?? [];
-  if (!TAKEN.has(kind)) {
+  if (!ACCEPTED_KINDS.has(kind)) {
     throw new ApiError(400, `resource types must be one of the following: ${KINDS}`);
   }
   return kind === "reservedip" ? `do:floatingip:${id}` : urn;
 }
 
-function resourceShape({ urn, path, project }: Belonging, base: string, status: string): Shape {
+function resourceShape({ urn, path, project }: ProjectResource, base: string, status: string): Shape {
   return { urn, assigned_at: project.since, links: { self: `${base}/v2/${path}` }, status };
 }

@@ -1,4 +1,4 @@
-/** `/v2/reserved_ips`: addresses that move between droplets. */
+/** The API routes under `/v2/reserved_ips`: addresses that move between droplets. */
 import { Type } from "@fastify/type-provider-typebox";
 
 import { PUBLIC_POOL, type Source, takenAddresses } from "../address-pools";
@@ -66,7 +66,7 @@ export function reservedIpRoutes(app: App, context: Context): void {
     if (reserved.dropletId !== null) {
       start(reserved, null);
       await context.lanes.run(`reserved_ip/${reserved.ip}`, () => Promise.resolve());
-      // The address must not be given out again while a droplet still has it. The log says why it could not be taken away.
+      // Do not free the address while a droplet still has it. The server's log has the reason why unassigning failed.
       if (store.reservedIps.get(reserved.ip)?.dropletId !== null) {
         throw new ApiError(500, "The reserved IP could not be unassigned.");
       }
@@ -107,7 +107,7 @@ function checkUnlocked(reserved: ReservedIpRecord): void {
 }
 
 /**
- * Returns the droplet with this id, if it can get the reserved IP.
+ * Returns the droplet with this id, after checking that the reserved IP can be assigned to it.
  * @throws 422 if the droplet does not exist, is busy, is in another region, or has another reserved IP.
  */
 function assignable({ store, actions }: Context, id: number, reserved: ReservedIpRecord): DropletRecord {
@@ -127,7 +127,7 @@ function assignable({ store, actions }: Context, id: number, reserved: ReservedI
   return droplet;
 }
 
-/** Returns the pool of reserved IPs. It is the upper end of the public range, so the addresses need no route of their own. */
+/** Returns the address pool for reserved IPs. They come from the top of the public range, so they need no extra route. */
 export function reservedSource({ publicRange }: Settings): Source {
   return { pool: PUBLIC_POOL, range: publicRange, from: "high" };
 }

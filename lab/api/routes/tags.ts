@@ -1,4 +1,4 @@
-/** `/v2/tags`, and the tags of droplets and volumes. */
+/** The API routes under `/v2/tags`, and the tags of droplets and volumes. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
@@ -29,7 +29,7 @@ export function tagRoutes(app: App, context: Context): void {
   const resources = (body: Static<typeof Resources>): (DropletRecord | VolumeRecord)[] =>
     body.resources.map(({ resource_id, resource_type }) => {
       if (resource_type !== "droplet" && resource_type !== "volume") {
-        throw unprocessable(`the lab has no tags on resources of type ${resource_type}`);
+        throw unprocessable(`the lab does not support tags on resources of type ${resource_type}`);
       }
       const found =
         resource_type === "droplet"
@@ -44,7 +44,7 @@ export function tagRoutes(app: App, context: Context): void {
   };
 
   app.post("/v2/tags", { schema: { body: Type.Object({ name: Type.String() }) } }, (request, reply) => {
-    // The provider creates a tag each time that it tags a droplet, so it is not an error if the tag exists.
+    // The DigitalOcean provider creates a tag each time that it tags a droplet, so it is not an error if the tag exists.
     const tag = ensureTag(store, request.body.name);
     return reply.code(201).send({ tag: tagShape(context, tag) });
   });

@@ -1,4 +1,4 @@
-/** `/v2/volumes/:id/actions`: attach, detach and resize. */
+/** The API routes under `/v2/volumes/:id/actions`: attach, detach and resize. */
 import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
@@ -11,7 +11,7 @@ import {
   checkAttachable,
   checkResize,
   hostVolumes,
-  noteMounted,
+  recordMounted,
   requireVolume,
   volumesOf,
 } from "../volumes";
@@ -84,11 +84,11 @@ function attach(
   const action = start(context, "attach_volume", volume, droplet.id);
   machines.run(droplet, action, async () => {
     try {
-      if (droplet.deleting) throw new Error("it is being deleted");
+      if (droplet.deleting) throw new Error("the droplet is being deleted");
       // A droplet that is off gets its volumes when it is powered on.
       if (droplet.status === "active") {
         await hosts.setVolumes(droplet.id, hostVolumes(store, droplet.id));
-        noteMounted(store, droplet.id);
+        recordMounted(store, droplet.id);
       }
       volume.dropletId = droplet.id;
     } finally {

@@ -12,7 +12,7 @@ import type { Shape } from "../shapes";
 import { requireVolume } from "../volumes";
 import { VolumeParams as params } from "./volumes";
 
-const MOST_PER_VOLUME = 25;
+const MAX_PER_VOLUME = 25;
 
 /** Serves snapshots of volumes: create, list, get, delete. */
 export function volumeSnapshotRoutes(app: App, { store, hosts, behaviour }: Context): void {
@@ -25,10 +25,12 @@ export function volumeSnapshotRoutes(app: App, { store, hosts, behaviour }: Cont
     const { id: volumeId, region, size, filesystem, label } = requireVolume(store, request.params.id);
     const { name } = request.body;
     if (of(volumeId).some(other => other.name === name)) throw new ApiError(409, "snapshot already exists");
-    if (of(volumeId).length >= MOST_PER_VOLUME)
+    if (of(volumeId).length >= MAX_PER_VOLUME)
       throw new ApiError(403, "volume/snapshot capacity limit exceeded");
     if (
-      of(volumeId).some(({ createdAt }) => Date.now() - Date.parse(createdAt) < behaviour.now.snapshotGapMs)
+      of(volumeId).some(
+        ({ createdAt }) => Date.now() - Date.parse(createdAt) < behaviour.current.snapshotGapMs,
+      )
     )
       throw new ApiError(429, "a snapshot of this volume was taken a moment ago");
     const snapshot = {

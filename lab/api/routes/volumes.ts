@@ -1,4 +1,4 @@
-/** `/v2/volumes`: block storage. `volume-actions.ts` attaches, detaches and resizes volumes. */
+/** The API routes under `/v2/volumes`: block storage. `volume-actions.ts` attaches, detaches and resizes volumes. */
 import { randomUUID } from "node:crypto";
 
 import { type Static, Type } from "@fastify/type-provider-typebox";
@@ -12,7 +12,7 @@ import { assignment } from "../projects";
 import type { VolumeRecord } from "../records";
 import { volumeShape } from "../shapes";
 import { checkTagName, ensureTag } from "../tagging";
-import { checkRoom, checkVolume, isTaken, requireVolume } from "../volumes";
+import { checkNameAndLimits, checkVolume, isTaken, requireVolume } from "../volumes";
 
 /** The parameters of a path with a volume's id. */
 export const VolumeParams = Type.Object({ id: Type.String() });
@@ -23,7 +23,7 @@ const CreateBody = Type.Object({
   size_gigabytes: Type.Integer(),
   description: Type.Optional(Type.String()),
   snapshot_id: Type.Optional(Type.String()),
-  // The provider sends empty strings for settings that are not set.
+  // The DigitalOcean provider sends empty strings for settings that are not set.
   filesystem_type: Type.Optional(Type.Enum(["", "ext4", "xfs"])),
   filesystem_label: Type.Optional(Type.String()),
   tags: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Null()])),
@@ -34,7 +34,7 @@ export function volumeRoutes(app: App, context: Context): void {
   const { store, lanes } = context;
 
   app.post("/v2/volumes", { schema: { body: CreateBody } }, async (request, reply) => {
-    // Volumes are created one after another, so that no two get the same name.
+    // Volumes are created sequentially, so that two concurrent requests cannot both pass the check for a unique name.
     const volume = await lanes.run("volumes", () => create(context, request.body));
     return reply.code(201).send({ volume: volumeShape(volume) });
   });
@@ -57,7 +57,9 @@ async function create(context: Context, body: Static<typeof CreateBody>): Promis
   const { store, hosts } = context;
   const snapshot = store.volumeSnapshots.get(body.snapshot_id ?? "");
   if (body.snapshot_id && (snapshot?.region !== body.region || snapshot.size > body.size_gigabytes))
-    throw unprocessable("The region has no such snapshot, or the volume is smaller than it.");
+    throw unprocessable(
+      "The snapshot does not exist in this region, or is larger than the requested volume.",
+    );
   const filesystem =
     body.filesystem_type === undefined || body.filesystem_type === "" ? undefined : body.filesystem_type;
   const tags = body.tags ?? [];
@@ -69,11 +71,11 @@ async function create(context: Context, body: Static<typeof CreateBody>): Promis
     size: body.size_gigabytes,
     filesystem,
     label: body.filesystem_label ?? "",
-    // A copy has the size of its snapshot, whatever is asked for.
+    // A volume created from a snapshot gets the snapshot's size, regardless of the requested size.
     ...(snapshot ? { size: snapshot.size, filesystem: snapshot.filesystem, label: snapshot.label } : {}),
   };
   checkVolume(wanted);
-  checkRoom(context, wanted);
+  checkNameAndLimits(context, wanted);
   await hosts.createVolume({ ...wanted, copyOf: snapshot?.id });
   const volume: VolumeRecord = {
     ...wanted,

@@ -1,4 +1,4 @@
-/** `/v2/vpcs`. */
+/** The API routes for VPCs: `/v2/vpcs`. */
 import { Type } from "@fastify/type-provider-typebox";
 
 import { requireRegion } from "../catalog";
@@ -68,12 +68,12 @@ export function vpcRoutes(app: App, context: Context): void {
     await lanes.run("vpcs", async () => {
       const vpc = find(request.params.id);
       if (vpc.isDefault) throw new ApiError(403, "Can not delete default VPCs");
-      // According to reports, DigitalOcean refuses this for a while after the last member has gone.
-      const leaving = Date.now() - (vpc.memberLeftAt ?? 0) < behaviour.now.membersMs;
+      // DigitalOcean reportedly refuses to delete a VPC for a while after its last droplet was removed.
+      const leaving = Date.now() - (vpc.memberLeftAt ?? 0) < behaviour.current.membersMs;
       const balanced = store.loadBalancers.all().some(({ vpcId }) => vpcId === vpc.id);
       if (leaving || balanced || members(vpc).length > 0)
         throw new ApiError(403, "Can not delete VPC with members");
-      // The record is deleted first, so that no droplet gets into the VPC while its network is being removed.
+      // The record is deleted first, so that no droplet can be created in the VPC while its network is being removed.
       store.vpcs.delete(vpc.id);
       try {
         await hosts.removeNetwork({ id: vpc.id, range: vpc.range });

@@ -45,7 +45,7 @@ test("a load balancer whose machine does not boot is errored, and can be deleted
   lab.hosts.failure = ({ method }) => (method === "create" ? new Error("no room") : undefined);
   const made = await create(lab);
   expect((await find(lab, made)).status).toBe("errored");
-  expect(lab.log).toContain("load balancer web does not run: no room");
+  expect(lab.log).toContain("load balancer web failed to start: no room");
   expect((await lab.delete(`/v2/load_balancers/${made.id}`)).status).toBe(204);
 });
 

@@ -47,33 +47,37 @@ test.each<[string, (lab: Lab) => Promise<unknown>, string[]]>([
   [
     "a droplet is deleted",
     async lab => lab.delete(`/v2/droplets/${await idOf(lab, "droplets", "wiki")}`),
-    ["droplet wiki is gone"],
+    ["droplet wiki was deleted"],
   ],
   [
     "a droplet is renamed",
     async lab =>
       lab.post(`/v2/droplets/${await idOf(lab, "droplets", "wiki")}/actions`, { type: "rename", name: "x" }),
-    ["droplet wiki is changed: name"],
+    ["droplet wiki was changed: name"],
   ],
   [
     "another firewall applies to a droplet",
     async lab => lab.post("/v2/firewalls", firewallRequest({ tags: ["production"] })),
-    ["droplet wiki is changed: appliedFirewalls"],
+    ["droplet wiki was changed: appliedFirewalls"],
   ],
   [
     "a key is deleted",
     async lab => lab.delete(`/v2/account/keys/${await idOf(lab, "account/keys", "ci")}`),
-    ["SSH key ci is gone"],
+    ["SSH key ci was deleted"],
   ],
   [
     "a tag is deleted",
     lab => lab.delete("/v2/tags/wiki"),
-    ["tag wiki is gone", "droplet wiki is changed: tags, appliedFirewalls", "firewall wiki is changed: tags"],
+    [
+      "tag wiki was deleted",
+      "droplet wiki was changed: tags, appliedFirewalls",
+      "firewall wiki was changed: tags",
+    ],
   ],
   [
     "another VPC becomes the default",
     async lab => lab.put(`/v2/vpcs/${await idOf(lab, "vpcs", "staging")}`, { default: true }),
-    ["VPC default-fra1 is changed: isDefault", "VPC staging is changed: isDefault"],
+    ["VPC default-fra1 was changed: isDefault", "VPC staging was changed: isDefault"],
   ],
 ])("the lab notices and restores a seeded thing if %s", async (_what, act, expected) => {
   const lab = await seeded();

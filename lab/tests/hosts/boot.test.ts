@@ -34,11 +34,11 @@ test.each([
 ])("a droplet that ends %s is an error at once, with what it wrote", async (_when, code) => {
   const { docker, looks } = engine([code], { Running: false, ExitCode: 255 }, "Failed to allocate manager");
   await expect(awaitBoot(docker, "x")).rejects.toThrow(
-    "it ended with status 255 while it booted. The end of what it wrote: Failed to allocate manager",
+    "the droplet exited with status 255 during boot. Last lines of its log: Failed to allocate manager",
   );
   expect(looks).toHaveLength(1);
 });
 
 test("a droplet whose IPv6 address cannot be set up is an error", async () => {
-  await expect(awaitBoot(engine([2], RUNS).docker, "x")).rejects.toThrow("its IPv6 address");
+  await expect(awaitBoot(engine([2], RUNS).docker, "x")).rejects.toThrow("the droplet's IPv6 address");
 });

@@ -56,7 +56,7 @@ test("forwarding is turned on, and restored", async () => {
 
 test("if this user may not change a setting, the error says what to set", async () => {
   // Not even root may write /proc/version.
-  const wanted = { name: "version", least: 1, why: "tests need it" };
+  const wanted = { name: "version", minimum: 1, why: "tests need it" };
   await expect(raise(wanted, () => undefined, "/proc")).rejects.toThrow(
     /^version is Linux .*: tests need it\. Run as root, or set it with: sysctl -w version=1$/s,
   );

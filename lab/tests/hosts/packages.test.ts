@@ -95,7 +95,7 @@ describe("a custom engine", () => {
   test("names the program that is missing or not executable", async () => {
     const made = engine("a");
     chmodSync(path.join(made, "runc"), 0o644);
-    await expect(ownEngine({ SWARM_LAB_ENGINE: made })).rejects.toThrow(/no program runc there/);
+    await expect(ownEngine({ SWARM_LAB_ENGINE: made })).rejects.toThrow(/has no executable runc/);
   });
 });
 

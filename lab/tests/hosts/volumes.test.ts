@@ -5,12 +5,12 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { endLoopsBelow, loops } from "../../engine/loop";
+import { detachLoopsBelow, loops } from "../../engine/loop";
 import { Volumes } from "../../hosts/volumes";
 
 const temporary = mkdtempSync(path.join(tmpdir(), "volumes-"));
 afterAll(async () => {
-  await endLoopsBelow(temporary);
+  await detachLoopsBelow(temporary);
   rmSync(temporary, { recursive: true, force: true });
 });
 
@@ -39,7 +39,8 @@ const droplet = (name: string): string => {
   return directory;
 };
 const fileOf = (id: string) => path.join(lab, "volumes", `${id}.img`);
-const loopOf = async (id: string) => (await loops()).find(loop => loop.file === fileOf(id) && !loop.ending);
+const loopOf = async (id: string) =>
+  (await loops()).find(loop => loop.file === fileOf(id) && !loop.detaching);
 const quiet = () => undefined;
 /** Runs a script with the volume mounted at $1, in a mount namespace of its own. */
 const mounted = (minor: number, script: string) => {
@@ -61,7 +62,7 @@ real(
     // The file is sparse, so unwritten blocks take no space.
     expect(blocks * 512).toBeLessThan(GIB / 4);
 
-    await volumes.give(droplet("1"), [{ id: "a", name: "data", mount: "ext4" }]);
+    await volumes.attach(droplet("1"), [{ id: "a", name: "data", mount: "ext4" }]);
     const first = await loopOf("a");
     expect(readFileSync(path.join(lab, "1", "volumes"), "utf8")).toBe(`${first?.minor} a data ext4\n`);
     const label = await execa("blkid", ["-p", "-s", "LABEL", "-o", "value", `/dev/loop${first?.minor}`]);
@@ -70,7 +71,7 @@ real(
     await volumes.release(droplet("1"));
     expect(await loopOf("a")).toBeUndefined();
 
-    await volumes.give(droplet("2"), [{ id: "a", name: "data" }]);
+    await volumes.attach(droplet("2"), [{ id: "a", name: "data" }]);
     const second = await loopOf("a");
     expect(readFileSync(path.join(lab, "2", "volumes"), "utf8")).toBe(`${second?.minor} a data -\n`);
     expect((await mounted(second?.minor ?? -1, 'cat "$1/file"')).stdout).toBe("kept");
@@ -83,9 +84,9 @@ real(`a volume keeps one device, which ends when the volume is taken away${needs
   for (const id of ["a", "b"]) await volumes.create({ id, size: 1, label: "" }, quiet);
   const [a, b] = ["a", "b"].map(id => ({ id, name: id }));
   if (a === undefined || b === undefined) throw new Error("two volumes");
-  await volumes.give(droplet("1"), [a, b]);
+  await volumes.attach(droplet("1"), [a, b]);
   const minor = (await loopOf("a"))?.minor;
-  const end = await volumes.give(droplet("1"), [a]);
+  const end = await volumes.attach(droplet("1"), [a]);
   // The device stays until the droplet has released it.
   expect(await loopOf("b")).toBeDefined();
   await end();
@@ -95,13 +96,13 @@ real(`a volume keeps one device, which ends when the volume is taken away${needs
 
 real(`a device that is still in use is not given to the next droplet${needs}`, async () => {
   await volumes.create({ id: "a", size: 1, label: "" }, quiet);
-  await volumes.give(droplet("1"), [{ id: "a", name: "a" }]);
+  await volumes.attach(droplet("1"), [{ id: "a", name: "a" }]);
   const first = (await loopOf("a"))?.minor;
   const user = execa("sh", ["-c", `exec 3</dev/loop${first}; echo open; read -r _`], { stdin: "pipe" });
   try {
     await new Promise(resolve => user.stdout?.once("data", resolve));
     await volumes.release(droplet("1"));
-    await volumes.give(droplet("2"), [{ id: "a", name: "a" }]);
+    await volumes.attach(droplet("2"), [{ id: "a", name: "a" }]);
     expect((await loopOf("a"))?.minor).not.toBe(first);
   } finally {
     user.stdin?.end("\n");
@@ -111,14 +112,14 @@ real(`a device that is still in use is not given to the next droplet${needs}`, a
 
 real(`a volume that cannot be made leaves no file${needs}`, async () => {
   await expect(volumes.create({ id: "b", size: 2 ** 40, label: "" }, quiet)).rejects.toThrow(
-    "the volume b of 1099511627776 GiB could not be made",
+    "the volume b of 1099511627776 GiB could not be created",
   );
   expect(readdirSync(path.join(lab, "volumes"))).toEqual([]);
 });
 
 test("a droplet that never had a volume gets no list", async () => {
   await (
-    await volumes.give(droplet("1"), [])
+    await volumes.attach(droplet("1"), [])
   )();
   expect(readdirSync(droplet("1"))).toEqual([]);
   expect(await volumes.known(droplet("1"))).toBe(false);
