@@ -3,77 +3,98 @@ import type * as pulumi from "@pulumi/pulumi";
 import { all, type Argument, type Keys, keys, list, now, number, text, truth, word } from "../common/kinds";
 import { type ClusterAccess, type RegistryLogin, STACK } from "../stack/args";
 
-/** Who answers for a domain's names. */
+/** Where a domain's DNS is hosted. */
 export const Dns = { DigitalOcean: "digitalocean", Elsewhere: "elsewhere" } as const;
 export type Dns = (typeof Dns)[keyof typeof Dns];
 
 /** Arguments of `SwarmIngress`. */
 export interface SwarmIngressArgs {
-  /** `access` of a `SwarmCluster` of the same program. */
+  /** The `access` output of a `SwarmCluster` in the same program. */
   readonly cluster: pulumi.Input<ClusterAccess>;
-  /** The domain of the services' names: `example.com`, for that name and for `shop.example.com`. @default only `domains` */
+  /**
+   * The domain that services are served under. `example.com` covers that name itself and subdomains such as
+   * `shop.example.com`. @default only `domains`
+   */
   readonly domain?: string;
-  /** More domains, each with the same `records`. `stage.example.com` is the one for `api.stage.example.com`. @default [] */
+  /**
+   * Additional domains, each with the same `records`. For example, add `stage.example.com` to serve `api.stage.example.com`.
+   * @default []
+   */
   readonly domains?: string[];
   /**
-   * Whether a load balancer ends HTTPS, and passes requests to a proxy on each manager. Without one, a single proxy at the control
-   * endpoint gets its certificates from Let's Encrypt, and the sites are down while the first manager is. @default true
+   * Whether a load balancer terminates HTTPS and forwards requests to a proxy on each manager. Without a load balancer, a
+   * single proxy on the first manager gets its certificates from Let's Encrypt, and the sites are down whenever that manager
+   * is down. @default true
    */
   readonly loadBalancer?: boolean;
-  /** Who answers for the domain. With `elsewhere`, you set the records that `pulumi up` prints. @default "digitalocean" */
+  /**
+   * Where the domain's DNS is hosted. With `elsewhere`, you create the records yourself, and `pulumi up` prints which ones.
+   * @default "digitalocean"
+   */
   readonly dns?: Dns;
-  /** The A records to make, below each domain. `@` is the domain itself. @default ["@", "*"] */
+  /** The A records to create in each domain. `@` is the domain itself. @default ["@", "*"] */
   readonly records?: string[];
   /**
-   * Name of a certificate that you have uploaded to DigitalOcean, for the load balancer. Needed with `dns: elsewhere`.
-   * @default one that DigitalOcean gets and renews, for each domain, its wildcard and the `records`
+   * Name of a certificate that you have uploaded to DigitalOcean, for the load balancer. Required with `dns: elsewhere`.
+   * @default a certificate that DigitalOcean obtains and renews, covering each domain, its wildcard and the `records`
    */
   readonly certificate?: pulumi.Input<string>;
   /** How the proxy gets certificates if there is no load balancer. @default {} */
   readonly letsEncrypt?: LetsEncryptOptions;
   /**
-   * Seconds that an upload may take. With a load balancer, also the seconds that a response or a websocket may be silent. 30 to 600,
-   * and up to 86400 without a load balancer. @default 600
+   * The time limit for an upload, in seconds. With a load balancer, this is also the idle timeout for responses and
+   * WebSockets. The range is 30 to 600, or up to 86400 without a load balancer. @default 600
    */
   readonly timeoutSeconds?: number;
   /** Whether the proxy logs each request. `digitalocean-swarm logs traefik` shows the log. @default false */
   readonly accessLog?: boolean;
-  /** The images of the proxy. @default {} */
+  /** The container images of the proxy. @default {} */
   readonly images?: ProxyImages;
-  /** Logins for the registries of these images. @default the logins that the user has on the manager */
+  /** Credentials for the registries of the proxy's images. @default the SSH user's `docker login` on the manager */
   readonly registries?: pulumi.Input<pulumi.Input<RegistryLogin>[]>;
-  /** The text of a Docker `config.json` with further logins. Secret. @default none */
+  /** The contents of a Docker `config.json` with additional registry credentials. Secret. @default none */
   readonly dockerConfig?: pulumi.Input<string>;
-  /** Change this word to update the proxy to the newest images of its tags. The cluster's `maintenance` does so too. @default none */
+  /**
+   * Change this string to update the proxy to the latest images for its tags. Changing the cluster's `maintenance` has the
+   * same effect. @default none
+   */
   readonly redeploy?: pulumi.Input<string>;
 }
 
-/** The images of the proxy. A tag keeps its digest until `redeploy` or the cluster's `maintenance` changes. */
+/**
+ * The container images of the proxy. Each tag stays pinned to its digest until `redeploy` or the cluster's `maintenance`
+ * changes.
+ */
 export interface ProxyImages {
-  /** Traefik 3.7 or newer, with a shell. @default "traefik:v3.7" */
+  /** An image of Traefik 3.7 or newer that includes a shell. @default "traefik:v3.7" */
   readonly traefik?: pulumi.Input<string>;
-  /** HAProxy 3.0 or newer, which filters Traefik's requests to the Docker API. @default "haproxy:3.0-alpine" */
+  /**
+   * An image of HAProxy 3.0 or newer. HAProxy filters Traefik's requests to the Docker API. @default "haproxy:3.0-alpine"
+   */
   readonly haproxy?: pulumi.Input<string>;
 }
 
-/** The authority that gives certificates, by ACME's challenge HTTP-01. */
+/** Settings for the ACME certificate authority, which issues certificates through the HTTP-01 challenge. */
 export interface LetsEncryptOptions {
-  /** Address of the account there. @default none */
+  /** The email address of the ACME account. @default none */
   readonly email?: pulumi.Input<string>;
-  /** URL of its directory. @default that of Let's Encrypt */
+  /** The URL of the ACME directory. @default the directory of Let's Encrypt */
   readonly server?: pulumi.Input<string>;
-  /** The certificate by which that server is verified, in PEM, if no public authority has signed its own. @default none */
+  /**
+   * A PEM certificate for verifying the ACME server, needed if no public certificate authority signed the server's own.
+   * @default none
+   */
   readonly serverCertificate?: pulumi.Input<string>;
   /**
-   * Seconds until a certificate is asked for again after a failure: 10 to 86400. Let's Encrypt allows five failures an hour for a
-   * name. @default 720
+   * Seconds to wait before a failed certificate request is retried: 10 to 86400. Let's Encrypt allows five failures per hour
+   * for each host name. @default 720
    */
   readonly retrySeconds?: number;
 }
 
 const name: Argument = { ...now(text), form: written => written.toLowerCase().replace(/\.$/, "") };
 
-/** The arguments of a `SwarmIngress`. */
+/** The validation schema for the arguments of a `SwarmIngress`. */
 export const INGRESS = {
   cluster: STACK.cluster,
   domain: name,

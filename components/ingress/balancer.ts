@@ -1,11 +1,11 @@
-/** The load balancer in front of the proxies. */
+/** The DigitalOcean load balancer in front of the Traefik proxies. */
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { BEHIND_BALANCER, CHECK_PATH } from "./proxy";
 import type { Site } from "./site";
 
-/** The settings that come from the arguments. */
+/** The load balancer settings that come from the arguments of `SwarmIngress`. */
 export interface BalancerSettings {
   readonly certificateName: pulumi.Input<string>;
   readonly timeoutSeconds: number;
@@ -29,10 +29,11 @@ export function makeBalancer(
         { entryProtocol: "https", entryPort: 443, certificateName, ...target },
       ],
       redirectHttpToHttps: true,
-      // A client can write into `X-Forwarded-For`, but not into the header of this protocol.
+      // A client can forge `X-Forwarded-For`, but not the PROXY protocol header.
       enableProxyProtocol: true,
       httpIdleTimeoutSeconds: timeoutSeconds,
-      // A node that comes gets requests after 10 s, and one that goes gets none after 15 s: so there always is one.
+      // A new node gets requests after 10 s, and a stopping node keeps getting them for 15 s, so there is always a node in
+      // rotation.
       healthcheck: {
         protocol: "http",
         port: BEHIND_BALANCER,

@@ -1,4 +1,4 @@
-/** The certificate that DigitalOcean gets and renews for the load balancer. */
+/** The load balancer's Let's Encrypt certificate, which DigitalOcean obtains and renews. */
 import { createHash } from "node:crypto";
 
 import * as digitalocean from "@pulumi/digitalocean";
@@ -11,15 +11,18 @@ import { wildcardOf } from "../network/ingress";
 const REISSUED = "-reissued-";
 
 /**
- * Returns the names for a certificate: each domain with its wildcard, and deeper records. Let's Encrypt refuses a name that a
- * wildcard of the same request covers.
+ * Returns the host names for the certificate: each domain, its wildcard, and the records that no wildcard covers. Let's
+ * Encrypt rejects a name that a wildcard in the same request already covers.
  */
 export function certificateNames(domains: readonly string[], records: readonly string[]): string[] {
   const all = [...new Set([...domains.flatMap(domain => [domain, `*.${domain}`]), ...records])];
   return all.filter(name => name.startsWith("*") || !all.includes(wildcardOf(name)));
 }
 
-/** Creates the certificate. @param zones - DigitalOcean gives one only for domains in its DNS. */
+/**
+ * Creates the certificate.
+ * @param zones - Resolves once the DNS zones are checked. DigitalOcean issues certificates only for domains in its own DNS.
+ */
 export function makeCertificate(
   ingress: string,
   names: readonly string[],
@@ -33,12 +36,15 @@ export function makeCertificate(
       type: "lets_encrypt",
       domains: zones.apply(() => [...names]),
     },
-    // The provider cannot update a certificate, and cannot delete one that the load balancer has.
+    // Create the replacement first: the provider cannot update a certificate, or delete one that the load balancer is using.
     { parent, replaceOnChanges: ["*"], deleteBeforeReplace: false },
   );
 }
 
-/** Returns a new name if the certificate has failed, which replaces it. With `undefined`, Pulumi chooses the name. */
+/**
+ * Returns the certificate's name, or `undefined` to let Pulumi choose it. A failed certificate gets a new name, which forces
+ * a replacement.
+ */
 async function nameOf(
   ingress: string,
   names: readonly string[],
@@ -52,13 +58,13 @@ async function nameOf(
   return domains.toSorted().join() === names.toSorted().join() ? name : next;
 }
 
-/** Returns whether a renewal has failed. */
+/** Returns whether DigitalOcean failed to renew the certificate. */
 async function hasFailed(name: string, parent: pulumi.Resource): Promise<boolean> {
   try {
     return (await digitalocean.getCertificate({ name }, { parent })).state === "error";
   } catch (error) {
     void pulumi.log.warn(
-      `DigitalOcean does not tell the state of the certificate: ${reasonOf(error)}`,
+      `could not read the certificate's state from DigitalOcean: ${reasonOf(error)}`,
       parent,
     );
     return false;

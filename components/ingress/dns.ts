@@ -1,4 +1,4 @@
-/** The records of the ingress in DigitalOcean's DNS. */
+/** Manages the ingress's A records in DigitalOcean's DNS. */
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -12,12 +12,12 @@ const inZone = (name: string, zone: string): string =>
   name === zone ? "@" : name.slice(0, -zone.length - 1);
 const resourceOf = (ingress: string, name: string): string => `${ingress}-${name.replace("*", "all")}`;
 
-/** The records that an ingress wants for one of its domains. */
+/** The DNS records that an ingress needs for one of its domains. */
 export interface WantedRecords {
   readonly domain: string;
-  /** The argument that names the domain. */
+  /** The path of the argument that lists the domain, for error messages. */
   readonly path: string;
-  /** Their whole names. */
+  /** The fully qualified names of the records. */
   readonly names: readonly string[];
 }
 
@@ -29,8 +29,9 @@ export interface Owner {
 }
 
 /**
- * Returns the zone of the account that has the domain.
- * @throws InvalidArgsError if there is none, or if a name leads elsewhere already: a second record would get half of its requests.
+ * Returns the DNS zone in the DigitalOcean account that contains the domain.
+ * @throws InvalidArgsError if there is no such zone, or if a name already has a record. A second record would receive only
+ * half of the name's requests.
  */
 export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecords): Promise<string> {
   const { subject, ingress, parent } = owner;
@@ -43,14 +44,14 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
     raise(subject, [{ path, reason }]);
     return domain;
   }
-  // Without the state, the ingress's own records look like those of others.
+  // If Pulumi's state is unavailable, skip the conflict check: the ingress's own records would look like somebody else's.
   if (added.length === 0 || !own) return zone;
-  const { records: there } = await needed(digitalocean.getRecords({ domain: zone }, { parent }));
+  const { records: existing } = await needed(digitalocean.getRecords({ domain: zone }, { parent }));
   const taken = added.filter(name =>
-    there.some(one => one.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(one.type)),
+    existing.some(record => record.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(record.type)),
   );
   const reason = (name: string) =>
-    `${name} has a record already. Delete that one, or leave it alone by naming only the others, as in \`records: [shop]\``;
+    `${name} already has a DNS record. Delete that record, or keep it by listing only the other names, as in \`records: [shop]\``;
   raise(
     subject,
     taken.map(name => ({ path: "records", reason: reason(name) })),
@@ -61,7 +62,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
 async function findZone(domain: string, parent: pulumi.Resource): Promise<string | undefined> {
   const { domains } = await needed(digitalocean.getDomains({}, { parent }));
   const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
-  return zones.sort((one, other) => other.length - one.length)[0];
+  return zones.sort((zone, other) => other.length - zone.length)[0];
 }
 
 /** Warns if the registrar has not delegated a zone to DigitalOcean. */
@@ -76,12 +77,12 @@ export async function checkNameServers(zone: string, parent: pulumi.Resource): P
     found = `has no name servers that this machine can look up (${reasonOf(error)})`;
   }
   await pulumi.log.warn(
-    `${zone} ${found}. Its records and certificates work only with ns1.digitalocean.com, ns2 and ns3: enter these at your registrar, or set \`dns: elsewhere\``,
+    `${zone} ${found}. Its records and certificates work only with the name servers ns1.digitalocean.com, ns2 and ns3: enter these at your registrar, or set \`dns: elsewhere\``,
     parent,
   );
 }
 
-/** Creates the records. */
+/** Creates an A record for each name. */
 export function makeRecords(
   { ingress, parent }: Owner,
   names: readonly string[],
@@ -92,7 +93,7 @@ export function makeRecords(
     name =>
       new digitalocean.DnsRecord(
         resourceOf(ingress, name),
-        // Clients follow another address after 5 minutes.
+        // With this TTL, clients pick up a new address within 5 minutes.
         { domain: zone, name: zone.apply(known => inZone(name, known)), type: "A", value: address, ttl: 300 },
         { parent },
       ),

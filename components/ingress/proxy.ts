@@ -1,26 +1,26 @@
-/** Writes the compose file of the proxy: Traefik, and beside it an HAProxy that filters its requests to the Docker API. */
+/** Generates the proxy's compose file: Traefik, and an HAProxy that filters Traefik's requests to the Docker API. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { ADDRESS_LABEL, INGRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
 import type { LetsEncryptOptions, ProxyImages } from "./args";
 
-/** The port of the managers to which the load balancer sends requests. */
+/** The port on the managers that the load balancer forwards requests to. */
 export const BEHIND_BALANCER = 8480;
-/** The path that the load balancer asks for. */
+/** The path of the load balancer's health check. */
 export const CHECK_PATH = "/.well-known/ingress-ping";
-/** How long a proxy that is to stop serves on, while the load balancer's checks fail. They need 15 s. */
-const LEAVING_SECONDS = 25;
+/** How long a stopping proxy keeps serving while it fails the health check. The load balancer needs 15 s to notice. */
+const DRAIN_SECONDS = 25;
 const LAST_REQUESTS_SECONDS = 10;
-/** How long the load balancer needs to find a new proxy, before the next one stops. */
-const ARRIVING_SECONDS = 10;
+/** The delay between proxy updates, so that the load balancer detects one new proxy before the next proxy stops. */
+const UPDATE_DELAY_SECONDS = 10;
 
-/** The engine's filter for services with Traefik's label, as a query. In HAProxy's configuration a percent sign is doubled. */
+/** The Docker API query filter for services with Traefik's label. Percent signs are doubled for HAProxy's configuration. */
 const LABELED = encodeURIComponent('{"label":["traefik.enable"]}').replaceAll("%", "%%");
 
 interface BehindBalancer {
-  /** The addresses that may tell the client's address. */
+  /** The IP range that is trusted to report the client's address. */
   readonly trusted: string;
-  /** The names of the certificate, if they are known. */
+  /** The host names that the certificate covers, if they are known. */
   readonly certificateNames?: readonly string[];
 }
 
@@ -29,7 +29,9 @@ interface Direct extends pulumi.Unwrap<LetsEncryptOptions> {
   readonly node: string;
 }
 
-/** The settings of one of the two forms. `address` is the public one. */
+/**
+ * The settings for a proxy behind a load balancer, or for one that is exposed directly. `address` is the public IP address.
+ */
 export type Form = (BehindBalancer | Direct) & { readonly address: string };
 
 export interface ProxySettings {
@@ -40,15 +42,19 @@ export interface ProxySettings {
 }
 
 /**
- * The engine's socket is root on the swarm. Even its answers to these questions have every service's environment, so only the Traefik
- * of the same node gets them, through a volume. HAProxy outlives a Traefik that stops, which has to follow the tasks until its end.
+ * Returns the configuration of the HAProxy that filters Traefik's requests to the Docker API.
  *
- * If the swarm loses its leader between two questions, Traefik reads each error as "this service has no tasks", and drops its route. So
- * HAProxy passes on no error of the engine, but asks again each second. Traefik waits, and serves the routes that it knows.
+ * The Docker socket gives root access to the swarm. Even the allowed read-only responses contain every service's
+ * environment, so only the Traefik on the same node can reach the filter, through a socket in a volume. On shutdown, HAProxy
+ * keeps running longer than Traefik, which must track tasks until it exits.
  *
- * Each second, Traefik asks for the tasks of every service that it is shown, and for the node of each task. So HAProxy shows it only the
- * services with its label, and caches the nodes, of which it needs only the address. It also caches the version, for which the engine
- * starts other programs.
+ * If the swarm loses its leader between two requests, Traefik interprets each error as "this service has no tasks" and drops
+ * the route. So HAProxy never forwards a server error from the engine, and retries every second instead. Meanwhile Traefik
+ * waits, and serves the routes that it already knows.
+ *
+ * Every second, Traefik requests the tasks of every service that it sees, and the node of each task. To limit the load,
+ * HAProxy lists only services with Traefik's label, and caches the nodes, of which Traefik needs only the address. HAProxy
+ * also caches `/version`, because the engine starts other programs to answer it.
  */
 const filter = (graceSeconds: number): string => `global
   grace ${graceSeconds}s
@@ -81,11 +87,11 @@ const FLAGS = [
   "--providers.swarm.endpoint=unix:///questions/filter",
   "--providers.swarm.exposedByDefault=false",
   `--providers.swarm.network=${INGRESS_NETWORK}`,
-  // Docker stops a task 2 s after it was told to, and by then Traefik has to know.
+  // Docker stops a task 2 s after the shutdown request, and Traefik must have removed the task from its routes by then.
   "--providers.swarm.refreshSeconds=1",
   "--providers.providersThrottleDuration=100ms",
   "--providers.file.directory=/dynamic",
-  // A task on a node that has lost its power takes no connection. The request then goes to another one.
+  // Connections to a task on a node that lost power hang. After this timeout, Traefik retries the request on another task.
   "--serversTransport.forwardingTimeouts.dialTimeout=2s",
   "--global.checkNewVersion=false",
 ];
@@ -93,9 +99,10 @@ const MIDDLEWARES = {
   retry: { retry: { attempts: 3 } },
   via: {
     headers: {
-      // Traefik replaces a client's `X-Forwarded-*`, but not its `Forwarded`. Behind a load balancer it sees only HTTP.
+      // Traefik overwrites a client's `X-Forwarded-*` headers, but not `Forwarded`. The protocol and port are set
+      // explicitly, because Traefik sees only HTTP behind a load balancer.
       customRequestHeaders: { Forwarded: "", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "443" },
-      // The checks of URLs tell by this that a route has matched.
+      // The URL checks after a deployment use this header to detect that a route matched.
       customResponseHeaders: { Via: "1.1 traefik" },
     },
   },
@@ -108,7 +115,7 @@ const serving = (entryPoint: string, port: number, timeoutSeconds: number): stri
     `transport.respondingTimeouts.readTimeout=${timeoutSeconds}s`,
   ].map(flag => `--entryPoints.${entryPoint}.${flag}`);
 
-/** What a form adds to Traefik's service. */
+/** The parts of Traefik's service definition that depend on whether there is a load balancer. */
 interface Part {
   readonly flags: readonly string[];
   readonly ports: readonly number[];
@@ -122,24 +129,26 @@ function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSe
     flags: [
       ...serving("http", BEHIND_BALANCER, timeoutSeconds),
       `--entryPoints.http.proxyProtocol.trustedIPs=${trusted}`,
-      // For the load balancer of an earlier version, until it sends the PROXY protocol.
+      // A load balancer created by an older version of this package sends `X-Forwarded-For` until it is switched to the
+      // PROXY protocol.
       `--entryPoints.http.forwardedHeaders.trustedIPs=${trusted}`,
-      `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${LEAVING_SECONDS}s`,
+      `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`,
       "--ping.manualRouting=true",
     ],
     ports: [BEHIND_BALANCER],
     labels: {
       [INGRESS_LABEL]: "loadBalancer",
       ...(certificateNames && { [`${INGRESS_LABEL}.names`]: certificateNames.join(" ") }),
-      // A route like those of the services: the load balancer finds it only when Traefik knows them.
+      // The health check is routed through labels like any service, so it passes only once Traefik has loaded the services'
+      // routes.
       "traefik.enable": "true",
       "traefik.http.routers.ping.rule": `Path(\`${CHECK_PATH}\`)`,
       "traefik.http.routers.ping.priority": "1000000",
       "traefik.http.routers.ping.service": "ping@internal",
-      // A swarm's service needs a port. Nothing is sent there.
+      // Traefik requires a port for every Swarm service. No traffic is sent to this one.
       "traefik.http.services.ping.loadBalancer.server.port": "80",
     },
-    graceSeconds: LEAVING_SECONDS + LAST_REQUESTS_SECONDS,
+    graceSeconds: DRAIN_SECONDS + LAST_REQUESTS_SECONDS,
   };
 }
 
@@ -153,7 +162,8 @@ function direct(
     email,
     caServer: server,
   });
-  // Traefik asks again for a certificate only when its configuration changes.
+  // Traefik retries a failed certificate request only when its configuration changes, so this loop rewrites a dummy
+  // middleware.
   const retry = `while sleep ${retrySeconds}; do echo "http: {middlewares: {at-$(date +%s): {compress: {}}}}" >/dynamic/retry.yaml; done`;
   return {
     flags: [
@@ -173,14 +183,14 @@ function direct(
   };
 }
 
-/** Returns the text of the compose file. */
+/** Returns the contents of the proxy's compose file. */
 export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySettings): string {
   const { flags, ports, labels, graceSeconds, service } =
     "node" in form ? direct(form, timeoutSeconds) : behindBalancer(form, timeoutSeconds);
   const authority = "node" in form && form.serverCertificate;
   const where =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";
-  // The volumes of a global service are no data: they hold no node.
+  // Global mode also means that the proxy's volumes are not treated as data, so they never block the removal of a node.
   const deploy = { mode: "global", placement: { constraints: [where] } };
   const stop_grace_period = `${graceSeconds + 5}s`;
   const file = {
@@ -204,15 +214,15 @@ export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySett
           ...(authority ? ["authority.pem"] : []),
         ],
         volumes: ["questions:/questions:ro", ...("node" in form ? ["certificates:/certificates"] : [])],
-        // The routing mesh would hide the client's address.
+        // Publish in host mode, because the routing mesh would hide the client's address.
         ports: ports.map(port => ({ target: port, published: port, mode: "host" })),
         networks: ["web"],
         stop_grace_period,
         deploy: {
           ...deploy,
           labels: { ...labels, [ADDRESS_LABEL]: form.address },
-          update_config: { delay: `${ARRIVING_SECONDS}s` },
-          rollback_config: { delay: `${ARRIVING_SECONDS}s` },
+          update_config: { delay: `${UPDATE_DELAY_SECONDS}s` },
+          rollback_config: { delay: `${UPDATE_DELAY_SECONDS}s` },
         },
         ...service,
       },

@@ -8,25 +8,25 @@ import type { WantedRecords } from "./dns";
 /** The range of a load balancer's `http_idle_timeout_seconds`. */
 const [SHORTEST_TIMEOUT, LONGEST_TIMEOUT] = [30, 600];
 const DAY = 86_400;
-/** https://letsencrypt.org/docs/rate-limits/ */
-const MOST_NAMES = 100;
+/** The maximum number of names in one certificate: https://letsencrypt.org/docs/rate-limits/ */
+const MAX_NAMES = 100;
 
 export interface IngressSettings {
   readonly hasBalancer: boolean;
   readonly hasDns: boolean;
   readonly domains: readonly WantedRecords[];
-  /** Missing unless DigitalOcean gets the certificate. */
+  /** The host names for the certificate. Undefined unless DigitalOcean obtains the certificate. */
   readonly certificateNames?: readonly string[];
   readonly timeoutSeconds: number;
 }
 
-/** @throws InvalidArgsError that lists the faults of the arguments. */
+/** Returns the settings of an ingress. @throws InvalidArgsError that lists all validation errors. */
 export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressSettings {
   const { loadBalancer = true, dns = Dns.DigitalOcean, records = ["@", "*"], timeoutSeconds } = args;
   const paths = pathsOfDomains(args, reader);
   records.forEach((record, i) => {
     if (record !== "@" && !isHostName(`${record.replace(/^\*(?=\.|$)/, "all")}.example`))
-      reader.fault(`records[${i}]`, `"${record}" is none of \`@\`, \`*\` or a name such as \`shop\``);
+      reader.fault(`records[${i}]`, `"${record}" must be \`@\`, \`*\` or a subdomain such as \`shop\``);
   });
   checkCertificate(args, reader);
   integer(
@@ -37,15 +37,15 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
 
   const seen = new Set<string>();
   const domains = [...paths].map(([domain, path]) => {
-    const whole = records.map(record => (record === "@" ? domain : `${record}.${domain}`));
-    return { domain, path, names: whole.filter(name => !seen.has(name) && seen.add(name)) };
+    const fullNames = records.map(record => (record === "@" ? domain : `${record}.${domain}`));
+    return { domain, path, names: fullNames.filter(name => !seen.has(name) && seen.add(name)) };
   });
   const names =
     loadBalancer && !args.certificate ? certificateNames([...paths.keys()], [...seen]) : undefined;
-  if (names && names.length > MOST_NAMES)
+  if (names && names.length > MAX_NAMES)
     reader.fault(
       "domains",
-      `a certificate has at most ${MOST_NAMES} names, and these need ${names.length}; name fewer`,
+      `a certificate can cover at most ${MAX_NAMES} names, but these domains need ${names.length}; list fewer domains`,
     );
   reader.raise();
   return {
@@ -57,17 +57,20 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
   };
 }
 
-/** Returns the path of the argument that names each domain. */
+/** Maps each domain to the path of the argument that lists it, such as `domains[0]`. */
 function pathsOfDomains({ domain, domains = [] }: SwarmIngressArgs, reader: Reader): Map<string, string> {
   const paths = new Map([
     ...(domain === undefined ? [] : [[domain, "domain"] as const]),
     ...domains.map((name, i) => [name, `domains[${i}]`] as const),
   ]);
   if (paths.size === 0 && reader.faults.length === 0)
-    reader.fault("domain", "is missing; name a domain such as `example.com`");
+    reader.fault("domain", "is missing; set a domain such as `example.com`");
   for (const [name, path] of paths)
     if (!isHostName(name))
-      reader.fault(path, `"${name}" is not a name such as \`example.com\`, of letters, digits, "-" and "."`);
+      reader.fault(
+        path,
+        `"${name}" is not a domain name such as \`example.com\`; use only letters, digits, "-" and "."`,
+      );
   return paths;
 }
 
@@ -76,10 +79,11 @@ function checkCertificate(args: SwarmIngressArgs, reader: Reader): void {
   if (loadBalancer && dns === Dns.Elsewhere && certificate === undefined)
     reader.fault(
       "certificate",
-      "is missing: DigitalOcean gets one only for a domain in its own DNS. Upload one, and name it here; or set `loadBalancer: false`",
+      "is missing: DigitalOcean issues certificates only for domains in its own DNS. Upload a certificate and set its name here, or set `loadBalancer: false`",
     );
   if (!loadBalancer && certificate !== undefined)
-    reader.fault("certificate", "is for a load balancer: remove it");
-  if (loadBalancer && letsEncrypt) reader.fault("letsEncrypt", "is for `loadBalancer: false`: remove it");
+    reader.fault("certificate", "applies only with a load balancer: remove it");
+  if (loadBalancer && letsEncrypt)
+    reader.fault("letsEncrypt", "applies only with `loadBalancer: false`: remove it");
   integer(letsEncrypt?.retrySeconds, [10, DAY], reader.at("letsEncrypt.retrySeconds"));
 }

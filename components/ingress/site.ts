@@ -1,4 +1,4 @@
-/** What an ingress knows of its cluster. */
+/** The properties of a cluster that its ingress needs. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { InvalidArgsError, raise } from "../common/faults";
@@ -17,16 +17,19 @@ const FACTS = [
   "maintenance",
 ] as const satisfies readonly (keyof ClusterSite)[];
 
-/** Each fact is an Output of its own, so that a preview knows as many as it can, and a resource depends only on what it uses. */
+/**
+ * Each property is a separate Output, so that a preview knows as many as possible, and a resource depends only on those that
+ * it uses.
+ */
 export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.Unwrap<ClusterSite[Key]>> };
 
-/** Returns what the cluster is in DigitalOcean's account. It fails if the proxy would have no node. */
+/** Returns the cluster's region, tag, VPC and other DigitalOcean properties. Fails if no active node could run the proxy. */
 export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean, subject: string): Site {
-  // A preview in another language may not know the access yet, and then skips this.
+  // In a preview of a program in another language, `access` may still be unknown. This check is then skipped.
   const refusal = () =>
     pulumi.output(access).apply((): never => {
       throw new InvalidArgsError(subject, [
-        { path: "cluster", reason: "takes the `access` of a `SwarmCluster` of this program" },
+        { path: "cluster", reason: "must be the `access` output of a `SwarmCluster` in the same program" },
       ]);
     });
   const fact = (key: keyof ClusterSite) =>
@@ -37,10 +40,10 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
   const site = Object.fromEntries(FACTS.map(fact)) as Site;
   const checked = site.availabilities.apply(all => {
     if (isBalanced ? all.includes("active") : all[0] === "active") return;
-    const reason = `the proxy runs on ${isBalanced ? "the managers, and none is active" : "the first manager, which is not active"}; set \`managers.availability: active\`. To keep your services off the managers, give them the constraint \`node.role == worker\``;
+    const reason = `the proxy runs on ${isBalanced ? "the managers, but none is active" : "the first manager, which is not active"}; set \`managers.availability: active\`. To keep your services off the managers, give them the constraint \`node.role == worker\``;
     raise(subject, [{ path: "cluster", reason }]);
   });
-  // All resources of the ingress wait for one of these.
+  // Every resource of the ingress depends on one of these four Outputs, so none is created if the availability check fails.
   return {
     ...site,
     tag: checked.apply(() => site.tag),

@@ -17,22 +17,25 @@ import { resolveIngress } from "./resolve";
 import { type Site, siteOf } from "./site";
 
 /**
- * Serves a cluster's services by HTTPS. A service gets its name by `x-ports: [shop.example.com:8000/https]` in its compose file. A
- * cluster has at most one ingress.
+ * Serves a cluster's services over HTTPS. To give a service a host name, add `x-ports: [shop.example.com:8000/https]` to it
+ * in its compose file. A cluster can have at most one ingress.
  *
  * @example
  * const ingress = new SwarmIngress("ingress", { cluster: cluster.access, domain: "example.com" });
  * new SwarmStack("shop", { cluster: ingress.access, compose: "compose.yaml" });
  */
 export class SwarmIngress extends pulumi.ComponentResource {
-  /** The address that the domain's names must lead to. */
+  /** The IP address that the domain's DNS records must point to. */
   public readonly address: pulumi.Output<string>;
-  /** The cluster's `access`, for stacks with `x-ports`: it is known when the ingress serves. Secret. */
+  /**
+   * The same value as the cluster's `access`, but it resolves only once the ingress is serving. Pass it to stacks that use
+   * `x-ports`. Secret.
+   */
   public readonly access: pulumi.Output<AccessOutput>;
 
   /**
    * @param name - Prefix of the resources' names, and the name of the proxy's stack in the swarm.
-   * @throws InvalidArgsError that lists every fault.
+   * @throws InvalidArgsError that lists every validation error.
    */
   public constructor(name: string, args: SwarmIngressArgs, opts?: pulumi.ComponentResourceOptions) {
     const reader = new Reader(`SwarmIngress "${name}"`);
@@ -52,7 +55,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
       .all(zones.map(({ zone }) => zone))
       .apply(all => Promise.all([...new Set(all)].map(zone => checkNameServers(zone, this))));
 
-    // A load balancer usually comes first. But one that runs may send the PROXY protocol only when the proxy understands it.
+    // The load balancer is normally created before the proxy. But an existing load balancer without the PROXY protocol must
+    // not switch to that protocol until the proxy has been updated to accept it.
     const [proxyDeployed, onProxyDeployed] = later<pulumi.Resource>();
     const formerAddress = balancerWithoutProxyProtocol(name);
     const dependsOn = formerAddress.then(async address => (address ? [await proxyDeployed] : []));
@@ -66,7 +70,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.address = balancer?.ip ?? site.controlAddress;
     const firewall = this.firewall(name, site, balancer);
     const records = zones.flatMap(({ names, zone }) => makeRecords(owner, names, zone, this.address));
-    if (!hasDns) this.tellRecords(domains.flatMap(({ names }) => names));
+    if (!hasDns) this.logRecords(domains.flatMap(({ names }) => names));
 
     const address = pulumi.output(formerAddress.then(former => (balancer && former) ?? this.address));
     const form: pulumi.Output<Form> = balancer
@@ -76,7 +80,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     onProxyDeployed(known(proxy.services).then(() => proxy));
 
     const isReady = Promise.all(
-      [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(one => known<unknown>(one)),
+      [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(output => known<unknown>(output)),
     );
     this.access = pulumi.secret(args.cluster).apply(async access => (await isReady, access as AccessOutput));
     noteIngress(this, this.access, args.cluster);
@@ -88,7 +92,10 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.registerOutputs({ address: this.address, access: this.access });
   }
 
-  /** Opens the proxy's port to the load balancer, or else 80 and 443 on the one node that serves. */
+  /**
+   * Opens the proxy's port to the load balancer. Without a load balancer, opens ports 80 and 443 on the first manager to
+   * everyone.
+   */
   private firewall(name: string, site: Site, balancer?: digitalocean.LoadBalancer): digitalocean.Firewall {
     if (balancer) {
       const rule = {
@@ -100,7 +107,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
     }
     const sourceAddresses = ["0.0.0.0/0", "::/0"];
     const inboundRules = ["80", "443"].map(portRange => ({ protocol: "tcp", portRange, sourceAddresses }));
-    // A new first manager gets a firewall of its own, as the old one serves until it is deleted.
+    // Replace the firewall instead of updating it when the first manager changes, because the old manager serves until it is
+    // deleted.
     return new digitalocean.Firewall(
       name,
       { dropletIds: [site.firstManagerId], inboundRules },
@@ -108,9 +116,9 @@ export class SwarmIngress extends pulumi.ComponentResource {
     );
   }
 
-  private tellRecords(names: readonly string[]): void {
+  private logRecords(names: readonly string[]): void {
     this.address.apply(address =>
-      pulumi.log.info(`set these A records to ${address}: ${names.join(", ")}`, this),
+      pulumi.log.info(`point these A records to ${address}: ${names.join(", ")}`, this),
     );
   }
 

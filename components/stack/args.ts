@@ -15,139 +15,162 @@ import {
 } from "../common/kinds";
 
 /**
- * Arguments of `SwarmStack`. A change of any of them but `removeVolumes` and `formerCommand` deploys the stack again. Only
- * services whose settings differ restart.
+ * Arguments of `SwarmStack`. Changing any of them except `removeVolumes` and `formerCommand` redeploys the stack. Only
+ * services whose settings have changed are restarted.
  */
 export interface SwarmStackArgs {
-  /** The swarm: `cluster.access`, `clusterFromStack(reference).access`, or the login of any swarm's manager. */
+  /**
+   * The swarm to deploy to: `cluster.access`, `clusterFromStack(reference).access`, or the SSH login of any swarm's manager.
+   */
   readonly cluster: pulumi.Input<ClusterAccess>;
   /**
-   * The stack's name in the swarm, with which the names of its services and volumes begin: letters, digits, "-" and "_", at most
-   * 40. Set it to the old name if you rename the `SwarmStack` in your program. @default the name of the `SwarmStack`
+   * The stack's name in the swarm, which is the prefix of its service and volume names. Up to 40 letters, digits, "-" and
+   * "_". If you rename the `SwarmStack` in your program, set this to the old name. @default the name of the `SwarmStack`
    */
   readonly name?: string;
-  /** Path of the compose file, from the program's folder. A value of several lines, or in JSON, is the file's text. */
+  /**
+   * Path of the compose file, relative to the Pulumi program's folder. A multi-line or JSON value is treated as the file's
+   * contents.
+   */
   readonly compose: pulumi.Input<string>;
-  /** Further compose files, each merged over those before it, as by `docker compose --file`. @default [] */
+  /**
+   * Additional compose files, merged in order as with `docker compose --file`. Later files override earlier ones.
+   * @default []
+   */
   readonly overrides?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Values for `${NAME}` in the files. They may be secret. They win over a `.env` beside the compose file. The environment of
-   * `pulumi` is not read. @default {}
+   * Values for `${NAME}` in the compose files. The values may be Pulumi secrets, and take precedence over a `.env` next to
+   * the compose file. Environment variables of the `pulumi` process are not used. @default {}
    */
   readonly variables?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** Profiles whose services are deployed, beside the services that have no profile. @default [] */
+  /** The Compose profiles to activate. Services without a profile are always deployed. @default [] */
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
-  /** Logins of private registries. @default the logins that the user has on the manager */
+  /** Credentials for private registries. @default the SSH user's `docker login` on the manager */
   readonly registries?: pulumi.Input<pulumi.Input<RegistryLogin>[]>;
-  /** The text of a Docker `config.json` with further logins, as `ContainerRegistryDockerCredentials` gives it. Secret. @default none */
+  /**
+   * The contents of a Docker `config.json` with additional registry credentials, such as
+   * `ContainerRegistryDockerCredentials` returns. Secret. @default none
+   */
   readonly dockerConfig?: pulumi.Input<string>;
-  /** Builds the images of services that have a `build`, on this machine. @default none: `build` is left out */
+  /**
+   * Enables image builds for services that have a `build` key. Builds run on the machine that runs Pulumi. @default none:
+   * the services' `build` keys are ignored
+   */
   readonly build?: BuildOptions;
   /**
-   * Change this word to look up all tags again, such as `latest`. Services restart if their image has changed. It
-   * also builds images anew, and undoes changes that were made by hand. @default none
+   * Change this string to resolve all image tags, such as `latest`, again. Services restart if their image has changed.
+   * Changing it also rebuilds the stack's images, and reverts manual changes to its services. @default none
    */
   readonly redeploy?: pulumi.Input<string>;
-  /** Whether services that have left the file are removed, once all others are healthy. @default true */
+  /**
+   * Whether to remove services that are no longer in the compose file, once all other services are healthy. @default true
+   */
   readonly prune?: boolean;
-  /** Whether the stack is rolled back if a service fails. No one-off runs again, and no database is downgraded. @default true */
+  /**
+   * Whether to roll the stack back if a service fails. A rollback does not rerun one-off services such as migrations, and
+   * does not downgrade databases. @default true
+   */
   readonly rollback?: boolean;
   /**
-   * Seconds that the services have to become healthy, in all stages together: 10 to 86400. Waits such as `stop_grace_period` come on
-   * top. A rollback has as many again. @default 600
+   * Seconds allowed for all services to become healthy, in total across all deployment stages: 10 to 86400. Waits such as
+   * `stop_grace_period` are added to this limit. A rollback gets the same amount of time again. @default 600
    */
   readonly timeoutSeconds?: number;
   /**
-   * Whether removing the stack deletes its Docker volumes, with their data, on all active nodes. They pull `busybox:1.37` for it.
+   * Whether removing the stack also deletes its Docker volumes, with their data, on all active nodes. The nodes pull
+   * `busybox:1.37` to do the deletion.
    * @default false
    */
   readonly removeVolumes?: boolean;
   /**
-   * Name of a `remote.Command` without a parent that has deployed this stack so far. Its `delete` does not run when you take it
-   * out of the program. @default none
+   * Name of a top-level `remote.Command` that deployed this stack before you switched to `SwarmStack`. Setting this lets you
+   * remove that Command from your program without running its `delete` command. @default none
    */
   readonly formerCommand?: string;
 }
 
-/** Where the images of a stack go. */
+/** Where a stack's built images are pushed. */
 export interface BuildOptions {
   /**
-   * A repository outside the swarm, such as `registry.digitalocean.com/team/shop`. Each image is pushed there with the `docker login` of
-   * this machine, under a hash of its content. The nodes pull it with `registries` or `dockerConfig`.
+   * An image repository outside the swarm, such as `registry.digitalocean.com/team/shop`. Each image is tagged with a hash
+   * of its content, and pushed with your local `docker login`. The nodes pull images with the credentials in `registries` or
+   * `dockerConfig`.
    */
   readonly repository: pulumi.Input<string>;
 }
 
-/** Address and login of a manager. It needs Python 3.9 or newer, and a user who may run `docker`. */
+/**
+ * The address and SSH login of a manager. The manager needs Python 3.9 or newer, and a user who is allowed to run `docker`.
+ */
 export interface ClusterAccess {
-  /** Its address or hostname. */
+  /** The manager's IP address or hostname. */
   readonly host: pulumi.Input<string>;
-  /** Its port for SSH. @default 22 */
+  /** The manager's SSH port. @default 22 */
   readonly port?: pulumi.Input<number>;
-  /** User who logs in. @default "root" */
+  /** The SSH user. @default "root" */
   readonly user?: pulumi.Input<string>;
-  /** Private key, in OpenSSH's or PEM form, without a passphrase. Kept as a secret. */
+  /** The SSH private key, in OpenSSH or PEM format, without a passphrase. Stored as a secret. */
   readonly privateKey: pulumi.Input<string>;
-  /** OpenSSH public key by which the manager is verified. @default none: it is not verified */
+  /** The manager's public host key, in OpenSSH format. @default none: the host key is not verified */
   readonly hostKey?: pulumi.Input<string>;
-  /** A bastion that SSH goes through. @default none */
+  /** A bastion host that SSH connects through. @default none */
   readonly proxy?: pulumi.Input<BastionAccess>;
 }
 
-/** Address and login of a bastion in front of a manager. */
+/** The address and SSH login of a bastion host in front of a manager. */
 export interface BastionAccess {
-  /** Its address or hostname. */
+  /** The bastion's IP address or hostname. */
   readonly host: pulumi.Input<string>;
-  /** Its port for SSH. @default 22 */
+  /** The bastion's SSH port. @default 22 */
   readonly port?: pulumi.Input<number>;
-  /** User who logs in there. @default "root" */
+  /** The SSH user on the bastion. @default "root" */
   readonly user?: pulumi.Input<string>;
-  /** Private key of that user. Kept as a secret. @default the key for the manager */
+  /** The SSH private key for the bastion. Stored as a secret. @default the key for the manager */
   readonly privateKey?: pulumi.Input<string>;
-  /** OpenSSH public key by which the bastion is verified. @default none: it is not verified */
+  /** The bastion's public host key, in OpenSSH format. @default none: the host key is not verified */
   readonly hostKey?: pulumi.Input<string>;
 }
 
-/** The login of a registry. */
+/** Credentials for a container registry. */
 export interface RegistryLogin {
-  /** The registry as the names of its images begin: `ghcr.io`, `docker.io`. */
+  /** The registry's host, as it appears at the start of image names: `ghcr.io`, `docker.io`. */
   readonly server: pulumi.Input<string>;
-  /** User who may pull the images. */
+  /** A user who is allowed to pull the images. */
   readonly username: pulumi.Input<string>;
-  /** Password or token. Kept as a secret. New nodes pull with it, too, so it should not expire. */
+  /** Password or token. Stored as a secret. Nodes that are added later also pull images with it, so it should not expire. */
   readonly password: pulumi.Input<string>;
 }
 
 const BASTION = {
-  host: needed(text, "name its address"),
+  host: needed(text, "set the host's address"),
   port: number,
   ...all(text, "user", "privateKey", "hostKey"),
 } satisfies Keys<BastionAccess>;
 const ACCESS = {
   ...BASTION,
-  privateKey: needed(text, "give the key for SSH"),
+  privateKey: needed(text, "set the SSH private key"),
   proxy: { ...keys(BASTION), isLate: true },
 } satisfies Keys<ClusterAccess>;
 const LOGIN = all(
-  needed(text, "a login has a server, a username and a password"),
+  needed(text, "a registry login needs a server, a username and a password"),
   "server",
   "username",
   "password",
 ) satisfies Keys<RegistryLogin>;
 
-/** The arguments of a `SwarmStack`. */
+/** The validation schema for the arguments of a `SwarmStack`. */
 export const STACK = {
-  cluster: needed({ ...keys(ACCESS), isLate: true }, "give `cluster.access`"),
-  compose: needed(text, "name the compose file"),
+  cluster: needed({ ...keys(ACCESS), isLate: true }, "pass `cluster.access`"),
+  compose: needed(text, "set the path of the compose file"),
   ...all(list(text), "overrides", "profiles"),
   variables: names(anything),
   registries: list({
     ...keys(LOGIN),
     isLate: true,
-    hint: "it takes a server, a username and a password; a `config.json` belongs into `dockerConfig`",
+    hint: "a registry login needs a server, a username and a password; pass a `config.json` in `dockerConfig` instead",
   }),
   build: keys({
-    repository: needed(text, "name one such as `ghcr.io/team/shop`"),
+    repository: needed(text, "set an image repository such as `ghcr.io/team/shop`"),
   } satisfies Keys<BuildOptions>),
   ...all(text, "redeploy", "dockerConfig"),
   ...all(now(truth), "prune", "rollback", "removeVolumes"),

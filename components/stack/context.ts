@@ -3,38 +3,40 @@ import * as pulumi from "@pulumi/pulumi";
 import type { StackHistory } from "../last-state/stacks";
 import type { OpenPortsOutput } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
-import { type Connection, patienceFor } from "../swarm/commands/connections";
+import { type Connection, dialLimitsFor } from "../swarm/commands/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
 
-/** How long to try to reach the manager. It has booted long before. */
+/**
+ * SSH connection timeout for the manager. It can be short, because the manager has booted long before a stack is deployed.
+ */
 const SSH_SECONDS = 60;
 
 /** The values that the resources of a stack share. */
 export interface StackContext {
-  /** How errors name the `SwarmStack`. */
+  /** The label that error messages use for this stack, such as `SwarmStack "shop"`. */
   readonly subject: string;
-  /** The name of the `SwarmStack`, with which those of its resources begin. */
-  readonly stem: string;
+  /** The Pulumi name of the `SwarmStack`. It is the prefix of its child resources' names. */
+  readonly resourceName: string;
   /** The stack's name in the swarm. */
   readonly name: string;
   readonly history: Promise<StackHistory>;
   readonly args: SwarmStackArgs;
   readonly parent: pulumi.Resource;
-  /** The URN of the `SwarmStack`. Each service has it as a label. */
+  /** The URN of the `SwarmStack`. Each deployed service carries this URN as a label. */
   readonly owner: pulumi.Output<string>;
-  /** The cluster, if it is of the same program. */
+  /** The cluster, if it is defined in the same Pulumi program as the stack. */
   readonly cluster?: OwnCluster;
-  /** What the firewall opens, if the program knows it. */
+  /** The ports that the cluster's firewall opens, if this program knows them. */
   readonly openPorts?: pulumi.Output<OpenPortsOutput | undefined>;
   readonly connection: pulumi.Output<Connection>;
   /** `timeoutSeconds`, or its default. */
   readonly seconds: number;
 }
 
-/** Returns the connection of the stack's Commands. */
+/** Returns the SSH connection that the stack's Commands use to reach the manager. */
 export function connectionTo(access: pulumi.Input<ClusterAccess>): pulumi.Output<Connection> {
   return pulumi.secret(access).apply(({ proxy, ...login }) => {
-    const common = { ...patienceFor(SSH_SECONDS), privateKey: login.privateKey };
+    const common = { ...dialLimitsFor(SSH_SECONDS), privateKey: login.privateKey };
     return { ...common, ...login, ...(proxy ? { proxy: { ...common, ...proxy } } : {}) };
   });
 }

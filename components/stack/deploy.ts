@@ -14,24 +14,29 @@ import { foldersForManager } from "./folders";
 import { loginsIn } from "./logins";
 import type { Plan } from "./plan";
 
-/** The most that waits such as `stop_grace_period` add to `timeoutSeconds`: scripts/deploy/plan/order.py. */
-const MOST_EXTRA_SECONDS = 3600;
+/**
+ * The upper limit of the time that waits such as `stop_grace_period` add to `timeoutSeconds`. See
+ * scripts/deploy/plan/order.py.
+ */
+const MAX_EXTRA_SECONDS = 3600;
 
-/** Returns a short text that changes with a value, and tells nothing about it to those who lack the key for SSH. */
+/**
+ * Returns a short HMAC of a value. It changes with the value, but reveals nothing to anyone who lacks the SSH private key.
+ */
 type VersionOf = (value: unknown) => string;
 
 /**
- * Creates the Command that deploys the stack. Each change replaces it, and Pulumi deletes the old one first. So after a failure
- * the next `up` deploys again, even if the change was taken back.
+ * Creates the Command that deploys the stack. Every change replaces the Command, and Pulumi deletes the old one first. After
+ * a failed deployment, the next `pulumi up` therefore deploys again, even if the change was reverted.
  *
- * @param removal - Removes the stack. It is in the state before anything is deployed.
+ * @param removal - The Command that removes the stack. It must be in Pulumi's state before anything is deployed.
  */
 export function deploy(
   context: StackContext,
   { real, shown }: Plan,
   removal: pulumi.Resource,
 ): remote.Command {
-  const { stem, name, args, parent, connection, seconds } = context;
+  const { resourceName: stem, name, args, parent, connection, seconds } = context;
   const { redeploy = "", prune = true, rollback = true } = args;
   const registries = pulumi
     .output({ named: args.registries ?? [], config: args.dockerConfig })
@@ -48,19 +53,21 @@ export function deploy(
     hidden: real.hidden,
     registries,
   };
-  // These only say how a change is made. Another `depends_on` alone deploys nothing, and neither do files in a volume's folder.
+  // These values are left out of the triggers, because they only affect how a change is applied. Editing only `depends_on`,
+  // or the local files of a folder that became a volume, does not redeploy the stack.
   const { release, plain, built } = real;
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose))])
     .apply(([values, folders]) => pulumi.jsonStringify({ ...values, ...folders, release, plain, built }));
-  // `access` depends on the pools. In the triggers it would deploy the stack again with each change of a pool.
+  // Prefer the cluster's own key output: `access` depends on the pools, so using it in the triggers would redeploy the stack
+  // whenever a pool changes.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
     pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(known => {
       const versionOf: VersionOf = value =>
         createHmac("sha256", known.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
       return {
-        all: versionOf(known.asked + placeOf(context)),
+        all: versionOf(known.asked + targetOf(context)),
         parts: hiddenParts(known.real, known.shown, versionOf),
       };
     }),
@@ -72,13 +79,14 @@ export function deploy(
     {
       connection,
       create: context.history.then(({ removed }) => {
-        const names = [name, ...removed.map(one => one.name)].join(" ");
-        // The waits for other deployments, the removal of aliases, the deployment, its routes and its rollback.
-        const limit = 12 * (seconds + MOST_EXTRA_SECONDS) + 600;
+        const names = [name, ...removed.map(stack => stack.name)].join(" ");
+        // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
+        // rolling back.
+        const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
         return `cd ${folderOf(name)} &&\ntar -xmf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
-      // One secret hides all of stdin, so `pulumi preview --diff` shows the changes here.
+      // Pulumi masks all of stdin because it contains secrets, so these triggers are what `pulumi preview --diff` shows.
       triggers: [shown.file, { versions: versions.parts, ...settings }, attempt],
       logging: remote.Logging.Stderr,
       addPreviousOutputInEnv: false,
@@ -88,7 +96,8 @@ export function deploy(
       protect: false,
       dependsOn: [removal, copied],
       deleteBeforeReplace: true,
-      // The triggers decide. That another stack goes, or has gone, is no reason to deploy this one.
+      // Only the triggers cause a redeployment. `create` lists removed stacks, and a change of that list must not redeploy
+      // this stack.
       ignoreChanges: ["create", "stdin"],
       replaceOnChanges: onMove(context.cluster),
     },
@@ -100,19 +109,25 @@ export function deploy(
   return deployed;
 }
 
-/** Returns what else deploys a stack again: another name in the swarm, and another generation. Both are empty by default. */
-function placeOf({ stem, name, cluster }: StackContext): string {
+/**
+ * Returns two more values whose change redeploys a stack: a custom name in the swarm, and the swarm's `generation`. The
+ * result is empty if both have their defaults.
+ */
+function targetOf({ resourceName: stem, name, cluster }: StackContext): string {
   return `${name === stem ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
 }
 
-/** Returns a version for each config, secret and folder, and for each service that has a secret value. */
+/**
+ * Returns a hash for each config, secret and folder, and for each service that contains a secret value. The hashes let a
+ * preview show which of them changed without revealing their contents.
+ */
 function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): object {
   const services = Object.entries(real.file.services).filter(
     ([name, service]) => !isDeepStrictEqual(service, shown.file.services[name]),
   );
   const folders = Object.entries(real.folders).map(([key, { path }]) => [key, path] as const);
   return mapValues<Record<string, unknown>, object>(
-    // The next run reads there which folders are volumes already.
+    // The next `pulumi up` reads `folders` from the state to learn which local folders are already volumes.
     {
       ...real.contents,
       services: Object.fromEntries(services),
@@ -123,17 +138,20 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
 }
 
 /**
- * Returns the inputs that show a move to another swarm. With a cluster of this program the key does, in the triggers: Pulumi
- * takes its connection for changed whenever a pool changes.
+ * Returns the inputs whose change means that the stack has moved to another swarm. For a cluster in the same program, the
+ * SSH key in the triggers detects a move instead, because Pulumi treats the connection as changed whenever a pool changes.
  */
 const onMove = (cluster?: OwnCluster): string[] => (cluster ? [] : ["connection"]);
 
-/** Each stack has its own folder of scripts, as one may be copied while another one runs. */
+/**
+ * Each stack has its own script folder on the manager, because one stack may upload its scripts while another is running
+ * them.
+ */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
 
-/** Copies the scripts before each attempt: the address may lead to another manager by now. */
+/** Uploads the scripts before each deployment attempt, because the address may point to a different manager by now. */
 function copyScripts(
-  { stem, name, parent, cluster, connection }: StackContext,
+  { resourceName: stem, name, parent, cluster, connection }: StackContext,
   attempt: pulumi.Output<string>,
 ): pulumi.Resource {
   return new remote.CopyToRemote(

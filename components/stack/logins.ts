@@ -1,4 +1,4 @@
-/** Reads the logins of registries from the text of Docker's `config.json`. */
+/** Reads registry credentials from the contents of Docker's `config.json`. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
@@ -6,7 +6,7 @@ import type { RegistryLogin } from "./args";
 
 type Login = pulumi.Unwrap<RegistryLogin>;
 
-/** @throws InvalidArgsError if the text has no login. */
+/** Returns the credentials under `auths`. @throws InvalidArgsError if the file contains none. */
 export function loginsIn(config: string, subject: string): Login[] {
   const logins = Object.entries(authsIn(config)).flatMap(([server, entry]): Login[] => {
     const [first, ...rest] = Buffer.from(entry?.auth ?? "", "base64")
@@ -16,7 +16,7 @@ export function loginsIn(config: string, subject: string): Login[] {
     return username && password ? [{ server, username, password }] : [];
   });
   const reason =
-    "has no login; it takes the text of a `config.json` with `auths`, and none whose passwords a `credsStore` keeps";
+    "contains no registry credentials; pass the contents of a `config.json` that has them under `auths`, not one that stores its passwords in a `credsStore`";
   raise(subject, logins.length === 0 ? [{ path: "dockerConfig", reason }] : []);
   return logins;
 }
@@ -25,7 +25,7 @@ function authsIn(config: string): Record<string, (Partial<Login> & { auth?: stri
   try {
     return (JSON.parse(config) as { auths?: ReturnType<typeof authsIn> } | null)?.auths ?? {};
   } catch {
-    // The parser's own error would quote the text.
+    // Do not rethrow: the JSON parser's error would quote the input, which contains passwords.
     return {};
   }
 }

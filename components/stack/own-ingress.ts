@@ -1,13 +1,16 @@
-/** Tells the stacks of a program about the ingress of their cluster. */
+/** A registry through which a `SwarmStack` finds the `SwarmIngress` of its cluster in the same program. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { ofThisRun } from "../common/run";
 
-/** An ingress of this program. */
+/** What stacks need to know about a `SwarmIngress` that is defined in the same program. */
 export interface OwnIngress {
   readonly address: pulumi.Output<string>;
   readonly hasBalancer: boolean;
-  /** The names of the load balancer's certificate. Missing if the user has uploaded it, or if there is no load balancer. */
+  /**
+   * The host names that the load balancer's certificate covers. Undefined if the user uploaded the certificate, or if there
+   * is no load balancer.
+   */
   readonly certificateNames?: readonly string[];
 }
 

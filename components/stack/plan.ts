@@ -1,4 +1,4 @@
-/** Reads the compose files twice: with all values for the manager, and without the secret ones for `pulumi preview`. */
+/** Reads the compose files twice: with all values for the manager, and with secrets masked for `pulumi preview`. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
@@ -13,15 +13,18 @@ import { closedPorts, reservedPorts } from "./ports";
 import { unservedUrls } from "./served-names";
 import { secretNames, variablesAsText } from "./variables";
 
-/** The stack that the program asks for. */
+/** The desired state of a stack, as read from its compose files. */
 export interface Plan {
-  /** The stack with all its values, and the images that are built for it. Secret. */
+  /** The stack with all its values, and the names of the images that are built for it. Secret. */
   readonly real: pulumi.Output<Compose & { readonly built: string[] }>;
-  /** The same with `HIDDEN` in place of each secret value. */
+  /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly shown: pulumi.Output<Compose>;
 }
 
-/** Returns the plan. Its Outputs fail with an InvalidArgsError that lists every fault of the files. */
+/**
+ * Reads and validates the stack's compose files. The Outputs fail with an InvalidArgsError that lists every validation
+ * error.
+ */
 export function planOf({ subject, name, args, cluster, history, openPorts, parent }: StackContext): Plan {
   const sources = pulumi.output({
     name,
@@ -37,22 +40,22 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
   const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
     const last = await history;
     const deployed = JSON.stringify(last.deployedFor ?? []);
-    const asked = { ...given, builds: repository !== undefined, folders: last.folders, deployed };
-    const secrets = secret.flatMap(key => asked.variables[key] ?? []);
-    const real = readCompose({ ...asked, secrets });
+    const requested = { ...given, builds: repository !== undefined, folders: last.folders, deployed };
+    const secrets = secret.flatMap(key => requested.variables[key] ?? []);
+    const real = readCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrls(cluster.resource, name, real.urls) : [];
     raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw withoutState(
-        `whether the stack ${name} is another one under a new name, and would start on empty volumes`,
+        `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,
       );
-    const variables = mapValues(asked.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
-    const shown = readCompose({ ...asked, variables, secrets, hides: true });
+    const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
+    const shown = readCompose({ ...requested, variables, secrets, hides: true });
     const folders = describeFolders(name, real, last.folders);
     for (const note of [...real.notes, ...folders.notes]) void pulumi.log.info(note, parent);
     for (const warning of [...real.warnings, ...folders.warnings]) void pulumi.log.warn(warning, parent);
-    // Here only the secret variables are hidden, and not the values of env files.
-    const masked = secret.length > 0 ? readCompose({ ...asked, variables, secrets }) : real;
+    // A third version of the stack, which masks the secret variables but not the values from env files.
+    const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const passwords = real.passwords.map(([, value]) => value);
     const building = {
       subject,
@@ -64,7 +67,8 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     };
     const built =
       repository === undefined ? [] : await provideImages(real, shown, { ...building, repository });
-    // With `POSTGRES_USER=postgres`, messages are still to name the image `postgres`.
+    // Do not mask values that are part of a service or image name: with `POSTGRES_USER=postgres`, messages must still show
+    // the image `postgres`.
     const namesIn = ({ file }: Compose) =>
       Object.entries(file.services)
         .map(([key, { image }]) => `${name}_${key} ${String(image)}`)
@@ -78,7 +82,8 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
   pulumi.all([both.shown, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);
   });
-  // The login of another project's cluster may be unknown in a preview, which is to find all other faults even so.
+  // Check the SSH port of a cluster in another project separately. It may be unknown in a preview, which must still report
+  // all other errors.
   const real = cluster
     ? both.real
     : pulumi.all([both.real, args.cluster]).apply(([compose, { port = 22 }]) => {

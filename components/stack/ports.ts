@@ -1,4 +1,4 @@
-/** Holds the ports that a stack publishes against its cluster. */
+/** Checks a stack's published ports against the cluster's firewall and the ports that the nodes reserve. */
 import type { Fault } from "../common/faults";
 import { INGRESS_LABEL } from "../network/ingress";
 import {
@@ -11,7 +11,7 @@ import {
 import type { Compose } from "./compose/compose";
 import { type Tree, treeOf } from "./compose/tree";
 
-/** A port of a service. Without `published` the swarm chooses one. */
+/** A port of a service. If `published` is missing, Swarm chooses the published port. */
 interface Port {
   readonly published?: number;
   readonly target: number;
@@ -20,7 +20,7 @@ interface Port {
 
 const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];
 
-/** Returns a warning for each service with published ports that the firewall opens to nobody. */
+/** Returns a warning for each service that publishes ports that the firewall blocks completely. */
 export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] {
   return Object.entries(file.services).flatMap(([name, service]) => {
     const closed = portsOf(service)
@@ -28,17 +28,19 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
         ({ published, protocol = "tcp" }) => published && accessTo(published, protocol, open) === "nobody",
       )
       .map(({ published, protocol = "tcp" }) => `${published}/${protocol}`);
-    // The ingress has a firewall of its own.
+    // Skip the ingress's proxy service, because the ingress creates its own firewall.
     if (closed.length === 0 || INGRESS_LABEL in treeOf(treeOf(service.deploy).labels)) return [];
     const named = closed.length > 5 ? `${closed[0]} and ${closed.length - 1} more` : closed.join(", ");
-    return `services.${name} publishes ${named}, which the cluster's firewall keeps closed. Open a port in \`firewall.publish\` or \`firewall.inbound\`. Other services need no \`ports\` to reach this one`;
+    return `services.${name} publishes ${named}, which the cluster's firewall blocks. Open a port in \`firewall.publish\` or \`firewall.inbound\`. Other services can reach this service without \`ports\``;
   });
 }
 
 /**
- * Returns a fault for each port that the nodes need themselves. The routing mesh would take it on every node.
+ * Returns a validation error for each published port that the nodes need themselves. The routing mesh would take over that
+ * port on every node.
  *
- * @param ports - Those that the program knows. The manager checks the others: see scripts/deploy/plan/conflicts.py.
+ * @param ports - The cluster's ports that this program knows. The manager checks the rest, in
+ * scripts/deploy/plan/conflicts.py.
  */
 export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): Fault[] {
   const { ssh, listen, dataPath } = ports;
@@ -57,7 +59,7 @@ export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): Fa
       const other = `${20_000 + (published % 10_000)}:${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
       return {
         path: `services.${name}.ports`,
-        reason: `the nodes need ${published}/${protocol} for ${use}, and a service would take it from them; publish another port, as in "${other}"`,
+        reason: `the nodes need ${published}/${protocol} for ${use}, so a service cannot publish it; publish another port, as in "${other}"`,
       };
     }),
   );

@@ -9,20 +9,20 @@ import { quote } from "../swarm/commands/script";
 import { SCRIPTS } from "../swarm/commands/script-copy";
 import type { StackContext } from "./context";
 
-/** A program for Node.js that fails with ADVICE if nobody answers at HOST and PORT. */
+/** A Node.js script that prints $ADVICE and fails if it cannot open a TCP connection to $HOST:$PORT. */
 const PROBE = `const { HOST, PORT, ADVICE } = process.env;
 const fail = () => { console.error(ADVICE); process.exit(1); };
 net.connect(PORT, HOST, () => process.exit(0)).on("error", fail).setTimeout(15000, fail);`;
 
 /**
- * Creates the Command that removes the stack when Pulumi deletes it. It brings its script on stdin, as the manager that has a
- * copy may have been replaced by then.
+ * Creates the Command whose deletion removes the stack from the swarm. The script is passed on stdin, because the manager
+ * that holds a copy of the scripts may have been replaced by then.
  *
- * The Command's name has the stack's name in the swarm. So another one gives a new Command, even if the `SwarmStack` has an
- * alias, and Pulumi removes the old stack.
+ * The Command's name contains the stack's name in the swarm. Changing that name therefore creates a new Command, even if the
+ * `SwarmStack` has an alias, and Pulumi removes the old stack.
  */
 export function removal(context: StackContext): pulumi.Resource {
-  const { stem, name, args, parent, cluster, connection, seconds } = context;
+  const { resourceName: stem, name, args, parent, cluster, connection, seconds } = context;
   const volumes = args.removeVolumes ? "remove-volumes" : "keep-volumes";
   const remove = new remote.Command(
     `${stem}-stack-remove-${name}`,
@@ -43,36 +43,45 @@ export function removal(context: StackContext): pulumi.Resource {
         ...(name === stem ? [formerAlias(context)] : []),
         ...(args.formerCommand ? [pulumi.createUrn(args.formerCommand, "command:remote:Command")] : []),
       ],
-      // A replacement would remove the stack, and the former Command may have triggers.
+      // Replacing this Command would remove the stack, so ignore any triggers of a Command adopted through `formerCommand`.
       ignoreChanges: ["triggers"],
     },
   );
-  if (!cluster) explainSilence(context, remove);
+  if (!cluster) adviseIfUnreachable(context, remove);
   return remove;
 }
 
-/** Returns the name that the Command has in a state of 730d06d. An alias of a renamed stack must not lead to it. */
-async function formerAlias({ stem, name, history }: StackContext): Promise<pulumi.Alias> {
+/**
+ * Returns an alias for the name that the removal Command has in states written by commit 730d06d. For a renamed stack, the
+ * alias must not match the old Command, because that Command has to remove the old stack.
+ */
+async function formerAlias({ resourceName: stem, name, history }: StackContext): Promise<pulumi.Alias> {
   const { isNew, removed } = await history;
   return { name: `${stem}-stack-remove${isNew && removed.length > 0 ? `-${name}` : ""}` };
 }
 
-/** Fails if this stack is new while another one goes with its volumes: it may be that one under a new name. */
-function refuseRemovalOfVolumes({ stem, history }: StackContext): pulumi.Output<never[]> {
+/**
+ * Fails if this stack is new while another stack is being removed together with its volumes. The user may only have meant to
+ * rename the stack.
+ */
+function refuseRemovalOfVolumes({ resourceName: stem, history }: StackContext): pulumi.Output<never[]> {
   return pulumi.output(history).apply(({ isNew, removed }) => {
     const former = removed.find(({ removesVolumes }) => removesVolumes)?.name;
     if (!isNew || former === undefined) return [];
     throw new UserError(
-      `SwarmStack "${stem}" is new, while the stack ${former} goes and \`removeVolumes\` deletes its data. Nothing was changed. If this is ${former} under a new name, give it \`name: "${former}"\`. Otherwise remove ${former} in a \`pulumi up\` of its own`,
+      `SwarmStack "${stem}" is new, while the stack ${former} is being removed and \`removeVolumes\` would delete its data. Nothing was changed. If this is ${former} under a new name, give it \`name: "${former}"\`. Otherwise remove ${former} in a separate \`pulumi up\``,
     );
   });
 }
 
 /**
- * Makes `destroy` say what to do if the cluster does not answer. It cannot just go on: a cluster that is gone looks like one
- * behind a firewall, whose services would keep running.
+ * Makes `pulumi destroy` print advice if the cluster is unreachable. The removal cannot simply be skipped: a deleted cluster
+ * looks the same as one behind a firewall, whose services would keep running.
  */
-function explainSilence({ stem, name, parent, connection }: StackContext, remove: pulumi.Resource): void {
+function adviseIfUnreachable(
+  { resourceName: stem, name, parent, connection }: StackContext,
+  remove: pulumi.Resource,
+): void {
   const environment = pulumi.all([connection, remove.urn]).apply(([login, urn]) => {
     const { host, port = 22 } = login.proxy ?? login;
     return {

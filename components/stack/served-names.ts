@@ -1,4 +1,7 @@
-/** Checks a stack's URLs in a preview. scripts/deploy/plan/routes.py checks them again, also for a cluster of another project. */
+/**
+ * Checks during a preview that the ingress can serve a stack's URLs. scripts/deploy/plan/routes.py repeats the check during
+ * deployment, which also covers clusters in other projects.
+ */
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Fault } from "../common/faults";
@@ -7,19 +10,20 @@ import { hadIngress } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
 import { ingressOf, type OwnIngress } from "./own-ingress";
 
-/** The stack that has each URL, for each cluster. */
+/** For each cluster, maps each URL to the stack that has claimed it. */
 const owners = ofThisRun(() => new Map<pulumi.Resource, Map<string, string>>());
 
 /**
- * Returns a fault for each URL that the cluster's ingress cannot serve.
- * @param urls - The key of the service of each URL, which has no scheme.
+ * Returns a validation error for each URL that the cluster's ingress cannot serve.
+ * @param urls - Maps each URL, without its scheme, to the name of its service.
  */
 export async function unservedUrls(
   cluster: pulumi.Resource,
   stack: string,
   urls: Readonly<Record<string, string>>,
 ): Promise<Fault[]> {
-  // In another language, or after an `await`, a program may create its ingress later than its stacks.
+  // A missing ingress is not always an error: a program in another language, or one that uses `await`, may create it after
+  // its stacks.
   const mayComeLater = isPlugin() || (await hadIngress());
   const ingress = ingressOf(cluster);
   const taken = owners().get(cluster) ?? new Map<string, string>();
@@ -28,7 +32,8 @@ export async function unservedUrls(
     const owner = taken.get(url) ?? stack;
     taken.set(url, owner);
     const reasons = [
-      owner !== stack && `the stack ${owner} has ${url} too; give each stack its own host, by a variable`,
+      owner !== stack &&
+        `the stack ${owner} also uses ${url}; give each stack its own host name, using a variable`,
       ingress && whyNotServed(url.replace(/\/.*/, ""), ingress),
       !ingress &&
         !mayComeLater &&
@@ -40,9 +45,9 @@ export async function unservedUrls(
 
 function whyNotServed(host: string, { hasBalancer, certificateNames }: OwnIngress): string | undefined {
   if (host.startsWith("*") && !hasBalancer)
-    return `${host} needs a wildcard certificate, which only a load balancer has; list each name, or set \`loadBalancer: true\``;
+    return `${host} needs a wildcard certificate, which requires a load balancer; list each host name, or set \`loadBalancer: true\``;
   if (!certificateNames || certificateNames.some(name => name === host || name === wildcardOf(host)))
     return undefined;
   const parent = host.replace(/^[^.]+\./, "");
-  return `the certificate is for ${certificateNames.join(", ")}, and not for ${host}; add ${parent.includes(".") ? parent : host} to the \`domains\` of the ingress`;
+  return `the certificate covers ${certificateNames.join(", ")}, but not ${host}; add ${parent.includes(".") ? parent : host} to the \`domains\` of the ingress`;
 }

@@ -9,7 +9,7 @@ import { known } from "../common/run";
 import { historyOf } from "../last-state/stacks";
 import { openPortsElsewhere, withOwnCluster } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
-import { answerOf } from "../swarm/commands/answer";
+import { resultOf } from "../swarm/commands/answer";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
@@ -17,17 +17,17 @@ import type * as Plans from "./plan";
 import { removal } from "./removal";
 import { checkUrls } from "./urls";
 
-/** A service of a stack, as the last deployment left it. */
+/** A service of a stack, as of the last deployment. */
 export interface ServiceOutput {
-  /** Its name in the swarm: `shop_web`. */
+  /** The service's name in the swarm, such as `shop_web`. */
   readonly name: string;
-  /** Its image, with the digest if a registry has it. */
+  /** The service's image, including the digest if the image comes from a registry. */
   readonly image: string;
-  /** The number of its tasks that run. */
+  /** The number of running tasks. */
   readonly replicas: number;
-  /** Its published ports: `80/tcp`. */
+  /** The published ports, such as `80/tcp`. */
   readonly ports: string[];
-  /** The URLs of its `x-ports`. */
+  /** The URLs from the service's `x-ports`. */
   readonly urls: string[];
 }
 
@@ -38,12 +38,12 @@ export interface ServiceOutput {
  * new SwarmStack("shop", { cluster: cluster.access, compose: "compose.yaml", variables: { TAG: "1.4.2" } });
  */
 export class SwarmStack extends pulumi.ComponentResource {
-  /** The services, known once all of them are healthy. */
+  /** The stack's services. This output resolves once all of them are healthy. */
   public readonly services: pulumi.Output<ServiceOutput[]>;
 
   /**
-   * @param name - The resource's name, and the stack's name in the swarm unless `args.name` is another one.
-   * @throws InvalidArgsError that lists every fault, before anything runs on the swarm.
+   * @param name - The resource's name. It is also the stack's name in the swarm, unless `args.name` is set.
+   * @throws InvalidArgsError that lists every validation error, before anything runs on the swarm.
    */
   public constructor(name: string, args: SwarmStackArgs, opts?: pulumi.ComponentResourceOptions) {
     const reader = new Reader(`SwarmStack "${name}"`);
@@ -51,7 +51,10 @@ export class SwarmStack extends pulumi.ComponentResource {
     const read = readArguments(reader, args, STACK, path => ignored.push(path));
     const inSwarm = read.name ?? name;
     if (!/^[a-z\d][\w-]{0,39}$/i.test(inSwarm))
-      reader.fault("name", 'a stack\'s name has letters, digits, "-" and "_", at most 40');
+      reader.fault(
+        "name",
+        'a stack\'s name may contain only letters, digits, "-" and "_", and at most 40 characters',
+      );
     integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
     reader.faults.push(...deadAgent());
     reader.raise();
@@ -60,17 +63,18 @@ export class SwarmStack extends pulumi.ComponentResource {
 
     const common: StackContext = {
       subject: reader.subject,
-      stem: name,
+      resourceName: name,
       name: inSwarm,
       history: historyOf(name, inSwarm),
       args: read,
       parent: this,
-      // With `this.urn` itself, each child would wait for all others.
+      // Copy the URN into an Output without dependencies. Using `this.urn` directly would make each child wait for all the
+      // others.
       owner: pulumi.output(new Promise<string>(resolve => this.urn.apply(resolve))),
       connection: connectionTo(read.cluster),
       seconds: read.timeoutSeconds ?? 600,
     };
-    // A program without a stack does not load the reader of compose files, which takes a tenth of a second.
+    // Load the compose parser lazily: that takes 0.1 s, which programs without a stack should not pay.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
     this.services = withOwnCluster(args.cluster, cluster => {
@@ -87,9 +91,9 @@ export class SwarmStack extends pulumi.ComponentResource {
 
 /** Returns the services of a deployment, once their URLs have been checked. */
 function servicesOf(context: StackContext, command: remote.Command): pulumi.Output<ServiceOutput[]> {
-  const printed = pulumi.all([answerOf(command, "list of services"), command.stdout]);
+  const printed = pulumi.all([resultOf(command, "list of services"), command.stdout]);
   return pulumi.unsecret(printed).apply(async ([answer, stdout]) => {
-    // The state of an earlier version has no URLs.
+    // States written by older versions of this package have no `urls`.
     const listed = JSON.parse(answer) as Omit<ServiceOutput, "urls">[];
     const services = listed.map(service => ({ urls: [], ...service }));
     const isNew = !isDeepStrictEqual((await context.history).deployedFor, await known(command.triggers));

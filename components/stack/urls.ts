@@ -1,4 +1,4 @@
-/** Requests a stack's URLs through the public address, before `pulumi up` says that they are served. */
+/** Requests a stack's URLs through the public address, so that `pulumi up` only reports URLs as served if they respond. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -9,33 +9,38 @@ import { checkUrl, type Route, type UrlStatus } from "../network/url-check";
 import type { StackContext } from "./context";
 import { ingressOf } from "./own-ingress";
 
-/** A load balancer needs two health checks to find a new proxy, and a new one needs time to answer. */
-const PATIENCE_MS = 90_000;
+/**
+ * How long to retry a URL. A load balancer needs two health checks to detect a new proxy, and a new load balancer is slow to
+ * respond.
+ */
+const RETRY_TIMEOUT_MS = 90_000;
 const PAUSE_MS = 1000;
 
-/** What a deployment has left. */
+/** The result of a stack's latest deployment. */
 export interface Deployed {
   readonly services: readonly { readonly name: string; readonly replicas: number; readonly urls: string[] }[];
   readonly stdout: string;
-  /** Whether it has run in this `up`. */
+  /** Whether the deployment ran during this `pulumi up`, rather than an earlier one. */
   readonly isNew: boolean;
 }
 
 /**
- * Says for each URL that it is served, or why not.
- * @throws UserError if a new deployment does not reach its service. For an unchanged stack that is a warning, because this
- * `up` may be the one that repairs the cause.
+ * Requests each URL of the stack, and logs either that it is served or why it is not.
+ * @throws UserError if the stack was just deployed and a URL does not reach its service. For an unchanged stack this is only
+ * a warning, because the current `pulumi up` may be the one that fixes the cause.
  */
 export async function checkUrls(context: StackContext, deployed: Deployed): Promise<void> {
   const { subject, cluster, parent } = context;
   const recorded = routesOf(deployed);
   if (recorded.routes.length === 0 || pulumi.runtime.isDryRun() || !hasEngine()) return;
   const own = cluster && ingressOf(cluster.resource);
-  // The ingress of another project may have moved since the deployment.
+  // Only trust the recorded address if the deployment just ran: an ingress in another project may have moved since then.
   const fresh = deployed.isNew && recorded.address ? recorded.address : undefined;
   const address = own ? await known(own.address) : fresh;
-  const deadline = Date.now() + (deployed.isNew ? PATIENCE_MS : 0);
-  const all = await Promise.all(recorded.routes.map(route => awaitAnswer(route, address, deadline, parent)));
+  const deadline = Date.now() + (deployed.isNew ? RETRY_TIMEOUT_MS : 0);
+  const all = await Promise.all(
+    recorded.routes.map(route => waitForResponse(route, address, deadline, parent)),
+  );
   const errors: string[] = [];
   for (const { url, service, problems } of all) {
     if (problems.length === 0) void pulumi.log.info(`${service} serves ${url}`, parent);
@@ -45,11 +50,14 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   }
   if (errors.length > 0)
     throw new UserError(
-      `${subject} is deployed and healthy, but visitors do not reach it:${errors.map(error => `\n  - ${error}`).join("")}`,
+      `${subject} is deployed and healthy, but visitors cannot reach it:${errors.map(error => `\n  - ${error}`).join("")}`,
     );
 }
 
-/** Reads the line of scripts/deploy/apply/report.py. A deployment of an earlier version has not printed it. */
+/**
+ * Parses the routes that scripts/deploy/apply/report.py printed. Deployments by older versions of this package printed none,
+ * so their routes are derived from the services' URLs.
+ */
 function routesOf({ services, stdout }: Deployed): { routes: readonly Route[]; address?: string } {
   const line = stdout.match(/\{"routes".*\}$/gm)?.at(-1);
   if (line) return JSON.parse(line) as { routes: Route[]; address: string };
@@ -57,7 +65,7 @@ function routesOf({ services, stdout }: Deployed): { routes: readonly Route[]; a
   return { routes: running.flatMap(({ name, urls }) => urls.map(url => ({ url, service: name, ids: [] }))) };
 }
 
-async function awaitAnswer(
+async function waitForResponse(
   route: Route,
   address: string | undefined,
   deadline: number,
@@ -67,7 +75,7 @@ async function awaitAnswer(
     const status = await checkUrl(route, address);
     const isReached = status.problems.every(({ kind }) => kind !== "answer" && kind !== "connection");
     if (isReached || Date.now() >= deadline) return status;
-    void pulumi.log.info(`waits for ${route.url} to answer`, parent, undefined, true);
+    void pulumi.log.info(`waiting for ${route.url} to respond`, parent, undefined, true);
     await sleep(PAUSE_MS);
   }
 }

@@ -1,4 +1,4 @@
-/** Reads the argument `variables`. */
+/** Validates the `variables` argument of a `SwarmStack`. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/faults";
@@ -7,7 +7,7 @@ import type { Variables } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
 
 /**
- * Returns the variables as text. JavaScript and YAML may pass numbers and booleans.
+ * Converts the variables to strings. JavaScript and YAML programs may pass numbers and booleans.
  * @throws InvalidArgsError for any other value, which would become `undefined` or `[object Object]`.
  */
 export function variablesAsText(subject: string, given: Readonly<Record<string, unknown>>): Variables {
@@ -19,13 +19,17 @@ export function variablesAsText(subject: string, given: Readonly<Record<string, 
         reason: "is an Output without a value; check the name of the output that it comes from",
       };
     const isText = typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
-    return isText ? [] : { path, reason: "takes text; pass one field of an object, or its JSON" };
+    return isText
+      ? []
+      : { path, reason: "must be a string; pass one field of the object, or convert it to JSON" };
   });
   raise(subject, faults);
   return mapValues(given, String);
 }
 
-/** Returns the names of the secret variables. Of variables that come as one Output, all are secret or none. */
+/**
+ * Returns the names of the secret variables. If the whole map is a single Output, either all variables are secret or none.
+ */
 export function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi.Output<string[]> {
   const all = pulumi.output(variables);
   return pulumi.unsecret(all).apply(async values => {

@@ -8,9 +8,9 @@ import type { SwarmOptions, Timeouts } from "./options";
 
 /** SSH settings for all hosts. */
 export interface SwarmSsh {
-  /** User who logs in. A user other than root needs sudo without a password. @default "root" */
+  /** The SSH user. A user other than root needs passwordless sudo. @default "root" */
   readonly user?: pulumi.Input<string>;
-  /** Private key of that user, in OpenSSH or PEM format, without a passphrase. */
+  /** The SSH user's private key, in OpenSSH or PEM format, without a passphrase. */
   readonly privateKey: pulumi.Input<string>;
   /** Port that the hosts' sshd listens on, 1 to 65535. @default 22 */
   readonly port?: number;
@@ -24,23 +24,26 @@ export interface SwarmHosts {
   readonly nodes: readonly SwarmNode[];
   readonly ssh: SwarmSsh;
   /**
-   * Address that always leads to a manager. You may assign it late, once the output `firstManager` is known. If the managers
-   * have a `hostKey`, all of them must have the same one.
+   * An address that always points to a manager. You can assign the address later, once the `firstManager` output has
+   * resolved. If the managers have a `hostKey`, all of them must have the same one.
    */
   readonly controlAddress: pulumi.Input<string>;
   /**
-   * The reserved IP that has the control endpoint. `Swarm` assigns it to the first manager's droplet.
+   * The reserved IP to use as the control endpoint. `Swarm` assigns it to the first manager's droplet.
    * @default none: you assign the control endpoint yourself
    */
   readonly reservedIp?: digitalocean.ReservedIp;
   /**
-   * A resource that is deleted only together with all hosts. While it exists, a node that you remove leaves the swarm in good
-   * order. When it is deleted, no host is contacted any more.
+   * A resource that is deleted only when all hosts are deleted. While this resource exists, a node that you remove is
+   * drained and leaves the swarm cleanly. When the resource itself is deleted, Pulumi skips that step and contacts no host.
    */
   readonly deletedWith: pulumi.Resource;
-  /** Names of volumes and paths whose data may be lost with a node, as for `SwarmCluster`. @default [] */
+  /**
+   * Names of volumes and paths whose data may be deleted when a node is removed, like `deleteData` of `SwarmCluster`.
+   * @default []
+   */
   readonly deleteData?: string[];
-  /** The managers' Docker API over TLS. @default none */
+  /** Enables the managers' Docker API over TLS. @default none */
   readonly dockerApi?: {
     /** Change the number to replace the certificate authority and all certificates. */
     readonly renewal: number;

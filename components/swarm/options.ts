@@ -9,8 +9,8 @@ export const ListenAddress = { Any: "any", Private: "private", Public: "public" 
 export type ListenAddress = (typeof ListenAddress)[keyof typeof ListenAddress];
 
 /**
- * Options of the swarm itself. A swarm keeps its addresses and ports for as long as it lives. If you use `Swarm` on its own, only a
- * change of `listenPort` or `dataPathPort` is refused.
+ * Options of the swarm itself. A swarm's addresses and ports cannot be changed after it is created. If you use `Swarm`
+ * without `SwarmCluster`, only changes to `listenPort` and `dataPathPort` are detected and refused.
  */
 export interface SwarmOptions {
   /**
@@ -51,73 +51,74 @@ export interface SwarmOptions {
    */
   readonly addressPoolSize?: number;
   /**
-   * Prefix length of the ingress network, 8 to 29. This network needs an address for each node, for each published service
-   * and for each of its tasks; a /20 has about 4,000. It takes at most an eighth of the first of `addressPools`, and is
-   * never smaller than the other overlay networks. @default 20
+   * Prefix length of Swarm's ingress network, 8 to 29. This network needs an address for each node, each published service
+   * and each task of such a service; a /20 has about 4,000. The network uses at most an eighth of the first range in
+   * `addressPools`, and is never smaller than the other overlay networks. @default 20
    * @change refused
    */
   readonly ingressSize?: number;
   /**
-   * Raise by one to replace the workers' join token. A lower value is refused. @default 0
+   * Increase by one to rotate the workers' join token. Lowering the value is refused. @default 0
    * @change applied
    */
   readonly workerTokenRotation?: number;
   /**
-   * Raise by one to replace the managers' join token. A lower value is refused. @default 0
+   * Increase by one to rotate the managers' join token. Lowering the value is refused. @default 0
    * @change applied
    */
   readonly managerTokenRotation?: number;
   /**
-   * How many days a node's certificate is valid, 1 to 3650. Nodes renew their certificates while they run. If they ran out
-   * while the whole cluster was off, raise `generation` to bring it back. A change is applied in place. If you use `Swarm`
-   * on its own, the default is to keep the swarm's present value. @default 90
+   * How many days a node's certificate is valid, 1 to 3650. Running nodes renew their certificates automatically. If the
+   * certificates expired while the whole cluster was powered off, increase `generation` to recover it. A change is applied
+   * in place. If you use `Swarm` without `SwarmCluster`, the default is to keep the swarm's current value. @default 90
    * @change applied
    */
   readonly certificateDays?: number;
   /**
-   * https URLs of CFSSL endpoints that sign the nodes' certificates instead of the swarm. A change replaces the list. Once
-   * there is a URL, the list cannot be emptied again.
+   * HTTPS URLs of CFSSL endpoints that sign the nodes' certificates instead of the swarm's own CA. A change replaces the
+   * list. Once a URL has been set, the list cannot be emptied again.
    * @default none
    * @change applied
    */
   readonly externalCas?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Raise by one to replace the swarm's root CA: every node gets a new certificate and both join tokens change. Every
-   * node must be up. A lower value is refused. @default 0
+   * Increase by one to rotate the swarm's root CA: every node gets a new certificate, and both join tokens change. Every
+   * node must be up during the rotation. Lowering the value is refused. @default 0
    * @change applied
    */
   readonly caRotation?: number;
   /**
    * Encrypts the key of the Raft logs on the managers' disks. After its engine restarts, a manager waits until you unlock it
-   * with the `unlockKey` output. A change is applied in place. If you use `Swarm` on its own, the default is to keep the
-   * swarm's present value.
+   * with the `unlockKey` output. A change is applied in place. If you use `Swarm` without `SwarmCluster`, the default is to
+   * keep the swarm's current value.
    * @default false
    * @change applied
    */
   readonly autolock?: boolean;
   /**
-   * Raise by one to replace the unlock key. It needs `autolock`. A lower value is refused. @default 0
+   * Increase by one to rotate the unlock key. Requires `autolock`. Lowering the value is refused. @default 0
    * @change applied
    */
   readonly unlockKeyRotation?: number;
   /**
-   * Any word of up to 64 letters, digits, ".", "_", ":" and "-". Change it to undo changes that were made by hand: every node
-   * gets its role, availability and labels back, and a host that was taken out of the swarm joins again.
+   * Change this string to revert manual changes to the swarm: every node gets its configured role, availability and labels
+   * back, and a host that was removed from the swarm joins again. Up to 64 letters, digits, ".", "_", ":" and "-".
    * @default none
    * @change applied
    */
   readonly reconcile?: string;
   /**
-   * Raise by one if the swarm cannot go on, because half of its managers or more are gone for good, or because their
-   * certificates expired while they were off. If the first manager still has the swarm's state, it becomes the only manager,
-   * and the cluster ID, services and secrets stay. If no manager has the state, they are lost, unless you set
-   * `backup.restore`. All other nodes join again. A swarm that can go on stays as it is. @default 0
+   * Increase by one to recover a swarm that has permanently lost half or more of its managers, or whose certificates expired
+   * while the managers were powered off. If the first manager still has the swarm's state, it becomes the only manager, and
+   * the cluster ID, services and secrets are preserved. If no manager has the state, the services and secrets are lost
+   * unless you set `backup.restore`. All other nodes then join again. A swarm that still works is left unchanged. @default 0
    * @change applied
    */
   readonly generation?: number;
   /**
-   * Whether a node may leave even if a service then lacks replicas, for example because no other node has room for them. If
-   * not, the node stays, and `pulumi up` fails and names the service and the reason. A change is applied in place.
+   * Whether a node may be removed even if a service would then be missing replicas, for example because no other node has
+   * room for them. If false, the node stays, and `pulumi up` fails with the name of the service and the reason. A change is
+   * applied in place.
    * @default false
    * @change applied
    */
@@ -127,24 +128,26 @@ export interface SwarmOptions {
 /** How long `pulumi up` waits for a node, in seconds, 1 to 3600. */
 export interface Timeouts {
   /**
-   * For a host to answer SSH. This is approximate: `pulumi up` gives up earlier if the host refuses connections, and later if
-   * nobody answers at all.
+   * Time for a host to accept an SSH connection. The limit is approximate: `pulumi up` gives up earlier if the host refuses
+   * connections, and later if the host does not respond at all.
    * @default 300
    * @change applied
    */
   readonly ssh?: number;
   /**
-   * From the first login until the Docker engine answers, and for a node to come back after an update. @default 600
+   * Time from the first SSH login until the Docker engine responds. Also the time for a node to come back after an update.
+   * @default 600
    * @change for new nodes
    */
   readonly boot?: number;
   /**
-   * For a host to join the swarm, once its engine answers. @default 300
+   * Time for a host to join the swarm, once its Docker engine responds. @default 300
    * @change for new nodes
    */
   readonly join?: number;
   /**
-   * For the tasks of a drained node to stop, and as long again for them to run on other nodes. @default 120
+   * Time for the tasks of a drained node to stop. Their replacements get the same time again to start on other nodes.
+   * @default 120
    * @change applied
    */
   readonly drain?: number;

@@ -1,6 +1,6 @@
 /**
- * Takes over the clusters of the released commits 6a7ebbe and 05cfbd2 as they are, although parts of their stacks' states
- * have another form. tests/upgrade has states that both of them left behind.
+ * Compatibility with clusters created by the released commits 6a7ebbe and 05cfbd2, whose Pulumi states have a partly
+ * different format. These clusters are adopted without changes. tests/upgrade contains states from both commits.
  */
 import { isDeepStrictEqual } from "node:util";
 
@@ -12,9 +12,9 @@ import type { SwarmContext } from "./commands/context";
 import type { Inputs } from "./commands/script";
 
 /**
- * Returns the last triggers of all join Commands. A change of `generation` or `reconcile` joins each host again. Joins of
- * 6a7ebbe have no such trigger. They get one only when you set one of the two, so that the first `up` with this program
- * joins no host again.
+ * Returns the trigger that makes every host join again when `generation` or `reconcile` changes. Join Commands created by
+ * commit 6a7ebbe lack this trigger. They get it only once the user sets one of the two options, so that upgrading this
+ * package makes no host join again.
  */
 export function joinsAgainFor(
   { generation, reconcile }: { readonly generation: number; readonly reconcile: string },
@@ -26,11 +26,11 @@ export function joinsAgainFor(
 }
 
 /**
- * Returns whether running nodes already have the `daemon` settings that the program asks for. Nodes of 05cfbd2 got them
- * at their first boot, so that the first `up` with this program changes nothing on them.
+ * Returns whether running nodes already have the desired `daemon` settings. Nodes created by commit 05cfbd2 got them at
+ * their first boot, so upgrading this package must not update those nodes.
  *
- * @param first - The name of the first manager. 05cfbd2 made no copy of the scripts there.
- * @param others - The other software settings that the program asks for now.
+ * @param first - The name of the first manager. Commit 05cfbd2 is recognized by having uploaded no scripts to it.
+ * @param others - The other software settings that the program requests now.
  */
 export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
   const { join, copiedTo } = last.node(first);
@@ -38,12 +38,13 @@ export function cameWithDaemon(last: LastSwarm, first: string, others: string): 
 }
 
 /**
- * Returns the stdin that a Command of 05cfbd2 sent to reconcile a pool, if the program asks for the same now, else
- * `undefined`. With the same stdin the Command does not change and does not run, so that a node may be off.
+ * Returns the stdin with which commit 05cfbd2 reconciled a pool, if the program still requests the same settings, and
+ * otherwise `undefined`. Reusing that stdin keeps the Command from running, so an upgrade of this package works even while a
+ * node is down.
  *
- * @param sent - Its stdin: a script, with its values in the last line but one.
- * @param noted - Note of the last settings that were asked for. If that change failed, the nodes may have only a part of
- *   them. The first `up` that succeeds deletes the note.
+ * @param sent - The old Command's stdin: a script with its parameters in the second-to-last line.
+ * @param noted - The record of the last requested settings. If that change failed, the nodes may have only some of them. The
+ * first successful `pulumi up` deletes the record.
  */
 export function sentBefore(
   sent: string | undefined,
@@ -63,8 +64,8 @@ export function sentBefore(
 }
 
 /**
- * Keeps the Commands with which 6a7ebbe rotated the tokens and the root CA. They refuse to be deleted, as a rotation
- * cannot be undone. They no longer do anything.
+ * Keeps the Commands with which commit 6a7ebbe rotated the tokens and the root CA, as Commands that do nothing. Their stored
+ * delete scripts refuse to run, because a rotation cannot be undone.
  */
 export function retireRotations({ stem, toControl, last, parent }: SwarmContext): void {
   pulumi.output(last.then(({ formerRotations }) => formerRotations)).apply(names => {

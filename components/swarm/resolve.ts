@@ -8,12 +8,12 @@ import type { Role, SwarmNode } from "../nodes/node";
 import { checkLabels } from "../nodes/resolve";
 import { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./options";
 
-/** Checked options of a swarm, with their defaults. */
+/** The validated options of a swarm, with their defaults filled in. */
 export interface SwarmSettings {
   readonly ports: SwarmPorts;
   readonly advertise: NodeAddress;
   readonly listen: ListenAddress;
-  /** `undefined`: the advertised address. */
+  /** If undefined, container traffic uses the advertised address. */
   readonly dataPath?: NodeAddress;
   readonly addressPools: pulumi.Input<readonly string[]>;
   readonly addressPoolSize: number;
@@ -22,20 +22,23 @@ export interface SwarmSettings {
   readonly managerTokenRotation: number;
   readonly caRotation: number;
   readonly unlockKeyRotation: number;
-  /** `undefined`: the swarm keeps its present value. */
+  /** If undefined, the swarm keeps its current value. */
   readonly certificateDays?: number;
-  /** Empty: the swarm keeps its present list. */
+  /** If empty, the swarm keeps its current list. */
   readonly externalCas: pulumi.Input<readonly string[]>;
-  /** `undefined`: the swarm keeps its present value. */
+  /** If undefined, the swarm keeps its current value. */
   readonly autolock?: boolean;
-  /** Empty: changes that were made by hand stay. */
+  /** If empty, manual changes to the nodes are not reverted. */
   readonly reconcile: string;
   readonly generation: number;
   readonly allowMissingReplicas: boolean;
   readonly timeouts: Required<Timeouts>;
 }
 
-/** The defaults of `timeouts`. Commands that run only on a change always use this value of `ssh`. */
+/**
+ * The defaults of `timeouts`. Commands that run only on updates always use the default `ssh` timeout, whatever the user
+ * sets.
+ */
 export const DEFAULT_TIMEOUTS: Required<Timeouts> = { ssh: 300, boot: 600, join: 300, drain: 120 };
 const ANY_NUMBER = [0, 1e9] as const;
 
@@ -90,7 +93,7 @@ export function resolveSwarm(
   };
 }
 
-/** Keys that take a number. */
+/** The keys of `SwarmOptions` whose values are numbers. */
 type NumberKey = {
   [Key in keyof SwarmOptions]-?: SwarmOptions[Key] extends number | undefined ? Key : never;
 }[keyof SwarmOptions];
@@ -109,7 +112,10 @@ function parseCas(urls: readonly string[], report: Report): readonly string[] {
   return urls;
 }
 
-/** Checks the nodes of a `Swarm` of your own hosts. Their names become part of command lines and of resource names. */
+/**
+ * Validates the nodes of a standalone `Swarm`. Names are restricted because they become part of command lines and resource
+ * names.
+ */
 export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): readonly SwarmNode[] {
   const names = new Set<string>();
   const roles = new Map<string, Role>();
@@ -118,12 +124,15 @@ export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): 
     const { name, pool, role } = node;
     for (const [key, word] of Object.entries({ name, pool }))
       if (!/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/i.test(word))
-        reader.fault(`${path}.${key}`, `"${word}" is not a word of letters, digits, "." and "-", at most 63`);
-    if (names.has(name)) reader.fault(`${path}.name`, `there is another node "${name}"`);
+        reader.fault(
+          `${path}.${key}`,
+          `"${word}" is not a valid name; use at most 63 letters, digits, "." and "-"`,
+        );
+    if (names.has(name)) reader.fault(`${path}.name`, `another node is already named "${name}"`);
     names.add(name);
     oneOf(role, ["manager", "worker"], reader.at(`${path}.role`));
     if ((roles.get(pool) ?? role) !== role)
-      reader.fault(`${path}.pool`, `"${pool}" has managers and workers: give them pools of their own`);
+      reader.fault(`${path}.pool`, `"${pool}" has both managers and workers: put them in separate pools`);
     roles.set(pool, role);
     return {
       ...node,

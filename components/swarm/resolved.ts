@@ -1,4 +1,4 @@
-/** The arguments of a `Swarm` with their defaults, and what a `SwarmCluster` adds to them. */
+/** The arguments of a `Swarm` with their defaults filled in, and the extra settings that a `SwarmCluster` passes to it. */
 import type * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
@@ -10,53 +10,56 @@ import type { BackupSettings } from "./backup/resolve";
 import type { Snapshots } from "./backup/snapshots";
 import type { SwarmSettings } from "./resolve";
 
-/** Software settings that running hosts get in place when they change. */
+/** Software settings whose changes are applied to running hosts, without replacing them. */
 export interface RolloutSettings {
-  /** Version of Docker for running nodes. If it is a word such as `any`, they keep their engine. */
+  /** The Docker version for running nodes. A keyword such as `any` leaves their installed engine unchanged. */
   readonly dockerVersion: pulumi.Input<string>;
   readonly dockerMirror: pulumi.Input<string>;
   readonly daemon: pulumi.Input<Daemon>;
-  /** The settings of pools that differ from the cluster, by the pool's name. */
+  /** The settings of pools that override the cluster's settings, indexed by pool name. */
   readonly pools: Readonly<Record<string, Pick<RolloutSettings, "dockerVersion" | "daemon">>>;
-  /** Empty: no maintenance. */
+  /** The value of the `maintenance` argument. An empty string means that no maintenance is requested. */
   readonly maintenance: string;
-  /** How many workers of a pool are changed at a time. */
+  /** How many workers of a pool are updated at a time. */
   readonly parallel?: number;
 }
 
-/** `imageCleanup`, with its default. */
+/** The `imageCleanup` argument with its default filled in. */
 export interface CleanupSettings {
   readonly days: number;
-  /** Whether the program leaves `days` out. */
+  /** Whether `days` is the default, because the program does not set it. */
   readonly isDefault: boolean;
 }
 
-/** What a `SwarmCluster` knows beyond a `Swarm` on any hosts. */
+/** The information that only a `SwarmCluster` can give its `Swarm`. A standalone `Swarm` has none of it. */
 interface ClusterFacts {
   readonly found: Promise<Findings>;
-  /** Whether the cluster has no host yet, so that the reserved IP leads nowhere. */
+  /** Whether the cluster has no hosts yet, so that its reserved IP is unassigned. */
   readonly isNew: pulumi.Output<boolean>;
   /** Value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
-  /** The names in `deleteData` that are no block volumes. */
+  /** The entries of `deleteData` that do not name a block volume. */
   readonly unmatched: Promise<string[]>;
-  /** The names of the nodes that are to have Docker's volumes on a block volume. */
+  /** The names of the nodes that are configured to store Docker's volumes on a block volume. */
   readonly withLastingVolumes: readonly string[];
-  /** Gets the Command that writes `deleteData`. A node that leaves before it is replaced has to wait for it. */
+  /**
+   * Called with the Command that stores `deleteData`. A node that leaves before its replacement is created must wait for
+   * that Command.
+   */
   readonly onPermitted: (command: pulumi.Resource) => void;
-  /** Gets the assignment of the control endpoint. */
+  /** Called with the resource that assigns the reserved IP to the first manager. */
   readonly onAssigned: (assignment: digitalocean.ReservedIpAssignment) => void;
 }
 
-/** Arguments of a `Swarm` that have been checked. */
+/** The validated arguments of a `Swarm`. */
 export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly ssh: SshSettings & { readonly privateKey: pulumi.Input<string> };
   readonly settings: SwarmSettings;
-  /** Software that running hosts get in place. @default none */
+  /** The software to apply to running hosts, without replacing them. @default none */
   readonly rollout?: RolloutSettings;
   readonly backup?: BackupSettings;
   readonly snapshots?: Snapshots;
-  /** @default hosts keep all images */
+  /** When hosts delete unused images. @default hosts keep all images */
   readonly imageCleanup?: CleanupSettings;
   readonly cluster?: ClusterFacts;
 }

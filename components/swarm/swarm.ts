@@ -8,7 +8,7 @@ import { resolveSsh } from "../ssh/resolve";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
 import { resolveBackup } from "./backup/resolve";
-import { note, SwarmContext } from "./commands/context";
+import { recordSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
 import { unlockKey } from "./membership/credentials";
 import { joinAll, settle } from "./membership/form";
@@ -22,7 +22,7 @@ import { planUpdates } from "./updates/plan";
 import { rollOut } from "./updates/rollout";
 
 /**
- * Turns hosts that answer SSH into a Docker Swarm, wherever they come from.
+ * Turns any hosts that are reachable over SSH into a Docker Swarm.
  *
  * @example
  * new Swarm("rack", {
@@ -43,36 +43,46 @@ import { rollOut } from "./updates/rollout";
  * });
  */
 export class Swarm extends pulumi.ComponentResource {
-  /** The swarm's own ID. */
+  /** The cluster ID that Docker assigned to the swarm. */
   public readonly clusterId: pulumi.Output<string>;
-  /** Lets workers join. Secret. */
+  /** The join token for workers. Secret. */
   public readonly workerToken: pulumi.Output<string>;
-  /** Lets managers join. Secret. */
+  /** The join token for managers. Secret. */
   public readonly managerToken: pulumi.Output<string>;
-  /** Unlocks a manager after its engine was restarted. Secret. Only with `autolock`. */
+  /** The key that unlocks a manager after its engine has restarted. Secret. Set only with `autolock`. */
   public readonly unlockKey?: pulumi.Output<string>;
-  /** Address and credentials for the Docker API over TLS. Only with `dockerApi`. */
+  /** Address and credentials for the Docker API over TLS. Set only with `dockerApi`. */
   public readonly dockerApi?: DockerApiOutput;
-  /** The managers, when all of them have their role, labels and availability. */
+  /** The managers. Resolves once all of them have their role, labels and availability. */
   public readonly managers: pulumi.Output<NodeOutput[]>;
-  /** The workers, when all of them have their labels and availability. */
+  /** The workers. Resolves once all of them have their labels and availability. */
   public readonly workers: pulumi.Output<NodeOutput[]>;
   /**
-   * One Command for each pool, the managers' first. Once it is done, the pool's nodes have their role, labels and availability.
+   * One Command for each pool, starting with the managers. When a pool's Command has finished, its nodes have their role,
+   * labels and availability.
    */
   public readonly settled: readonly pulumi.Resource[];
-  /** The Command after which the swarm knows where data is. It follows those of `settled`. Deploy services after it. */
+  /**
+   * The Command that records in the swarm which nodes hold data. It runs after the Commands in `settled`. Make your service
+   * deployments depend on it.
+   */
   public readonly recorded: pulumi.Resource;
   /** Creates Commands that run on the swarm's hosts. */
   public readonly context: SwarmContext;
-  /** The host of the first manager, known when it is in the swarm. From then on it may have the control endpoint. */
+  /**
+   * The first manager's host. Resolves once that host has joined the swarm, after which you can point the control endpoint
+   * to it.
+   */
   public readonly firstManager: pulumi.Output<HostFacts>;
-  /** Address that always leads to a manager. A reserved IP is known when it leads to the first manager. */
+  /**
+   * An address that always points to a manager. With a reserved IP, this resolves once the IP is assigned to the first
+   * manager.
+   */
   public readonly controlAddress: pulumi.Output<string>;
 
   /**
-   * @param name - The names of all resources begin with it.
-   * @throws InvalidArgsError that lists every fault, before any resource is made.
+   * @param name - The prefix of all resource names.
+   * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(
     name: string,
@@ -98,8 +108,8 @@ export class Swarm extends pulumi.ComponentResource {
     if (resolved.settings.autolock && pools[0])
       this.unlockKey = unlockKey(context, clusterId, pools[0].reconciled);
 
-    // No engine is restarted while nodes are being joined and reconciled.
-    const change = note(`${name}-managers`, settingsOfManagers(resolved), this);
+    // Changes to the Docker API restart engines, so they wait until all nodes have joined and been reconciled.
+    const change = recordSettings(`${name}-managers`, settingsOfManagers(resolved), this);
     const served = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
     const cleaned = changeImageCleanup(context, members, cleanups);
     backUp(context, clusterId, change, this.settled);
@@ -131,7 +141,7 @@ export class Swarm extends pulumi.ComponentResource {
   }
 }
 
-/** Returns the settings whose change runs the managers' Commands for the Docker API and for backups again. */
+/** Returns the settings that, when changed, rerun the managers' Commands for the Docker API and for backups. */
 function settingsOfManagers({ backup, snapshots, dockerApi }: ResolvedSwarmArgs): unknown[] {
   return [
     dockerApi?.renewal ?? "off",
@@ -140,7 +150,7 @@ function settingsOfManagers({ backup, snapshots, dockerApi }: ResolvedSwarmArgs)
   ];
 }
 
-/** @param ignored - Gets the paths of keys that are not arguments. */
+/** Validates the arguments of a standalone `Swarm`. @param ignored - Receives the paths of unknown keys. */
 function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): ResolvedSwarmArgs {
   const reader = new Reader(`Swarm "${name}"`);
   const args = readArguments(reader, given, SWARM, path => void ignored.push(path));
@@ -154,8 +164,8 @@ function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): Resolve
 }
 
 /**
- * Returns address and credentials for the Docker API, known when all managers serve it. They wait for the URNs of the managers'
- * Commands, which a preview knows.
+ * Returns the Docker API's address and credentials as Outputs that resolve once all managers serve the API. They wait only
+ * for the URNs of the managers' Commands, which are known in a preview.
  */
 function whenServed(api: DockerApiOutput, served: readonly pulumi.Resource[]): DockerApiOutput {
   const isServed = pulumi.all(served.map(({ urn }) => urn));

@@ -16,7 +16,7 @@ import type { SwarmArgs, SwarmSsh } from "./args";
 import type { BackupOptions, RestoreOptions } from "./backup/args";
 import { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./options";
 
-/** The arguments of a `Swarm`. */
+/** The validation schema for the arguments of a `Swarm`. */
 export const SWARM = {
   ...all(anything, "nodes", "controlAddress", "reservedIp", "deletedWith"),
   ssh: keys({
@@ -46,7 +46,7 @@ export const SWARM = {
     ),
     ...all(text, "region", "prefix", "schedule"),
     restore: keys({
-      identity: needed(text, "give the secret key that belongs to `recipient`"),
+      identity: needed(text, "set the secret key that belongs to `recipient`"),
       object: text,
     } satisfies Keys<RestoreOptions>),
   } satisfies Keys<BackupOptions>),

@@ -17,7 +17,7 @@ test("a build is merged as in Compose, and begins in the folder of its file", ()
       api: { context: expect.stringMatching(/\/sub$/) as string, platforms: ["linux/arm64"] },
     },
   });
-  expect(read(files).faults.join()).toContain("give the stack `build.repository`");
+  expect(read(files).faults.join()).toContain("set `build.repository` on the stack");
 });
 
 /** Returns the faults and warnings of the build of `web`. The variable SECRET is a secret of Pulumi. */
@@ -58,7 +58,7 @@ test("a secret in a build is refused, and a value that is only named like one ge
   ).toEqual(["services.web.build.labels"]);
   expect(leaks("build: { args: { A: '${TOKEN}' } }", DOT_ENV)).toEqual({
     faults: [],
-    warnings: [expect.stringContaining("build.args.A: has the value of TOKEN")],
+    warnings: [expect.stringContaining("build.args.A: contains the value of TOKEN")],
   });
 });
 

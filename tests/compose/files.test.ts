@@ -128,17 +128,13 @@ test.each<[string, Contents, string]>([
   [
     "a quote inside quotes",
     withEnv("A=1\nPASSWORD='hunter's-long'"),
-    "app.env: line 2: has a quote that is not closed, or text after it",
+    "app.env: line 2: has an unclosed quote, or text after the closing quote",
   ],
-  [
-    "an open quote",
-    withEnv('A="hunter\nB=two\nC="three"'),
-    "app.env: line 1: has a quote that is not closed",
-  ],
+  ["an open quote", withEnv('A="hunter\nB=two\nC="three"'), "app.env: line 1: has an unclosed quote"],
   [
     "a key without quotes",
     withEnv("KEY=-----BEGIN KEY-----\nhunter+b/c\n"),
-    "app.env: line 2: is not NAME=value",
+    "app.env: line 2: is not in the form NAME=value",
   ],
   [
     "a dollar sign in a password",
@@ -159,7 +155,7 @@ test.each<[string, Contents, string]>([
   [
     "an override that is a list",
     { ...lines(""), "compose.prod.yaml": "- services: {}" },
-    "compose.prod.yaml: is no compose file",
+    "compose.prod.yaml: is not a compose file",
   ],
   [
     "an alias inside itself",
@@ -169,7 +165,7 @@ test.each<[string, Contents, string]>([
   [
     "a relative device",
     lines("    volumes: ['data:/d']\nvolumes: {data: {driver_opts: {o: bind, device: ./data}}}"),
-    "compose.yaml: services.web.volumes[0]: is a volume whose `device` is a path of this machine",
+    "compose.yaml: services.web.volumes[0]: is a volume whose `device` is a path on this machine",
   ],
   [
     "a secret in the home folder",
@@ -179,12 +175,12 @@ test.each<[string, Contents, string]>([
   [
     "a fault in the first of two merged lists",
     merged("ports: ['10.0.0.1:1:1']", "ports: [2]"),
-    "compose.yaml: services.web.ports[0]: has an address",
+    "compose.yaml: services.web.ports[0]: has a host address",
   ],
   [
     "a fault in the second one",
     merged("ports: [2]", "ports: ['10.0.0.1:1:1']"),
-    "compose.prod.yaml: services.web.ports[0]: has an address",
+    "compose.prod.yaml: services.web.ports[0]: has a host address",
   ],
   [
     "an env file that never ends",
@@ -242,7 +238,7 @@ test("a preview says what is left out", () => {
   const { file, notes } = read({ "compose.yaml": web(`ports: ${ports}, oom_score_adj: 5`) });
   expect(file.services.web?.ports).toEqual([{ published: 80, target: 80, protocol: "tcp" }]);
   expect(notes).toEqual([
-    expect.stringMatching(/^services.web.oom_score_adj: is left out/),
+    expect.stringMatching(/^services.web.oom_score_adj: is ignored/),
     expect.stringMatching(
       /^services.web.ports: .* not published. Other services reach it as web:10000 and 101 more/,
     ),

@@ -26,5 +26,5 @@ test("another word in the lifecycle label is refused", () => {
   const { faults } = read({
     "compose.yaml": web("deploy: { labels: { digitalocean-swarm.lifecycle: job } }"),
   });
-  expect(faults).toEqual([expect.stringMatching(/lifecycle: takes `server` or `one-off`/)]);
+  expect(faults).toEqual([expect.stringMatching(/lifecycle: must be `server` or `one-off`/)]);
 });

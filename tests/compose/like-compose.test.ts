@@ -29,7 +29,7 @@ test("a tmpfs with the default options keeps the spec that earlier versions gave
 
 test.each([
   ["security_opt: ['seccomp:unconfined']", "only `no-new-privileges` and SELinux's `label`"],
-  ["tmpfs: '/run:uid=1000'", "takes only the options"],
+  ["tmpfs: '/run:uid=1000'", "supports only the tmpfs options"],
   ["environment: { A: '${DB_PASSWORD}' }", "DB_PASSWORD has no value"],
   ["environment: { API_KEY: '${UNSET}' }", "UNSET has no value"],
   ["environment: ['DATABASE_URL=${UNSET}']", "UNSET has no value"],
@@ -48,7 +48,7 @@ test("an optional setting whose variable is unset is empty, with a warning", () 
   expect(of("environment: { BUCKET_REGION: '${BUCKET_REGION}' }")).toMatchObject({
     faults: [],
     file: { services: { web: { environment: { BUCKET_REGION: "" } } } },
-    warnings: [expect.stringContaining("are empty: BUCKET_REGION")],
+    warnings: [expect.stringContaining("are left empty: BUCKET_REGION")],
   });
   expect(read({ "compose.yaml": web("build: { args: { SLUG: $SLUG } }") }, { builds: true })).toMatchObject({
     faults: [],
@@ -90,10 +90,10 @@ const SOCKET = "volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']";
 test.each([
   [`${SOCKET}, command: [--providers.docker]`, "only the containers of its own node.* `x-ports`"],
   ["volumes: ['/etc/timezone:/etc/timezone:ro']", "no /etc/timezone.* set `TZ`"],
-  ["volumes: ['/srv/media:/media']", "/srv/media is a path of the node"],
+  ["volumes: ['/srv/media:/media']", "/srv/media is a path on the node"],
   ["x-port: ['a.example.com:80']", "x-port: is ignored; did you mean x-ports"],
   ["x-Ports: ['a.example.com:80']", "x-Ports: is ignored; did you mean x-ports"],
-  ["deploy: { x-ports: ['a.example.com:80'] }", "belongs beside `deploy`"],
+  ["deploy: { x-ports: ['a.example.com:80'] }", "belongs next to `deploy`"],
 ])("%s gets a warning", (keys, warning) => {
   expect(of(keys)).toMatchObject({ faults: [], warnings: [expect.stringMatching(warning)] });
 });

@@ -98,8 +98,8 @@ test("a folder that one service writes to is the same volume for one that reads 
 test.each<[string, Contents, string]>([
   ["./nginx.conf:/a", {}, "./nginx.conf does not exist"],
   ["./certs:/a:ro", {}, "./certs does not exist, and no service writes to it"],
-  ["./acme.json:/a", { "acme.json": "" }, "./acme.json is a file to be written"],
-  [".:/app", {}, "./ has the compose file"],
+  ["./acme.json:/a", { "acme.json": "" }, "./acme.json looks like a file that the service writes to"],
+  [".:/app", {}, "./ contains the compose file"],
   ["./a/b:/a, ./a-b:/b", {}, "./a-b would become the volume a-b"],
   ["./big:/a:ro", { big: Buffer.alloc(1000 * 1024) }, "big is too large"],
   [
@@ -159,7 +159,7 @@ test("a folder that was deployed as a volume stays one, and files that are added
   );
   expect(stack.file.services.web?.volumes).toMatchObject([{ type: "volume", source: "jobs" }]);
   expect(describeFolders("shop", stack, ["jobs"]).warnings).toEqual([
-    expect.stringContaining("./jobs is the volume shop_jobs, which does not get the files that are here"),
+    expect.stringContaining("./jobs is the volume shop_jobs, which does not get the folder's local files"),
   ]);
 });
 

@@ -12,10 +12,10 @@ const numRuns = Number(process.env.COMPOSE_RUNS ?? 60);
 
 /** The refusals of what Compose reads, each with what the files must have for its reason to be true. */
 const TRUE_REASONS: readonly [RegExp, RegExp][] = [
-  [/outside quotes, where Compose cuts/, /&&/],
-  [/or text after it/, /"a"b|"open|'it's/],
-  [/variable A\w+ has no value|begins no known variable/, /\$A[xy]/],
-  [/is empty, and a swarm then forgets/, /entrypoint:/],
+  [/outside quotes, where Compose would cut/, /&&/],
+  [/or text after the closing quote/, /"a"b|"open|'it's/],
+  [/variable A\w+ has no value|is not followed by a known variable/, /\$A[xy]/],
+  [/is empty, which makes Swarm drop/, /entrypoint:/],
 ];
 
 (COMPOSE ? test : test.skip)(

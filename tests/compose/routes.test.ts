@@ -30,11 +30,11 @@ test.each([
 
 test.each([
   ["example.com:8000/api", /A path goes before the port/],
-  ["https://example.com:8000", /takes a name and the container's port/],
-  ["example.com/api/*:8000", /includes all below it/],
-  ["example.com/a`)||Path(`/b:8000", /a path has at most/],
-  ["example.com/../a:8000", /a path has at most/],
-  ["example.com//a:8000", /a path has at most/],
+  ["https://example.com:8000", /must be a host name and the container's port/],
+  ["example.com/api/*:8000", /matches everything below it/],
+  ["example.com/a`)||Path(`/b:8000", /a path may have at most/],
+  ["example.com/../a:8000", /a path may have at most/],
+  ["example.com//a:8000", /a path may have at most/],
   ["a*.example.com:8000", /the whole first part/],
   ["*.com:8000", /the whole first part/],
 ])("%s is refused", (text, reason) => {
@@ -88,10 +88,10 @@ test("`x-ports` becomes a router, and the service keeps its own network", () => 
 test.each([
   ...["a`) || Host(`b.org", 'a"b.org', "a'b.org", "a b.org", "localhost", "ü.org"].map(host => [
     [`${host}:80`],
-    "has no host name",
+    "has no valid host name",
   ]),
-  [["a.org"], "takes a name and the container's port"],
-  [["https://a.org:80"], "takes a name and the container's port"],
+  [["a.org"], "must be a host name and the container's port"],
+  [["https://a.org:80"], "must be a host name and the container's port"],
   [["a.org:80/tcp"], "the ingress serves only `/https`"],
   [["a.org:80", "A.org:81"], "has a name that services.web has already"],
 ])("the `x-ports` %j are refused", (routes, reason) => {

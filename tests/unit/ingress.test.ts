@@ -90,16 +90,16 @@ test("without a load balancer, the proxy is on the first manager, at the control
 });
 
 test.each<[Partial<SwarmIngressArgs>, RegExp]>([
-  [{ domain: "a`b.org" }, /domain: .* is not a name/],
-  [{ domain: "https://example.org" }, /domain: .* is not a name/],
+  [{ domain: "a`b.org" }, /domain: .* is not a domain name/],
+  [{ domain: "https://example.org" }, /domain: .* is not a domain name/],
   [{ records: ["a b"] }, /records\[0\]/],
   [{ records: ["*x"] }, /records\[0\]/],
   [{ domain: undefined }, /domain: is missing/],
-  [{ domains: ["*.example.net"] }, /domains\[0\]: .* is not a name/],
+  [{ domains: ["*.example.net"] }, /domains\[0\]: .* is not a domain name/],
   [{ timeoutSeconds: 601 }, /timeoutSeconds: .*600/],
   [{ dns: "elsewhere" }, /certificate: is missing/],
-  [{ loadBalancer: false, certificate: "mine" }, /certificate: is for a load balancer/],
-  [{ letsEncrypt: { email: "a@example.org" } }, /letsEncrypt: is for `loadBalancer: false`/],
+  [{ loadBalancer: false, certificate: "mine" }, /certificate: applies only with a load balancer/],
+  [{ letsEncrypt: { email: "a@example.org" } }, /letsEncrypt: applies only with `loadBalancer: false`/],
 ])("%j is refused", async (args, error) => {
   await startRecording();
   const cluster = { host: "192.0.2.1", privateKey: "KEY" };
@@ -141,7 +141,9 @@ test.each([
 test.each(["{hunter2", '{"credsStore":"desktop","auths":{"ghcr.io":{}}}'])(
   "a config.json without a login is refused: %s",
   text => {
-    expect(() => loginsIn(text, "")).toThrow(/^(?![^]*hunter2)[^]*dockerConfig: has no login/);
+    expect(() => loginsIn(text, "")).toThrow(
+      /^(?![^]*hunter2)[^]*dockerConfig: contains no registry credentials/,
+    );
   },
 );
 

@@ -48,9 +48,9 @@ test.each([
 test.each([
   [undefined, "is an Output without a value"],
   [null, "is an Output without a value"],
-  [{ password: "a" }, "takes text"],
-  [["a"], "takes text"],
-  [NaN, "takes text"],
+  [{ password: "a" }, "must be a string"],
+  [["a"], "must be a string"],
+  [NaN, "must be a string"],
 ])("a program's variable %j is refused", (PASSWORD, reason) => {
   expect(() => variablesAsText("shop", { PASSWORD, PORT: 80 })).toThrow(`variables.PASSWORD: ${reason}`);
 });

@@ -53,7 +53,7 @@ test.each([
   [
     "managers and workers in one pool",
     { nodes: [node("a", "manager", 1), { ...node("b", "worker", 2), pool: "manager" }] },
-    /nodes\[1\]\.pool: "manager" has managers and workers/,
+    /nodes\[1\]\.pool: "manager" has both managers and workers/,
   ],
 ])("a swarm refuses %s", async (_, more, fault) => {
   await startRecording();
@@ -95,7 +95,7 @@ test("no swarm is made if the SSH agent is gone", async () => {
   const world = await startRecording();
   process.env.SSH_AUTH_SOCK = `${__dirname}/no-such-socket`;
   expect(() => makeSwarm({})).toThrow(
-    /one fault in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not answer/,
+    /1 error in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not respond/,
   );
   delete process.env.SSH_AUTH_SOCK;
   await quiet();

@@ -1,22 +1,24 @@
-/** Builds and pushes images by `docker buildx`, on this machine and with its user's logins. */
+/**
+ * Builds and pushes images with `docker buildx`, on the machine that runs Pulumi and with the user's own registry logins.
+ */
 import { spawn } from "node:child_process";
 import * as path from "node:path";
 
 import type { Build } from "../compose/translate/builds";
 
 const BUILD_SECONDS = 3600;
-const QUESTION_SECONDS = 60;
-/** How many of a failed build's last lines an error has. */
+const QUERY_SECONDS = 60;
+/** How many lines from the end of a failed build's output the error message includes. */
 const LAST_LINES = 25;
 
 interface Outcome {
-  readonly isDone: boolean;
-  /** The end of what it has printed. */
-  readonly said: string;
+  readonly succeeded: boolean;
+  /** The last part of the command's stdout and stderr. */
+  readonly output: string;
 }
 
-/** What a command gets beside its arguments. */
-interface More {
+/** Options for running a `docker` command. */
+interface DockerOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly stdin?: string;
   readonly onLine?: (line: string) => void;
@@ -25,52 +27,55 @@ interface More {
 function docker(
   args: readonly string[],
   seconds: number,
-  { env, stdin = "", onLine }: More = {},
+  { env, stdin = "", onLine }: DockerOptions = {},
 ): Promise<Outcome> {
   return new Promise(resolve => {
     const child = spawn("docker", args, { env: { ...process.env, ...env }, timeout: seconds * 1000 });
     const end = () => child.kill();
     process.once("exit", end);
-    let said = "";
-    const hear = (part: Buffer) => {
-      said = (said + part.toString()).slice(-100_000);
-      // Only the title of a step is progress. What a step prints may be secret.
+    let output = "";
+    const onData = (part: Buffer) => {
+      output = (output + part.toString()).slice(-100_000);
+      // Report only the titles of build steps as progress, because the output of a step may contain secrets.
       const [, step] = /^#\d+ (\[.*|pushing layers)$/m.exec(part.toString()) ?? [];
       if (step) onLine?.(step);
     };
-    child.stdout.on("data", hear);
-    child.stderr.on("data", hear);
+    child.stdout.on("data", onData);
+    child.stderr.on("data", onData);
     child.stdin.on("error", () => undefined).end(stdin);
-    child.on("error", error => (said = error.message));
+    child.on("error", error => (output = error.message));
     child.on("close", code => {
       process.off("exit", end);
       resolve({
-        isDone: code === 0,
-        said: child.killed ? `${said}\nIt has not ended within ${seconds} s.` : said.trim(),
+        succeeded: code === 0,
+        output: child.killed ? `${output}\nThe command timed out after ${seconds} s.` : output.trim(),
       });
     });
   });
 }
 
-/** Returns why this machine cannot build; `undefined` if it can. */
+/** Returns an error message if `docker buildx` is not available on this machine, and `undefined` otherwise. */
 export async function whyNoBuildx(): Promise<string | undefined> {
-  const { isDone, said } = await docker(["buildx", "version"], QUESTION_SECONDS);
-  if (isDone) return undefined;
-  return said.includes("ENOENT")
+  const { isDone: succeeded, said: output } = await docker(["buildx", "version"], QUERY_SECONDS);
+  if (succeeded) return undefined;
+  return output.includes("ENOENT")
     ? "this machine has no `docker`; install Docker with buildx: https://docs.docker.com/get-started/get-docker/"
     : "this machine's `docker` lacks buildx; install it: https://github.com/docker/buildx#installing";
 }
 
-/** Returns whether an image is in its registry. If that does not answer, the push says why. */
+/**
+ * Returns whether an image exists in its registry. An unreachable registry counts as no, and the push then reports the
+ * cause.
+ */
 export async function isPushed(image: string): Promise<boolean> {
-  return (await docker(["buildx", "imagetools", "inspect", "--raw", image], QUESTION_SECONDS)).isDone;
+  return (await docker(["buildx", "imagetools", "inspect", "--raw", image], QUERY_SECONDS)).succeeded;
 }
 
 /**
  * Builds an image and pushes it.
  *
- * @param pulls - Whether base images are looked up again.
- * @returns Why it has failed, with the end of the build's output; `undefined` if it has not.
+ * @param pulls - Whether to pull the latest versions of the base images.
+ * @returns An error message with the end of the build's output, or `undefined` on success.
  */
 export async function buildAndPush(
   image: string,
@@ -81,19 +86,19 @@ export async function buildAndPush(
   const { context, dockerfile, args, labels, target, platforms, options } = build;
   const pairs = (flag: string, values: object) =>
     Object.entries(values).map(([key, value]) => `--${flag}=${key}=${value}`);
-  // A secret reaches buildx by its environment, which `ps` does not show.
+  // Pass secrets to buildx in environment variables, so that they do not appear in `ps`.
   const env: NodeJS.ProcessEnv = {};
   const secrets = Object.entries(build.secrets).map(([id, secret], i) => {
     if ("file" in secret) return `--secret=id=${id},"src=${secret.file.replaceAll('"', '""')}"`;
     env[`BUILD_SECRET_${i}`] = secret.value;
     return `--secret=id=${id},env=BUILD_SECRET_${i}`;
   });
-  const { isDone, said } = await docker(
+  const { isDone: succeeded, said: output } = await docker(
     [
       "buildx",
       "build",
       "--push",
-      // With provenance, each build of the same content would have another digest.
+      // Provenance attestations would give every build of the same content a different digest.
       "--provenance=false",
       "--progress=plain",
       `--tag=${image}`,
@@ -110,12 +115,12 @@ export async function buildAndPush(
     BUILD_SECONDS,
     { env, onLine, stdin: "text" in dockerfile ? dockerfile.text : "" },
   );
-  if (isDone) return undefined;
+  if (succeeded) return undefined;
   const [registry = ""] = image.split("/");
-  const why = /^#\d+ (pushing|.*ERROR: failed to push)/m.test(said)
-    ? `the registry has not taken ${image}; check \`build.repository\`, and run \`docker login${/[.:]/.test(registry) ? ` ${registry}` : ""}\` with a login that may write`
-    : /docker daemon|docker API/i.test(said.slice(0, 500))
-      ? "this machine's Docker engine does not answer; start it"
-      : "the build has failed; mend what its output says";
-  return [`${why}:`, ...said.split("\n").slice(-LAST_LINES)].join("\n      | ");
+  const why = /^#\d+ (pushing|.*ERROR: failed to push)/m.test(output)
+    ? `the registry did not accept ${image}; check \`build.repository\`, and run \`docker login${/[.:]/.test(registry) ? ` ${registry}` : ""}\` with an account that can push`
+    : /docker daemon|docker API/i.test(output.slice(0, 500))
+      ? "this machine's Docker engine does not respond; start it"
+      : "the build failed; fix the error in its output";
+  return [`${why}:`, ...output.split("\n").slice(-LAST_LINES)].join("\n      | ");
 }

@@ -1,38 +1,41 @@
-/** Lists what BuildKit gets of a build's folder: https://github.com/tonistiigi/fsutil/blob/master/filter.go */
+/** Lists the files that BuildKit includes in a build context: https://github.com/tonistiigi/fsutil/blob/master/filter.go */
 import { type Dirent, existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Build } from "../compose/translate/builds";
 import { Dockerignore, type Match } from "./dockerignore";
 
-/** The files of Git and Pulumi change all the time, and no image is made of them. */
+/** Git and Pulumi files are left out of the image hash: they change constantly, and images are not built from them. */
 const LEFT_OUT = /^(\.git|\.pulumi|Pulumi(\..+)?\.ya?ml)$/;
 
 /** A file, a link or a folder in a build context. */
 export interface Entry {
-  /** Its path from the context's folder. */
+  /** The path relative to the build context. */
   readonly name: string;
   readonly type: Dirent;
-  /** Whether it is a folder in which the context has nothing. */
+  /** Whether this is a folder that is empty after applying `.dockerignore`. */
   readonly isEmptyFolder: boolean;
 }
 
-/** Returns the path of a build's `.dockerignore`, which need not exist. The Dockerfile may have its own. */
+/** Returns the path of a build's `.dockerignore`, which may not exist. A `<Dockerfile>.dockerignore` takes precedence. */
 export function ignoreFileOf({ context, dockerfile }: Build): string {
   const own = "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
   return existsSync(own) ? own : path.join(context, ".dockerignore");
 }
 
 /**
- * Returns the entries of a build's context, in the same order on every machine. A folder follows its entries.
- * @throws InvalidPattern, or the error of a folder that cannot be read.
+ * Returns the entries of a build context, in the same order on every machine. A folder is listed after its contents.
+ * @throws InvalidPattern, or a file system error if a folder cannot be read.
  */
 export function entriesOf(build: Build): Entry[] {
   const ignoreFile = ignoreFileOf(build);
   const rules = new Dockerignore(existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : "");
   const entries: Entry[] = [];
 
-  /** Returns whether the context has anything in the folder, even a file that is left out. */
+  /**
+   * Returns whether the folder has any entry that is not ignored, counting Git and Pulumi files even though they are not
+   * listed.
+   */
   const walk = (folder: string, parent?: Match): boolean => {
     let hasEntries = false;
     for (const type of list(path.join(build.context, folder), parent?.isIgnored ?? false)) {
@@ -51,7 +54,7 @@ export function entriesOf(build: Build): Entry[] {
   return entries;
 }
 
-/** BuildKit skips an ignored folder that it may not read, such as the data of a local database. */
+/** Lists a folder. Like BuildKit, skips an ignored folder without read permission, such as the data of a local database. */
 function list(folder: string, isIgnored: boolean): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -1,29 +1,30 @@
 /**
- * Matches `.dockerignore` as BuildKit does, with its quirks: https://github.com/moby/patternmatcher/blob/v0.6.0/patternmatcher.go.
- * The libraries for Node.js differ from it, and a file that only BuildKit includes would change without a new build.
+ * Matches `.dockerignore` as BuildKit does, with its quirks:
+ * https://github.com/moby/patternmatcher/blob/v0.6.0/patternmatcher.go. The Node.js libraries behave differently, so editing
+ * a file that only BuildKit includes would not trigger a rebuild.
  */
 import * as path from "node:path";
 
 interface Pattern {
-  /** Whether it begins with "!". */
+  /** Whether the pattern begins with "!". */
   readonly isException: boolean;
-  /** The text that each of its matches begins with. */
+  /** The literal prefix that every path matching this pattern starts with. */
   readonly prefix: string;
   readonly hasWildcard: boolean;
   readonly matches: (name: string) => boolean;
 }
 
-/** The result for one path. */
+/** The result of matching one path against a `.dockerignore`. */
 export interface Match {
   readonly isIgnored: boolean;
-  /** For each pattern, whether it has matched the path or a folder above it. */
+  /** For each pattern, whether it matched the path or one of its parent folders. */
   readonly matched: readonly boolean[];
 }
 
-/** A line of the file is not valid. */
+/** Thrown for an invalid line in a `.dockerignore`. */
 export class InvalidPattern extends Error {}
 
-/** The patterns of one file. */
+/** The parsed patterns of one `.dockerignore`. */
 export class Dockerignore {
   private readonly patterns: readonly Pattern[];
 
@@ -40,11 +41,15 @@ export class Dockerignore {
     });
   }
 
-  /** @param name - A path from the context's folder. @param parent - The result for the folder that it is in. */
+  /**
+   * @param name - A path relative to the build context.
+   * @param parent - The match result of the path's parent folder.
+   */
   public match(name: string, parent?: Match): Match {
     let isIgnored = false;
     const matched = this.patterns.map(({ isException, matches }, i) => {
-      // BuildKit does not try a pattern that cannot change the result, and the files in this folder inherit that.
+      // BuildKit skips a pattern that cannot change the result. For the files in this folder, a skipped pattern counts as
+      // not matched.
       const isMatch = parent?.matched[i] === true || (isException === isIgnored && matches(name));
       if (isMatch) isIgnored = !isException;
       return isMatch;
@@ -52,7 +57,7 @@ export class Dockerignore {
     return { isIgnored, matched };
   }
 
-  /** Returns whether an exception can match something in a folder. */
+  /** Returns whether a "!" pattern could match something inside the folder. */
   public mayIncludeIn(folder: string): boolean {
     return this.patterns.some(
       ({ isException, prefix, hasWildcard }) =>
@@ -61,7 +66,7 @@ export class Dockerignore {
   }
 }
 
-/** Returns the line that ignores exactly this path. */
+/** Returns the `.dockerignore` line that matches exactly this path. */
 export const lineFor = (name: string): string => name.replaceAll(/^[!#]|[*?[\]\\^|{]/g, "\\$&");
 
 function parse(line: string): Pattern {
@@ -84,7 +89,7 @@ function matcherOf(text: string): (name: string) => boolean {
     return name => name.endsWith(text.slice(2)) || `/${name}` === text.slice(2);
   if (text.endsWith("**") && isPlain(text.slice(0, -2))) return name => name.startsWith(text.slice(0, -2));
   let isInClass = false;
-  // Beside a wildcard, BuildKit leaves `|` and `{2}` the meaning that they have in a regular expression.
+  // In a pattern with a wildcard, BuildKit does not escape `|` and `{2}`, so they act as regular expression syntax.
   const tokens = /\*\*\/?|\\\W|\{\d+,?\d*\}|[*?.+(){}$[\]]/gu;
   const source = text.replaceAll(tokens, (token, at: number) => {
     if (/^\{\d/.test(token)) return token;

@@ -1,4 +1,4 @@
-/** Gives a build the hash of all that its image is made of, on every machine and in every checkout the same. */
+/** Computes a hash of all inputs of an image build. The hash is the same on every machine and in every checkout. */
 import { createHash, type Hash } from "node:crypto";
 import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import * as path from "node:path";
@@ -6,21 +6,24 @@ import * as path from "node:path";
 import type { Build } from "../compose/translate/builds";
 import { entriesOf, type Entry, ignoreFileOf } from "./context";
 
-/** Whether the group may write depends on the umask of a checkout, so that bit does not count. */
+/** Ignores the group write bit, because it depends on the umask of the checkout. */
 const permissionsOf = (mode: number): number => mode & 0o7757;
 
 /**
- * Hashes builds. Those with the same folder and the same `.dockerignore` read it once. A new hash reruns migrations, so what is
- * hashed for files and folders with the modes 644 and 755 must never change.
+ * Hashes builds. Builds that share a context and a `.dockerignore` read the files only once. A different hash reruns
+ * database migrations, so the way that files and folders with modes 644 and 755 are hashed must never change.
  */
 export class Hasher {
   private readonly contexts = new Map<string, { entries: readonly Entry[]; hash: string }>();
   private readonly buffer = Buffer.allocUnsafe(1 << 20);
 
-  /** @param redeploy - The stack's argument, which asks for new base images. */
+  /**
+   * @param redeploy - The stack's `redeploy` argument. It is part of the hash, so changing it rebuilds with fresh base
+   * images.
+   */
   public constructor(private readonly redeploy: string) {}
 
-  /** @throws InvalidPattern, or the error of a file that cannot be read. */
+  /** Returns the hash of a build. @throws InvalidPattern, or a file system error if a file cannot be read. */
   public of(build: Build): string {
     const { context, dockerfile, args, labels, target, platforms } = build;
     const text =
@@ -48,7 +51,7 @@ export class Hasher {
     else if (type.isSymbolicLink()) hash.update(`${name}\0link\0${readlinkSync(file)}\0`);
     else {
       const permissions = permissionsOf(lstatSync(file).mode);
-      // The paths of its entries stand for an ordinary folder.
+      // A non-empty folder with mode 755 adds nothing to the hash, because the paths of its entries already imply it.
       if (isEmptyFolder || !type.isDirectory() || permissions !== 0o755)
         hash.update(`${name}\0${type.isDirectory() ? "folder" : "special"}\0${permissions}\0`);
     }
@@ -59,7 +62,7 @@ export class Hasher {
     try {
       const { mode, size } = fstatSync(handle);
       const permissions = permissionsOf(mode);
-      // Windows has no modes. Node.js reports 666 there.
+      // Windows has no file modes, and Node.js reports 666 for files there.
       const isUsual = permissions === 0o644 || permissions === 0o755 || process.platform === "win32";
       hash.update(`\0${isUsual ? mode & 0o100 : `mode ${permissions}`}\0${size}\0`);
       for (let left = size, read = 1; left > 0 && read > 0; left -= read)

@@ -1,4 +1,7 @@
-/** Gives the services that have a `build` their images: it names them in a preview, and builds those that are missing in an update. */
+/**
+ * Provides images for services that have a `build`. A preview only computes the image tags, and an update also builds the
+ * missing images.
+ */
 import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/faults";
@@ -12,28 +15,33 @@ import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
 import { likelyPasswordsIn, privateFilesIn, secretsIn } from "./leaks";
 
-/** A repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
+/** Matches an image repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
 const REPOSITORY = /^[a-z\d][a-z\d.-]*(:\d+)?(\/[a-z\d]([\w.-]*[a-z\d])?)+$/;
 
-/** What the builds of a stack need. */
-export interface Building {
+/** The context shared by all image builds of a stack. */
+export interface BuildSettings {
   readonly subject: string;
   readonly repository: string;
   readonly redeploy: string;
-  /** Values that the output of a build must not show. */
+  /** Values that must be masked in the build output. */
   readonly secrets: readonly string[];
   /** The builds with `HIDDEN` in place of each secret variable. */
   readonly masked: Compose["builds"];
-  /** What the last deployment has shown, as text. Its images are in the registry. */
+  /** The last deployed compose file, as JSON. Images that it names are known to be in the registry. */
   readonly deployed: string;
   readonly parent: pulumi.Resource;
 }
 
 /**
- * Writes the images into both readings of a stack, and returns them. Unless this is a preview, all of them are in the registry afterwards.
- * @throws InvalidArgsError if one cannot be built or pushed.
+ * Sets the names of the built images in both the real and the masked stack, and returns the names. Except in a preview, also
+ * builds and pushes the images that the registry lacks.
+ * @throws InvalidArgsError if an image cannot be built or pushed.
  */
-export async function provideImages(real: Compose, shown: Compose, building: Building): Promise<string[]> {
+export async function provideImages(
+  real: Compose,
+  shown: Compose,
+  building: BuildSettings,
+): Promise<string[]> {
   const images = nameImages(real, building);
   for (const compose of [real, shown]) setImages(compose, images);
   await buildMissing(real, images, building);
@@ -43,18 +51,21 @@ export async function provideImages(real: Compose, shown: Compose, building: Bui
 async function buildMissing(
   real: Compose,
   images: ReadonlyMap<string, string>,
-  building: Building,
+  building: BuildSettings,
 ): Promise<void> {
   const { subject, deployed, parent } = building;
   const missing = new Map(
     [...images].filter(([, image]) => !deployed.includes(`"${image}"`)).map(([name, image]) => [image, name]),
   );
   if (missing.size === 0) return;
-  const lack = await whyNoBuildx();
-  raise(subject, lack ? [{ path: "build", reason: lack }] : []);
+  const problem = await whyNoBuildx();
+  raise(subject, problem ? [{ path: "build", reason: problem }] : []);
   if (pulumi.runtime.isDryRun()) {
     for (const [image, name] of missing)
-      void pulumi.log.info(`services.${name}.build: builds ${image}, unless the registry has it`, parent);
+      void pulumi.log.info(
+        `services.${name}.build: will build ${image}, unless the registry already has it`,
+        parent,
+      );
     return;
   }
   const faults = await Promise.all(
@@ -66,14 +77,14 @@ async function buildMissing(
   raise(subject, faults.flat());
 }
 
-/** Returns the image of each service that is built. */
-function nameImages(real: Compose, building: Building): Map<string, string> {
+/** Returns the image name, tagged with its content hash, for each service that has a `build`. */
+function nameImages(real: Compose, building: BuildSettings): Map<string, string> {
   const { subject, repository, redeploy, masked, parent } = building;
   const faults: Fault[] = [];
   if (!REPOSITORY.test(repository) || repository !== repository.toLowerCase())
     faults.push({
       path: "build.repository",
-      reason: "takes a repository in lower case and without a tag, such as `ghcr.io/team/shop`",
+      reason: "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`",
     });
   const hasher = new Hasher(redeploy);
   const images = new Map<string, string>();
@@ -101,10 +112,10 @@ function whyUnreadable(error: unknown, build: Build): string {
   if (!code) throw error;
   return code === "ENOENT"
     ? `${file} does not exist`
-    : `${file} cannot be read (${code}); name it in .dockerignore`;
+    : `${file} cannot be read (${code}); add it to .dockerignore`;
 }
 
-/** A service or a step without a `build` may name the `image` that another service builds. */
+/** Sets the built images on their services, and on other services and `pre_start` steps that refer to the same `image`. */
 function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, string>): void {
   const built = new Map([...images].map(([name, image]) => [services[name]?.image, image]));
   built.delete(undefined);
@@ -115,20 +126,20 @@ function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, 
   }
 }
 
-async function provide(image: string, name: string, build: Build, building: Building): Promise<Fault[]> {
+async function provide(image: string, name: string, build: Build, building: BuildSettings): Promise<Fault[]> {
   const { redeploy, secrets, parent } = building;
   const path = `services.${name}.build`;
   if (await isPushed(image)) return [];
-  const values = Object.values(build.secrets).flatMap(one => ("value" in one ? one.value : []));
+  const values = Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : []));
   const hide = (text: string) =>
     [...secrets, ...values]
-      .flatMap(one => one.split("\n"))
-      .filter(one => one.length >= 4)
-      .reduce((all, one) => all.replaceAll(one, HIDDEN), text);
+      .flatMap(secret => secret.split("\n"))
+      .filter(secret => secret.length >= 4)
+      .reduce((all, secret) => all.replaceAll(secret, HIDDEN), text);
   const onLine = (line: string) =>
-    void pulumi.log.info(`builds ${name}: ${hide(line)}`, parent, undefined, true);
+    void pulumi.log.info(`building ${name}: ${hide(line)}`, parent, undefined, true);
   const failure = await buildAndPush(image, build, redeploy !== "", onLine);
-  if (failure) return [{ path, reason: `the stack was not changed, as ${hide(failure)}` }];
-  void pulumi.log.info(`${path}: has built and pushed ${image}`, parent);
+  if (failure) return [{ path, reason: `the stack was not changed, because ${hide(failure)}` }];
+  void pulumi.log.info(`${path}: built and pushed ${image}`, parent);
   return [];
 }

@@ -1,4 +1,4 @@
-/** Finds the secrets and the data that a build would put into an image. */
+/** Detects secrets and data files that a build could leak into an image. */
 import * as path from "node:path";
 
 import type { Fault } from "../../common/faults";
@@ -7,18 +7,19 @@ import type { Build } from "../compose/translate/builds";
 import { type Entry, ignoreFileOf } from "./context";
 import { lineFor } from "./dockerignore";
 
-/** A shorter password may be a part of any text by chance. */
-const SHORTEST_TELLING = 8;
-/** The names of keys that are meant for the browser. */
+/** Shorter secrets are not searched for, because they could occur in any text by chance. */
+const MIN_SECRET_LENGTH = 8;
+/** Matches the names of variables that are public by design, such as API keys for the browser. */
 const PUBLIC_NAME = /public|publishable|^(vite|react_app|vue_app|gatsby)_/i;
-const IN_HISTORY = "anybody who pulls the image could read in its history";
+const IN_HISTORY = "anybody who pulls the image could read in the image's history";
 
 const containsSecret = (text: string, secret: string): boolean =>
-  secret.trim().length >= SHORTEST_TELLING && text.includes(secret.trim());
+  secret.trim().length >= MIN_SECRET_LENGTH && text.includes(secret.trim());
 
 /**
- * Returns a fault for each part of a build that has a secret variable, or the value of one of the stack's `secrets`.
- * @param masked - The build with `HIDDEN` in place of each secret variable.
+ * Returns a validation error if a build's arguments, labels or Dockerfile contain a secret variable, or the value of one of
+ * the stack's `secrets`.
+ * @param masked - The same build with each secret variable replaced by `HIDDEN`.
  */
 export function secretsIn(name: string, build: Build, masked: Build | undefined, stack: Compose): Fault[] {
   const secrets = [
@@ -30,13 +31,13 @@ export function secretsIn(name: string, build: Build, masked: Build | undefined,
     const hasValue = Object.values(build[key]).some(text =>
       secrets.some(secret => containsSecret(text, secret)),
     );
-    const advice = hasVariable ? ". If it is no secret, give it as a plain value of `variables`" : "";
-    const reason = `has a secret, which ${IN_HISTORY}; pass it by \`build.secrets\`${advice}`;
+    const advice = hasVariable ? ". If the value is not secret, pass it as a plain value in `variables`" : "";
+    const reason = `contains a secret, which ${IN_HISTORY}; pass it with \`build.secrets\`${advice}`;
     return hasVariable || hasValue ? { path: `services.${name}.build.${key}`, reason } : [];
   });
 }
 
-/** Returns a warning for each build argument with a value that an env file names like a password. */
+/** Returns a warning for each build argument that contains the value of a password-like variable from an env file. */
 export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: Compose): string[] {
   return Object.entries(args).flatMap(([key, text]) => {
     const [variable] =
@@ -46,7 +47,7 @@ export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: 
       ) ?? [];
     return variable === undefined || PUBLIC_NAME.test(key)
       ? []
-      : `services.${name}.build.args.${key}: has the value of ${variable}, which ${IN_HISTORY}. If it is a secret, pass it by \`build.secrets\``;
+      : `services.${name}.build.args.${key}: contains the value of ${variable}, which ${IN_HISTORY}. If it is a secret, pass it with \`build.secrets\``;
   });
 }
 
@@ -57,12 +58,13 @@ export function privateFilesIn(
   entries: readonly Entry[],
   stack: Compose,
 ): string[] {
-  const inContext = (place: string) => path.relative(build.context, place).split(path.sep).join("/");
+  const inContext = (absolutePath: string) =>
+    path.relative(build.context, absolutePath).split(path.sep).join("/");
   const files = entries.filter(({ type }) => !type.isDirectory()).map(entry => entry.name);
   const secrets = stack.secretFiles.map(inContext).filter(file => files.includes(file));
   const data = Object.values(stack.folders)
     .filter(({ hasFiles }) => hasFiles)
-    .map(({ place }) => inContext(place))
+    .map(({ place: absolutePath }) => inContext(absolutePath))
     .filter(folder => files.some(file => file.startsWith(`${folder}/`)));
   const found = [...new Set([...secrets, ...data])];
   if (found.length === 0) return [];

@@ -1,18 +1,25 @@
-/** Splits a command that is one text as Compose does: https://github.com/mattn/go-shellwords/blob/v1.0.14/shellwords.go */
-import { list, type Shape, text } from "./shapes";
+/**
+ * Splits a command string into arguments as Compose does: https://github.com/mattn/go-shellwords/blob/v1.0.14/shellwords.go
+ */
+import { list, type Shape, string } from "./shapes";
 
-/** The shape of `command` and `entrypoint`. A text stays one if Docker splits it in the same way. */
+/**
+ * Validates `command` and `entrypoint`. A string is split into a list here only if Docker might split it differently from
+ * Compose.
+ */
 export const command: Shape<string | string[]> = (value, at, complain) => {
-  if (typeof value !== "string") return list(text)(value, at, complain);
-  const line = text(value, at, complain);
+  if (typeof value !== "string") return list(string)(value, at, complain);
+  const line = string(value, at, complain);
   const words = line === undefined ? line : wordsOf(line, reason => complain(at, reason));
   return words?.length && !/[#\\`(]/.test(value) ? value : words;
 };
 
-/** The sign that ends each kind of quotes. Compose keeps `...` and $(...) in one word, with their signs. */
+/**
+ * The closing character for each kind of quoting. Compose keeps `...` and $(...) as one argument, including the delimiters.
+ */
 const CLOSERS: Readonly<Record<string, string>> = { '"': '"', "'": "'", "`": "`", "(": ")" };
 
-/** Returns the words of a command; `undefined` after a fault. */
+/** Splits a command into arguments. Returns `undefined` after reporting a syntax error. */
 export function wordsOf(line: string, report: (reason: string) => void): string[] | undefined {
   const words: string[] = [];
   let word: string | undefined;
@@ -20,28 +27,28 @@ export function wordsOf(line: string, report: (reason: string) => void): string[
   const add = (part: string) => (word = (word ?? "") + part);
   const isKept = () => closer === "`" || closer === ")";
   for (let i = 0; i < line.length; i++) {
-    const sign = line.charAt(i);
-    if (sign === "\\" && closer !== "'") {
+    const character = line.charAt(i);
+    if (character === "\\" && closer !== "'") {
       const next = line.charAt(++i);
-      if (next === "") closer = sign;
-      add(isKept() ? sign + next : next === "n" ? "\n" : next === "t" ? "\t" : next);
+      if (next === "") closer = character;
+      add(isKept() ? character + next : next === "n" ? "\n" : next === "t" ? "\t" : next);
     } else if (closer) {
-      if (sign !== closer || isKept()) add(sign);
-      if (sign === closer) closer = "";
-    } else if (" \t\r\n".includes(sign)) {
+      if (character !== closer || isKept()) add(character);
+      if (character === closer) closer = "";
+    } else if (" \t\r\n".includes(character)) {
       if (word !== undefined) words.push(word);
       word = undefined;
-    } else if (";&|<>".includes(sign)) {
+    } else if (";&|<>".includes(character)) {
       report(
-        'has one of the signs ; & | < > outside quotes, where Compose cuts a command off; put it in quotes, or the whole command into `sh -c "..."`',
+        'has one of the characters ; & | < > outside quotes, where Compose would cut the command off; quote the character, or wrap the whole command in `sh -c "..."`',
       );
       return undefined;
     } else {
-      closer = sign === "(" && line[i - 1] !== "$" ? "" : (CLOSERS[sign] ?? "");
-      add(closer && !isKept() ? "" : sign);
+      closer = character === "(" && line[i - 1] !== "$" ? "" : (CLOSERS[character] ?? "");
+      add(closer && !isKept() ? "" : character);
     }
   }
   if (!closer) return word === undefined ? words : [...words, word];
-  report("has a quote that is not closed, or ends in a backslash; write the command as a list");
+  report("has an unclosed quote, or ends in a backslash; write the command as a list");
   return undefined;
 }

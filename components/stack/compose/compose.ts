@@ -1,14 +1,14 @@
-/** Turns compose files as teams have them into one file that has only what a swarm can run. */
+/** Converts ordinary Docker Compose files into a single file that contains only what Swarm supports. */
 import * as path from "node:path";
 
 import type { Fault } from "../../common/faults";
-import { Faults } from "./faults";
-import { gapsIn } from "./gaps";
+import { ErrorCollector } from "./errors";
+import { markedErrors } from "./error-markers";
 import { TooLarge } from "./limits";
 import { Disk } from "./load/disk";
 import { Files, folderOf, overridesBeside } from "./load/files";
 import { passwordsIn, plainValues, type Variables } from "./load/variables";
-import { withoutOptionalGaps } from "./optional-variables";
+import { emptyOptionalVariables } from "./optional-variables";
 import { type ComposeFile, FILE } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
 import { checkService } from "./translate/checks";
@@ -16,7 +16,7 @@ import { type Kind, readContents, withName } from "./translate/contents";
 import { FolderKinds } from "./translate/folder-kinds";
 import { awaitedIn, checkLifecycle } from "./translate/lifecycle";
 import { type Folder, LocalMounts, type UploadedMount } from "./translate/local-mounts";
-import type { Reading } from "./translate/reading";
+import type { TranslationContext } from "./translate/context";
 import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
@@ -25,48 +25,48 @@ import { Uploads } from "./translate/uploads";
 import { warnOfExtensions, warnOfHostMounts } from "./translate/warnings";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
 
-/** The sources of a stack. */
+/** The inputs from which a stack is read. */
 export interface Sources {
   readonly name: string;
-  /** Paths or texts. */
+  /** The compose files, each given as a path or as inline contents. */
   readonly files: readonly string[];
   readonly variables: Variables;
   readonly profiles: readonly string[];
   /** The values of the secret variables. @default none */
   readonly secrets?: readonly string[];
-  /** Whether services may have a `build` in place of an image. @default false */
+  /** Whether services may have a `build` instead of an `image`. @default false */
   readonly builds?: boolean;
-  /** Whether the values of `.env` and each `env_file` are hidden. @default false */
+  /** Whether to mask the values from `.env` and each `env_file`. @default false */
   readonly hides?: boolean;
-  /** The keys of the volumes that the last deployment has made of folders. @default none */
+  /** The keys of the volumes that replaced local folders in the last deployment. @default none */
   readonly folders?: readonly string[];
-  /** What the last deployment has shown, as JSON. @default "" */
+  /** The last deployed compose file as JSON, with secrets masked. @default "" */
   readonly deployed?: string;
 }
 
-/** A stack as a manager gets it. It is sound only if it has no faults. */
+/** A stack in the form that is sent to a manager. It is valid only if no validation errors were found. */
 export interface Compose {
   readonly file: { readonly services: Record<string, Tree>; readonly volumes: Record<string, unknown> };
   /** The contents of the configs and secrets that are not external, in base64. */
   readonly contents: Record<Kind, Record<string, string>>;
-  /** Values that no message may show. */
+  /** Values that must be masked in messages. */
   readonly hidden: string[];
-  /** Those of them that messages show all the same, as they are no secrets. */
+  /** The values in `hidden` that messages may show anyway, because they are clearly not secrets. */
   readonly plain: string[];
-  /** Those of them whose names are those of passwords, with these names. */
+  /** The env file entries whose names suggest a password. */
   readonly passwords: (readonly [name: string, value: string])[];
-  /** The whole paths of the files that have secrets. */
+  /** The absolute paths of the local files that contain secrets. */
   readonly secretFiles: string[];
   readonly release: Record<string, Release>;
   readonly builds: Record<string, Build>;
-  /** The folders that have become volumes, by the keys of those. */
+  /** The local folders that become volumes, indexed by volume key. */
   readonly folders: Record<string, Folder>;
-  /** The mounts of folders that are uploaded unless the swarm has them as volumes. */
+  /** The mounts of folders that are uploaded unless the swarm already has a volume for them. */
   readonly uploaded: UploadedMount[];
-  /** What has become of keys that a swarm cannot have as they are, a line each. */
+  /** Messages for the preview, one for each key that had to be translated or dropped for Swarm. */
   readonly notes: string[];
   readonly warnings: string[];
-  /** The service of each URL of `x-ports`, which has no scheme. */
+  /** Maps each `x-ports` URL, without its scheme, to the service that serves it. */
   readonly urls: Record<string, string>;
   readonly faults: Fault[];
 }
@@ -87,78 +87,87 @@ const NOTHING: Omit<Compose, "faults"> = {
   urls: {},
 };
 
-/** Reads the sources of a stack, and finds all their faults. */
+/** Reads and translates a stack's compose files, collecting all validation errors instead of stopping at the first. */
 export function readCompose(sources: Sources): Compose {
-  const faults = new Faults();
+  const errors = new ErrorCollector();
   try {
-    return { ...read(sources, faults), faults: faults.all };
+    return { ...read(sources, errors), faults: errors.all };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
     return { ...NOTHING, faults: [{ path: "compose", reason: error.message }] };
   }
 }
 
-function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
+function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults"> {
   const { name: stack, variables, hides = false } = sources;
   const project = folderOf(sources.files);
-  const disk = new Disk(faults, hides);
-  const files = new Files(project, disk, faults);
+  const disk = new Disk(errors, hides);
+  const files = new Files(project, disk, errors);
   const given = { COMPOSE_PROJECT_NAME: stack, ...variables };
   const lookUp = files.variables(name => own(given, name), project);
   const notes = new Set<string>();
   const note = (at: string, text: string) => void notes.add(`${at}: ${text}`);
   const warnings: string[] = [];
   const warn = (at: string, text: string) => void warnings.push(`${at}: ${text}`);
-  const reading: Reading = { stack, project, lookUp, disk, complain: faults.complain, note, warn };
+  const translation: TranslationContext = {
+    stack,
+    project,
+    lookUp,
+    disk,
+    complain: errors.complain,
+    note,
+    warn,
+  };
 
-  // `docker compose` reads such a file unasked, and it is mostly meant for a laptop.
+  // `docker compose` loads compose.override.yaml automatically. It is skipped here, because it is usually meant for local
+  // development.
   for (const beside of overridesBeside(sources.files))
-    note(beside, "is not read, unless you name it in `overrides`");
+    note(beside, "is not read unless you list it in `overrides`");
 
   const tree = files.load(sources.files, project, lookUp);
-  // Services whose profile is off are not checked.
+  // Parse all services here with errors ignored: services in an inactive profile are not validated.
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
   if (isTree(tree.services))
-    tree.services = faults.services = inProfiles(tree.services, sources.profiles, reading);
+    tree.services = errors.services = inProfiles(tree.services, sources.profiles, translation);
   for (const [name, service] of Object.entries(treeOf(tree.services)))
-    warnOfExtensions(name, treeOf(service), reading);
-  const file = withoutDots(checked(withoutOptionalGaps(tree, reading), reading), reading);
-  if (Object.keys(file.services ?? {}).length === 0 && faults.all.length === 0)
-    faults.complain("services", "there is no service to deploy; add one, or name its profile in `profiles`");
+    warnOfExtensions(name, treeOf(service), translation);
+  const file = withoutDots(checked(emptyOptionalVariables(tree, translation), translation), translation);
+  if (Object.keys(file.services ?? {}).length === 0 && errors.all.length === 0)
+    errors.complain("services", "there is no service to deploy; add one, or list its profile in `profiles`");
   const contents = {
-    configs: readContents("configs", file, reading),
-    secrets: readContents("secrets", file, reading),
+    configs: readContents("configs", file, translation),
+    secrets: readContents("secrets", file, translation),
   };
-  // A short value would be found in any file.
+  // Skip short secrets when searching uploaded files, because they would match almost any file by chance.
   const secrets = (sources.secrets ?? []).filter(value => value.length >= 6);
-  const uploads = new Uploads(contents, secrets, reading);
+  const uploads = new Uploads(contents, secrets, translation);
   const deployed = Object.values(file.services ?? {});
   const kinds = new FolderKinds(project, deployed, Object.values(allServices), sources.folders ?? []);
-  const local = new LocalMounts(file, kinds, uploads, reading);
-  const routes = new Routes(reading);
-  const builds = sources.builds ? buildsOf(file, reading) : {};
+  const local = new LocalMounts(file, kinds, uploads, translation);
+  const routes = new Routes(translation);
+  const builds = sources.builds ? buildsOf(file, translation) : {};
   const awaited = awaitedIn(file);
   const services = mapValues(file.services ?? {}, (service, name) => {
     if (!service.image && !own(builds, name))
-      faults.complain(
+      errors.complain(
         `services.${name}.image`,
         service.build
-          ? "is missing; give the stack `build.repository`, so that it builds the image"
-          : "is missing; name one, or give the service a `build`",
+          ? "is missing; set `build.repository` on the stack, so that the image is built from the service's `build`"
+          : "is missing; set an image, or give the service a `build`",
       );
-    checkService(name, service, file, reading);
-    checkLifecycle(name, service, awaited, reading);
-    warnOfHostMounts(name, service, sources.deployed ?? "", reading);
-    const reachable = routes.of(name, withOwnName(name, service, reading));
-    return translate(name, local.of(name, reachable), awaited.completed.has(name), reading);
+    checkService(name, service, file, translation);
+    checkLifecycle(name, service, awaited, translation);
+    warnOfHostMounts(name, service, sources.deployed ?? "", translation);
+    const reachable = routes.of(name, withOwnName(name, service, translation));
+    return translate(name, local.of(name, reachable), awaited.completed.has(name), translation);
   });
   const folders = Object.fromEntries(local.folders);
   const forSwarm = {
     services,
-    // A bridge ends at its node.
+    // A bridge network cannot span nodes, so it becomes an overlay network.
     networks: {
-      ...mapValues(file.networks ?? {}, one =>
-        withName(one.driver === "bridge" ? { ...one, driver: "overlay" } : one),
+      ...mapValues(file.networks ?? {}, network =>
+        withName(network.driver === "bridge" ? { ...network, driver: "overlay" } : network),
       ),
       ...routes.networks,
     },
@@ -176,7 +185,7 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
       ...disk.envPaths,
       ...Object.values(file.secrets ?? {}).flatMap(secret => secret.file ?? []),
       ...uploads.secretFiles,
-    ].map(place => path.resolve(place)),
+    ].map(secretFile => path.resolve(secretFile)),
     release: releaseOf(file, awaited),
     builds,
     folders,
@@ -187,25 +196,37 @@ function read(sources: Sources, faults: Faults): Omit<Compose, "faults"> {
   };
 }
 
-/** Returns the services that have no profile, or one of these. Without any, those of COMPOSE_PROFILES count. */
-function inProfiles(services: Tree, asked: readonly string[], { lookUp, complain }: Reading): Tree {
+/**
+ * Returns the services that have no profile or an active one. If the stack sets no `profiles`, COMPOSE_PROFILES selects
+ * them.
+ */
+function inProfiles(
+  services: Tree,
+  requested: readonly string[],
+  { lookUp, complain }: TranslationContext,
+): Tree {
   const of = (service: unknown) => listOf(treeOf(service).profiles).map(String);
   const known = new Set(Object.values(services).flatMap(of));
-  // A slip would remove the profile's services.
-  for (const profile of asked)
+  // Reject unknown profiles, because a typo would remove the services of the intended profile.
+  for (const profile of requested)
     if (!known.has(profile) && profile !== "*")
       complain("profiles", `no service has the profile "${profile}"`);
   const profiles =
-    asked.length > 0 ? asked : (lookUp("COMPOSE_PROFILES") ?? "").split(",").map(one => one.trim());
-  for (const reason of [...profiles, ...known].flatMap(gapsIn)) complain("profiles", reason);
+    requested.length > 0
+      ? requested
+      : (lookUp("COMPOSE_PROFILES") ?? "").split(",").map(profile => profile.trim());
+  for (const reason of [...profiles, ...known].flatMap(markedErrors)) complain("profiles", reason);
   const isOn = (profile: string) => profiles.includes(profile) || profiles.includes("*");
   return Object.fromEntries(
-    Object.entries(services).filter(([, one]) => of(one).length === 0 || of(one).some(isOn)),
+    Object.entries(services).filter(([, service]) => of(service).length === 0 || of(service).some(isOn)),
   );
 }
 
-/** Checks the shape of the merged files. A network, volume, config or secret that no deployed service uses has no faults. */
-function checked(tree: Tree, { complain }: Reading): ComposeFile {
+/**
+ * Validates the merged compose files. Errors in networks, volumes, configs and secrets that no deployed service uses are
+ * ignored.
+ */
+function checked(tree: Tree, { complain }: TranslationContext): ComposeFile {
   const { services = {} } = FILE({ services: tree.services }, "", complain) ?? {};
   const used = new Set(["networks.default"]);
   for (const service of Object.values(services)) {
@@ -215,10 +236,10 @@ function checked(tree: Tree, { complain }: Reading): ComposeFile {
   }
   const others = mapValues({ ...tree, services: null }, (objects, kind) => {
     if (!isTree(objects) || !["networks", "volumes", "configs", "secrets"].includes(kind)) return objects;
-    const isKept = ([name, one]: [string, unknown]) => {
-      const faults: string[] = [];
-      FILE({ [kind]: { [name]: one } }, "", at => faults.push(at));
-      return used.has(`${kind}.${name}`) || faults.length === 0;
+    const isKept = ([name, declaration]: [string, unknown]) => {
+      const errors: string[] = [];
+      FILE({ [kind]: { [name]: declaration } }, "", at => errors.push(at));
+      return used.has(`${kind}.${name}`) || errors.length === 0;
     };
     return Object.fromEntries(Object.entries(objects).filter(isKept));
   });

@@ -1,36 +1,39 @@
-/** The limits of a stack's files, which docs/compose.md states. Anchors, variables and includes can make much of little. */
+/**
+ * Size limits for a stack's files, as listed in docs/compose.md. YAML anchors, variables and includes can expand a small
+ * file enormously.
+ */
 
 export const KIB = 1024;
 export const MIB = 1024 * KIB;
 
-/** The largest compose file or env file. */
-export const MOST_FILE_BYTES = 5 * MIB;
-/** The longest value, once its variables are filled in. */
-export const MOST_VALUE_BYTES = MIB;
-/** The most levels of keys, of variables in defaults, and of includes. */
-export const MOST_DEPTH = 50;
-const MOST_VALUES = 500_000;
-const MOST_BYTES = 50 * MIB;
+/** The maximum size of a compose file or an env file. */
+export const MAX_FILE_BYTES = 5 * MIB;
+/** The maximum size of one value after variable interpolation. */
+export const MAX_VALUE_BYTES = MIB;
+/** The maximum nesting depth of keys, of variables inside default values, and of includes. */
+export const MAX_DEPTH = 50;
+const MAX_VALUES = 500_000;
+const MAX_BYTES = 50 * MIB;
 
-/** Ends the reading of a stack. Its message is the reason of a fault. */
+/** Aborts reading a stack that exceeds a limit. The message is reported as a validation error. */
 export class TooLarge extends Error {}
 
-/** Counts all that the files of one stack amount to. */
+/** Counts the values and bytes that one stack's files expand to, and enforces the limits on both. */
 export class Budget {
   private values = 0;
   private bytes = 0;
 
-  /** @throws TooLarge past a limit. */
+  /** Adds to the totals. @throws TooLarge if a total exceeds its limit. */
   public spend(values: number, bytes = 0): void {
     this.values += values;
     this.bytes += bytes;
-    if (this.values > MOST_VALUES || this.bytes > MOST_BYTES)
+    if (this.values > MAX_VALUES || this.bytes > MAX_BYTES)
       throw new TooLarge(
-        `the stack has more than ${MOST_VALUES} values or ${MOST_BYTES / MIB} MiB, with all that its anchors, variables and files stand for; split it`,
+        `the stack has more than ${MAX_VALUES} values or ${MAX_BYTES / MIB} MiB after expanding its anchors, variables and files; split it into several stacks`,
       );
   }
 
-  /** Counts a value with all its parts, and returns it. */
+  /** Adds a value and everything nested in it to the totals, and returns the value. */
   public count<T>(value: T): T {
     this.spend(1, typeof value === "string" ? value.length : 0);
     if (typeof value === "object" && value !== null)

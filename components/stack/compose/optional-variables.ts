@@ -1,26 +1,33 @@
-/** Lets a setting be empty if its variable has no value and is plainly optional. Any other such variable is an error. */
-import { leadingUnset } from "./gaps";
+/**
+ * Lets an unset variable default to empty if its name suggests neither a secret nor a database. Other unset variables are
+ * errors.
+ */
+import { leadingUnset } from "./error-markers";
 import { isOptional } from "./load/variables";
-import type { Reading } from "./translate/reading";
+import type { TranslationContext } from "./translate/context";
 import { isTree, mapValues, type Tree } from "./tree";
 
-/** Empties each value of `environment` and `build.args` that is nothing but such a variable. @param tree - The merged files. */
-export function withoutOptionalGaps(tree: Tree, reading: Reading): Tree {
+/**
+ * Empties each value in `environment` and `build.args` that consists only of an unset, optional variable, and warns about
+ * it.
+ * @param tree - The merged compose files.
+ */
+export function emptyOptionalVariables(tree: Tree, translation: TranslationContext): Tree {
   if (!isTree(tree.services)) return tree;
   const services = mapValues(tree.services, (service, name) => {
     if (!isTree(service)) return service;
     const changed = { ...service };
     const { environment, build } = service;
     if (isTree(environment))
-      changed.environment = emptied(environment, `services.${name}.environment`, reading);
+      changed.environment = emptied(environment, `services.${name}.environment`, translation);
     if (isTree(build) && isTree(build.args))
-      changed.build = { ...build, args: emptied(build.args, `services.${name}.build.args`, reading) };
+      changed.build = { ...build, args: emptied(build.args, `services.${name}.build.args`, translation) };
     return changed;
   });
   return { ...tree, services };
 }
 
-function emptied(settings: Tree, at: string, { warn }: Reading): Tree {
+function emptied(settings: Tree, at: string, { warn }: TranslationContext): Tree {
   const variables = new Set<string>();
   const values = mapValues(settings, (value, key) => {
     const { variable, rest } = leadingUnset(typeof value === "string" ? value : "");
@@ -32,7 +39,7 @@ function emptied(settings: Tree, at: string, { warn }: Reading): Tree {
   if (first)
     warn(
       at,
-      `variables without a value are empty: ${[...variables].join(", ")}. Add them to \`variables\`, or write \${${first}:-} if empty is right`,
+      `these variables have no value and are left empty: ${[...variables].join(", ")}. Add them to \`variables\`, or write \${${first}:-} if an empty value is intended`,
     );
   return values;
 }

@@ -1,85 +1,98 @@
-/** The kinds of value that the keys of a compose file take. */
+/** Validators, called shapes, for the kinds of value in a compose file. */
 import { isNearly } from "../../common/slips";
-import { gapsIn, hasGap, UNREADABLE } from "./gaps";
+import { markedErrors, hasErrorMarker, UNREADABLE } from "./error-markers";
 import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
 
-/** Checks a value, and returns it with the type that scripts/deploy/model/compose.py has; `undefined` leaves it out. */
+/**
+ * Validates a value, and converts it to the type that scripts/deploy/model/compose.py expects. Returning `undefined` omits
+ * the key.
+ */
 export type Shape<T> = (value: unknown, at: string, complain: Complain) => T | undefined;
-/** The type of the values that a shape returns. */
+/** The type that a validator returns. */
 export type Shaped<S> = S extends Shape<infer T> ? T : never;
 
-/** Returns the shape of a key that a swarm cannot have. It is left out if its value is one of `harmless`. */
+/**
+ * Returns a validator that rejects a key that Swarm does not support. If the value is in `harmless`, the key is silently
+ * dropped instead.
+ */
 export const refused =
   (reason: string, ...harmless: readonly unknown[]): Shape<never> =>
   (value, at, complain) => {
     if (!harmless.includes(typeof value === "string" ? value.toLowerCase() : value)) complain(at, reason);
     return undefined;
   };
-/** The shape of a key that means nothing to a swarm. */
+/** A validator that silently drops a key that means nothing to Swarm. */
 export const dropped: Shape<never> = () => undefined;
 
-const single =
+const scalar =
   <T>(pattern: RegExp, what: string, read: (text: string) => T): Shape<T> =>
   (value, at, complain) => {
-    if (typeof value === "string" && !hasGap(value) && pattern.test(value)) return read(value);
-    const gaps = typeof value === "string" ? gapsIn(value) : [];
-    for (const reason of gaps.length > 0 ? gaps : [`takes ${what}`]) complain(at, reason);
+    if (typeof value === "string" && !hasErrorMarker(value) && pattern.test(value)) return read(value);
+    const gaps = typeof value === "string" ? markedErrors(value) : [];
+    for (const reason of gaps.length > 0 ? gaps : [`must be ${what}`]) complain(at, reason);
     return undefined;
   };
 
-export const text = single(/^/, "a single value", String);
-/** Compose takes a leading 0 for an octal number or not, by its quotes. Up to 7 both are the same. */
-const WHOLE = String.raw`(0+[0-7]?|[1-9][\d_]{0,18}|0x[\da-fA-F]{1,12}|0o[0-7]{1,16})$`;
-const whole = (said: string): number => Number(said.replaceAll("_", ""));
+export const string = scalar(/^/, "a single value", String);
+/**
+ * Matches integers. A leading 0 is allowed only up to 7, because Compose reads such a number as octal or decimal depending
+ * on its quotes.
+ */
+const INTEGER = String.raw`(0+[0-7]?|[1-9][\d_]{0,18}|0x[\da-fA-F]{1,12}|0o[0-7]{1,16})$`;
+const parseInteger = (written: string): number => Number(written.replaceAll("_", ""));
 const DECIMAL = String.raw`(\d{1,18}(\.\d{0,18})?|\.\d{1,18})`;
-export const integer = single(
-  new RegExp(`^(-\\d{1,18}$|${WHOLE})`),
-  "a whole number without a leading 0",
-  whole,
+export const integer = scalar(
+  new RegExp(`^(-\\d{1,18}$|${INTEGER})`),
+  "an integer without a leading 0",
+  parseInteger,
 );
-export const count = single(new RegExp(`^${WHOLE}`), "a whole number from 0 on, without a leading 0", whole);
-export const port = single(
+export const count = scalar(
+  new RegExp(`^${INTEGER}`),
+  "a non-negative integer without a leading 0",
+  parseInteger,
+);
+export const port = scalar(
   /^(|\d{1,4}|[0-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])$/,
-  "one port up to 65535; a swarm does not choose one from a range",
+  "a single port up to 65535; Swarm cannot choose one from a range",
   Number,
 );
-export const fraction = single(new RegExp(`^${DECIMAL}$`), "a number", Number);
-export const cpus = single(new RegExp(`^${DECIMAL}$`), "a number of processors, such as `0.5`", String);
-export const truth = single(/^(true|yes|y|on|false|no|n|off)$/i, "`true` or `false`", said =>
-  /^(t|y|on)/i.test(said),
+export const fraction = scalar(new RegExp(`^${DECIMAL}$`), "a number", Number);
+export const cpus = scalar(new RegExp(`^${DECIMAL}$`), "a number of CPUs, such as `0.5`", String);
+export const boolean = scalar(/^(true|yes|y|on|false|no|n|off)$/i, "`true` or `false`", written =>
+  /^(t|y|on)/i.test(written),
 );
-/** The ways to write `false`. */
+/** The spellings of `false` that Compose accepts. */
 export const NO = ["false", "no", "n", "off"];
-export const duration = single(
+export const duration = scalar(
   new RegExp(`^(0|(${DECIMAL}([nuµm]?s|m|h)){1,9})$`),
-  "a time with its unit, such as `1m30s`",
+  "a duration with a unit, such as `1m30s`",
   String,
 );
-export const size = single(
+export const size = scalar(
   new RegExp(`^${DECIMAL} ?([kmgt](i?b)?|b)?$`, "i"),
   "a size, such as `512m`",
   String,
 );
-export const restart = single(
+export const restart = scalar(
   /^(no|false|always|unless-stopped|on-failure(:\d+)?)$/,
   "`no`, `always`, `unless-stopped` or `on-failure`",
   String,
 );
-export const fileMode = single(/^(0o?)?[0-7]{1,4}$/, "a mode, such as `0440`", said =>
-  parseInt(said.replace("o", ""), 8),
+export const fileMode = scalar(/^(0o?)?[0-7]{1,4}$/, "a file mode, such as `0440`", written =>
+  parseInt(written.replace("o", ""), 8),
 );
 export const oneOf = (...words: readonly string[]): Shape<string> =>
-  single(
+  scalar(
     new RegExp(`^(${words.join("|")})$`, "i"),
     `one of ${words.map(word => `\`${word}\``).join(", ")}`,
-    said => said.toLowerCase(),
+    written => written.toLowerCase(),
   );
 
-/** The shape of a size that Docker wants in bytes. */
+/** Validates a size such as `512m`, and converts it to bytes. */
 export const bytes: Shape<number> = (value, at, complain) => {
-  const said = size(value, at, complain)?.toLowerCase();
-  if (said === undefined) return undefined;
-  return Math.round(parseFloat(said) * 1024 ** "bkmgt".indexOf(/[kmgt]/.exec(said)?.[0] ?? "b"));
+  const written = size(value, at, complain)?.toLowerCase();
+  if (written === undefined) return undefined;
+  return Math.round(parseFloat(written) * 1024 ** "bkmgt".indexOf(/[kmgt]/.exec(written)?.[0] ?? "b"));
 };
 
 export const list =
@@ -87,44 +100,48 @@ export const list =
   (value, at, complain) =>
     Array.isArray(value)
       ? value.map((item, i) => each(item, `${at}[${i}]`, complain)).filter(item => item !== undefined)
-      : refused("takes a list")(value, at, complain);
+      : refused("must be a list")(value, at, complain);
 
-/** Returns the shape of a list whose items may have had a short form. Each keeps its number, for later faults. */
+/**
+ * Returns a validator for a list whose items may have been expanded from short syntax. An invalid item becomes `{}`, so that
+ * later errors report the right indexes.
+ */
 export const items = <T extends object>(each: Shape<T>): Shape<Partial<T>[]> =>
   list((item, at, complain) => {
     const unreadable = own(treeOf(item), UNREADABLE);
-    return (unreadable ? void text(unreadable, at, complain) : each(item, at, complain)) ?? {};
+    return (unreadable ? void string(unreadable, at, complain) : each(item, at, complain)) ?? {};
   });
 
-/** Returns the shape of a key that takes a single value, or several. */
+/** Returns a validator that uses `single` for a string, and `many` for a list or a mapping. */
 export const either =
-  <One, Many>(one: Shape<One>, many: Shape<Many>): Shape<One | Many> =>
+  <Single, Many>(single: Shape<Single>, many: Shape<Many>): Shape<Single | Many> =>
   (value, at, complain) =>
-    (typeof value === "string" ? one : many)(value, at, complain);
+    (typeof value === "string" ? single : many)(value, at, complain);
 
-/** Returns the shape of values that have names of the user's choice. */
+/** Returns a validator for a mapping whose keys are chosen by the user. */
 export const named =
   <T>(
     each: (value: unknown, at: string, complain: Complain, name: string) => T | undefined,
-    what = "keys with their values",
+    what = "a mapping of keys to values",
   ): Shape<Record<string, T>> =>
   (value, at, complain) => {
     if (!isTree(value) && value !== null) {
-      refused(`takes ${what}`)(value, at, complain);
+      refused(`must be ${what}`)(value, at, complain);
       return;
     }
-    const read = mapValues(treeOf(value), (one, name) => {
-      const reasons = name === "" || name === "__proto__" ? [`cannot have the key "${name}"`] : gapsIn(name);
+    const read = mapValues(treeOf(value), (entry, name) => {
+      const reasons =
+        name === "" || name === "__proto__" ? [`cannot have the key "${name}"`] : markedErrors(name);
       for (const reason of reasons) complain(name === "__proto__" ? below(at, name) : at, reason);
-      return reasons.length > 0 ? undefined : each(one, below(at, name), complain, name);
+      return reasons.length > 0 ? undefined : each(entry, below(at, name), complain, name);
     });
-    return Object.fromEntries(Object.entries(read).filter(([, one]) => one !== undefined)) as Record<
+    return Object.fromEntries(Object.entries(read).filter(([, entry]) => entry !== undefined)) as Record<
       string,
       T
     >;
   };
 
-/** Returns the shape of a value that has these keys. Empty keys and other extensions are left out. */
+/** Returns a validator for a mapping with the keys in `table`. Null values and unknown `x-` extensions are dropped. */
 export function keys<Table extends Record<string, Shape<unknown>>>(
   table: Table,
   what?: string,
@@ -135,11 +152,11 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
     if (shape) return shape(value, at, complain);
     if (key.startsWith("x-")) return undefined;
     const meant = Object.keys(table).find(known => isNearly(key, known));
-    complain(at, `is not a key that a swarm knows; ${meant ? `did you mean ${meant}?` : "remove it"}`);
+    complain(at, `is not a known key; ${meant ? `did you mean ${meant}?` : "remove it"}`);
     return undefined;
   }, what) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;
 }
 
-/** Returns a table of keys that all have the same shape. */
+/** Returns a table that assigns the same validator to each of the given keys. */
 export const all = <T, Key extends string>(shape: Shape<T>, ...which: readonly Key[]) =>
   Object.fromEntries(which.map(key => [key, shape])) as Record<Key, Shape<T>>;

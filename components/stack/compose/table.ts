@@ -1,6 +1,6 @@
 /**
- * Says what becomes of each key of the Compose Specification, as docs/compose.md does. A swarm gets only what
- * https://github.com/docker/cli/blob/v28.5.2/cli/compose/convert/service.go passes on.
+ * Defines how each key of the Compose Specification is handled, matching the table in docs/compose.md. A swarm receives only
+ * the keys that the Docker CLI converts: https://github.com/docker/cli/blob/v28.5.2/cli/compose/convert/service.go
  */
 import { command } from "./command";
 import { pairs } from "./load/long-forms";
@@ -27,16 +27,16 @@ import {
   type Shape,
   type Shaped,
   size,
-  text,
-  truth,
+  string,
+  boolean,
 } from "./shapes";
 
-const texts = list(text);
+const strings = list(string);
 export const values: Shape<Record<string, string>> = (value, at, complain) =>
-  named((one, here) => text(one ?? "", here, complain))(pairs(value), at, complain);
-const noDevices = refused("a swarm passes no devices to its tasks; run this container outside the swarm");
+  named((entry, here) => string(entry ?? "", here, complain))(pairs(value), at, complain);
+const noDevices = refused("Swarm cannot pass devices to its tasks; run this container outside the swarm");
 const noFixedAddress = refused(
-  "a swarm chooses the addresses itself; remove it, and reach services by their names",
+  "Swarm assigns network addresses itself; remove this key, and reach services by their names",
 );
 
 const update = keys({
@@ -57,7 +57,7 @@ const deploy = keys({
     reservations: keys({
       cpus,
       memory: size,
-      generic_resources: list(keys({ discrete_resource_spec: keys({ kind: text, value: integer }) })),
+      generic_resources: list(keys({ discrete_resource_spec: keys({ kind: string, value: integer }) })),
       devices: noDevices,
     }),
   }),
@@ -67,8 +67,8 @@ const deploy = keys({
     ...all(duration, "delay", "window"),
   }),
   placement: keys({
-    constraints: texts,
-    preferences: list(keys({ spread: text })),
+    constraints: strings,
+    preferences: list(keys({ spread: string })),
     max_replicas_per_node: count,
   }),
 });
@@ -76,75 +76,83 @@ const published = keys({
   ...all(port, "target", "published"),
   protocol: oneOf("tcp", "udp", "sctp"),
   mode: oneOf("ingress", "host"),
-  host_ip: text,
+  host_ip: string,
   ...all(dropped, "name", "app_protocol"),
 });
-const notPassedOn = refused("a stack does not pass it on to tasks; remove it");
-/** The default, 1777, is left out. A task would restart if its spec began to name it. */
+const unsupported = refused("Swarm stacks do not support this key; remove it");
+/**
+ * Validates a tmpfs mode. The default, 1777, is omitted, because adding it to an existing service's spec would restart the
+ * tasks.
+ */
 export const tmpfsMode: Shape<number> = (value, at, complain) => {
   const mode = fileMode(value, at, complain);
   return mode === 0o1777 ? undefined : mode;
 };
-/** Returns an option as `no-new-privileges`, `label=disable` or `label=type:TYPE`. */
+/** Normalizes a `security_opt` entry to `no-new-privileges`, `label=disable` or `label=type:TYPE`. */
 const securityOption: Shape<string> = (value, at, complain) => {
-  const option = text(value, at, complain)?.trim().replace(/[:=]/, "=");
+  const option = string(value, at, complain)?.trim().replace(/[:=]/, "=");
   if (option === undefined || /^no-new-privileges=(false|0)$/i.test(option)) return undefined;
   if (/^no-new-privileges(=true|=1)?$/i.test(option)) return "no-new-privileges";
   if (/^label=(disable|(user|role|type|level):.+)$/.test(option)) return option;
-  complain(at, "only `no-new-privileges` and SELinux's `label` are passed on to tasks; remove it");
+  complain(at, "Swarm supports only `no-new-privileges` and SELinux's `label`; remove this option");
   return undefined;
 };
 const mount = keys({
   type: oneOf("volume", "bind", "tmpfs", "image"),
-  ...all(text, "source", "target"),
-  read_only: truth,
+  ...all(string, "source", "target"),
+  read_only: boolean,
   consistency: dropped,
-  bind: keys({ propagation: text, selinux: dropped, create_host_path: truth, recursive: notPassedOn }),
-  volume: keys({ nocopy: truth, subpath: text, labels: notPassedOn }),
+  bind: keys({ propagation: string, selinux: dropped, create_host_path: boolean, recursive: unsupported }),
+  volume: keys({ nocopy: boolean, subpath: string, labels: unsupported }),
   tmpfs: keys({ size: bytes, mode: tmpfsMode }),
-  image: keys({ subpath: text }),
+  image: keys({ subpath: string }),
 });
 
-/** Variables, of which one without a value is passed on. */
+/**
+ * Validates environment variables. A name without a value stays `null`, and later gets the value of the stack's variable.
+ */
 export const environment: Shape<Record<string, string | null>> = (value, at, complain) =>
-  named((one, here) => (one === null ? null : text(one, here, complain)))(pairs(value), at, complain);
-const privileged = refused("a swarm runs no privileged tasks; name what is needed in `cap_add`", ...NO);
+  named((entry, here) => (entry === null ? null : string(entry, here, complain)))(pairs(value), at, complain);
+const privileged = refused(
+  "Swarm cannot run privileged tasks; list the capabilities that the service needs in `cap_add`",
+  ...NO,
+);
 /** A step of `pre_start`. */
 const step = keys({
-  ...all(text, "image", "user", "working_dir"),
+  ...all(string, "image", "user", "working_dir"),
   command,
   environment,
   privileged,
-  per_replica: refused("a step runs once for its service; remove it", ...NO),
+  per_replica: refused("a `pre_start` step runs once per service, not per replica; remove this key", ...NO),
 });
 
-/** Keys of a service that a swarm has as they are. */
+/** Service keys that Swarm supports unchanged. */
 const KEPT = {
-  ...all(text, "image", "hostname", "isolation", "stop_signal", "user", "working_dir"),
-  ...all(truth, "init", "read_only", "stdin_open", "tty"),
-  ...all(texts, "cap_add", "cap_drop", "dns", "dns_search", "extra_hosts"),
+  ...all(string, "image", "hostname", "isolation", "stop_signal", "user", "working_dir"),
+  ...all(boolean, "init", "read_only", "stdin_open", "tty"),
+  ...all(strings, "cap_add", "cap_drop", "dns", "dns_search", "extra_hosts"),
   ...all(command, "command", "entrypoint"),
   ...all(values, "labels", "sysctls"),
   ...all(
-    items(keys({ ...all(text, "source", "target", "uid", "gid"), mode: fileMode })),
+    items(keys({ ...all(string, "source", "target", "uid", "gid"), mode: fileMode })),
     "configs",
     "secrets",
   ),
   environment,
   deploy,
   healthcheck: keys({
-    test: either(text, texts),
-    disable: truth,
+    test: either(string, strings),
+    disable: boolean,
     retries: count,
     ...all(duration, "interval", "timeout", "start_period", "start_interval"),
   }),
-  logging: keys({ driver: text, options: values }),
+  logging: keys({ driver: string, options: values }),
   networks: named(
     keys({
-      aliases: texts,
+      aliases: strings,
       driver_opts: values,
       ...all(noFixedAddress, "ipv4_address", "ipv6_address", "mac_address", "link_local_ips"),
-      ...all(notPassedOn, "interface_name", "gw_priority"),
+      ...all(unsupported, "interface_name", "gw_priority"),
       priority: dropped,
     }),
   ),
@@ -154,50 +162,54 @@ const KEPT = {
   ulimits: named(either(integer, keys(all(integer, "soft", "hard")))),
   volumes: items(mount),
 };
-/** Keys that a swarm has in another form: service.ts translates them. */
+/** Service keys that Swarm supports in a different form. translate/service.ts converts them. */
 const TRANSLATED = {
-  ...all(text, "container_name", "platform", "pull_policy"),
+  ...all(string, "container_name", "platform", "pull_policy"),
   ...all(size, "mem_limit", "mem_reservation"),
   ...all(integer, "pids_limit", "oom_score_adj"),
   scale: count,
-  ...all(texts, "links", "tmpfs"),
-  ...all(items(keys({ path: text, required: truth, format: oneOf("raw") })), "env_file", "label_file"),
+  ...all(strings, "links", "tmpfs"),
+  ...all(items(keys({ path: string, required: boolean, format: oneOf("raw") })), "env_file", "label_file"),
   cpus,
   depends_on: named(
     keys({
       condition: oneOf("service_started", "service_healthy", "service_completed_successfully"),
-      required: truth,
+      required: boolean,
       restart: dropped,
     }),
   ),
   pre_start: list(step),
   restart,
   shm_size: bytes,
-  "x-ports": list(text),
-  // builds.ts checks it, if the stack builds at all.
+  "x-ports": list(string),
+  // translate/builds.ts validates this key, and only if the stack builds images.
   build: (value: unknown) => value,
 };
-/** Keys that mean nothing to a swarm, or have done their work when the files are merged. */
+/** Service keys that are ignored: they mean nothing to Swarm, or were already applied while loading the files. */
 const DROPPED = all(dropped, "attach", "develop", "expose", "extends", "profiles", "pull_refresh_after");
 const REFUSED = {
   network_mode: refused(
-    "tasks have no network mode; publish ports with `mode: host`, or join the external network `host`",
+    "Swarm does not support network modes; publish ports with `mode: host`, or join the external network `host`",
     "bridge",
     "default",
     "",
   ),
   privileged,
   runtime: refused(
-    "tasks use the default runtime of their node; set it in the cluster's `daemon.raw`",
+    "Swarm tasks always use their node's default runtime; set that runtime in the cluster's `daemon.raw`",
     "runc",
   ),
-  volumes_from: refused("tasks may run on different nodes; name the volume in each service"),
-  external_links: refused("a swarm has no links; join the other service's network, as an external one"),
-  use_api_socket: refused("a swarm does not pass its socket on; mount /var/run/docker.sock", ...NO),
+  volumes_from: refused(
+    "Swarm cannot share another container's volumes, because tasks may run on different nodes; mount the volume by name in each service",
+  ),
+  external_links: refused(
+    "Swarm does not support links; join the other service's network as an external network",
+  ),
+  use_api_socket: refused("Swarm does not support this key; mount /var/run/docker.sock instead", ...NO),
   mac_address: noFixedAddress,
   ...all(noDevices, "devices", "device_cgroup_rules", "gpus"),
   ...all(
-    refused("a task shares no namespace with its node or another task; remove it"),
+    refused("a Swarm task cannot share a namespace with its node or another task; remove this key"),
     "cgroup",
     "cgroup_parent",
     "ipc",
@@ -206,7 +218,7 @@ const REFUSED = {
     "uts",
   ),
   ...all(
-    refused("a swarm limits only processors, memory and processes; use `deploy.resources`"),
+    refused("Swarm can limit only CPUs, memory and the number of processes; use `deploy.resources`"),
     "blkio_config",
     "cpu_count",
     "cpu_percent",
@@ -221,23 +233,32 @@ const REFUSED = {
     "oom_kill_disable",
     "storage_opt",
   ),
-  ...all(notPassedOn, "annotations", "dns_opt", "domainname", "group_add"),
-  ...all(refused("a swarm runs no hooks; put the command into the entrypoint"), "post_start", "pre_stop"),
-  ...all(refused("it needs Docker Desktop or Windows; remove it"), "credential_spec", "models", "provider"),
+  ...all(unsupported, "annotations", "dns_opt", "domainname", "group_add"),
+  ...all(
+    refused("Swarm does not run lifecycle hooks; put the command into the entrypoint"),
+    "post_start",
+    "pre_stop",
+  ),
+  ...all(
+    refused("this key needs Docker Desktop or Windows; remove it"),
+    "credential_spec",
+    "models",
+    "provider",
+  ),
 };
-/** All keys of a service. */
+/** The validators for all keys of a compose service. */
 export const SERVICE_KEYS = { ...KEPT, ...TRANSLATED, ...DROPPED, ...REFUSED };
 
-const OBJECT = { name: text, labels: values, external: either(truth, keys({ name: text })) };
-const DRIVER = { driver: text, driver_opts: values };
+const OBJECT = { name: string, labels: values, external: either(boolean, keys({ name: string })) };
+const DRIVER = { driver: string, driver_opts: values };
 const content = keys({
   ...OBJECT,
   ...DRIVER,
-  ...all(text, "file", "content", "environment", "template_driver"),
+  ...all(string, "file", "content", "environment", "template_driver"),
 });
 const service = keys(SERVICE_KEYS);
 
-/** The shape of a whole file. */
+/** Validates a whole compose file. */
 export const FILE = keys({
   ...all(dropped, "version", "name"),
   services: named(service),
@@ -245,13 +266,15 @@ export const FILE = keys({
     keys({
       ...OBJECT,
       ...DRIVER,
-      ...all(truth, "internal", "attachable"),
+      ...all(boolean, "internal", "attachable"),
       ipam: keys({
-        driver: text,
-        config: list(keys({ subnet: text, ...all(noFixedAddress, "gateway", "ip_range", "aux_addresses") })),
+        driver: string,
+        config: list(
+          keys({ subnet: string, ...all(noFixedAddress, "gateway", "ip_range", "aux_addresses") }),
+        ),
       }),
-      enable_ipv4: refused("a stack's networks always have IPv4; remove it", "true"),
-      enable_ipv6: refused("a stack's networks have no IPv6; remove it", ...NO),
+      enable_ipv4: refused("a stack's networks always have IPv4; remove this key", "true"),
+      enable_ipv6: refused("a stack's networks do not support IPv6; remove this key", ...NO),
     }),
   ),
   volumes: named(keys({ ...OBJECT, ...DRIVER })),

@@ -1,14 +1,17 @@
-/** Helps with the values of a YAML file before their shape is checked. */
+/** Helpers for parsed YAML values that have not been validated yet. */
 
-/** Keys with their values. */
+/** A YAML mapping. */
 export type Tree = Record<string, unknown>;
-/** Reports a fault at a path such as `services.web.image`. A reason quotes no value, which may be secret. */
+/**
+ * Reports a validation error at a key path such as `services.web.image`. The reason must not quote values, which may be
+ * secret.
+ */
 export type Complain = (at: string, reason: string) => void;
 
 export const isTree = (value: unknown): value is Tree =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Returns the value if it has keys, and else an empty tree. */
+/** Returns the value if it is a mapping, and an empty mapping otherwise. */
 export const treeOf = (value: unknown): Tree => (isTree(value) ? value : {});
 
 /** Returns a list as it is, a single value as a list of one, and an empty list for a missing value. */
@@ -16,7 +19,7 @@ export const listOf = (value: unknown): unknown[] => [value ?? []].flat();
 
 export const below = (at: string, key: string): string => (at === "" ? key : `${at}.${key}`);
 
-/** Returns the value of a key that a user has chosen. Every object seems to have some keys, such as `valueOf`. */
+/** Looks up a user-chosen key, ignoring inherited properties such as `valueOf`. */
 export function own<T>(tree: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
   return tree && Object.hasOwn(tree, key) ? tree[key] : undefined;
 }

@@ -7,10 +7,10 @@ import type * as pulumi from "@pulumi/pulumi";
 export interface RestoreOptions {
   /**
    * The age secret key that belongs to the backup's `recipient`: the line `AGE-SECRET-KEY-1...`, or the whole file that
-   * `age-keygen` wrote. Secret. It stays in the stack's state, encrypted.
+   * `age-keygen` wrote. Secret. The key is stored encrypted in the Pulumi state.
    */
   readonly identity: pulumi.Input<string>;
-  /** The backup's key in the bucket. @default the newest below `prefix` */
+  /** The backup's object key in the bucket. @default the newest backup under `prefix` */
   readonly object?: pulumi.Input<string>;
 }
 
@@ -29,7 +29,10 @@ export interface BackupOptions {
   readonly bucket: pulumi.Input<string>;
   /** Prefix of the backups' keys in the bucket. Each cluster needs its own. @default "PROJECT/STACK/NAME" */
   readonly prefix?: pulumi.Input<string>;
-  /** Id of the storage's access key. The managers need it to write, and a restore also to list and to read. */
+  /**
+   * The ID of the storage's access key. The key needs write permission for backups, and also list and read permission for a
+   * restore.
+   */
   readonly accessKeyId: pulumi.Input<string>;
   /** Secret key that belongs to `accessKeyId`. Secret. On the managers, only root can read it. */
   readonly secretAccessKey: pulumi.Input<string>;
@@ -38,11 +41,11 @@ export interface BackupOptions {
    * read the backups.
    */
   readonly recipient: pulumi.Input<string>;
-  /** When to take a backup: a time in the format of systemd's `OnCalendar`, by the managers' clocks. @default "daily" */
+  /** When to take a backup, in systemd's `OnCalendar` format and according to the managers' clocks. @default "daily" */
   readonly schedule?: pulumi.Input<string>;
   /**
-   * Restores a backup instead of initialising an empty swarm. This happens in a new stack, or after you raised
-   * `swarm.generation` if no manager is left. A swarm that exists stays as it is.
+   * Restores a backup instead of initialising an empty swarm. The restore happens in a new Pulumi stack, or after you
+   * increase `swarm.generation` when no manager is left. An existing swarm is left unchanged.
    * @default none
    * @change for new nodes
    */
@@ -50,17 +53,24 @@ export interface BackupOptions {
 }
 
 /**
- * Snapshots of the workers' volumes, which the leader asks DigitalOcean for. A snapshot has what a power cut would leave on the
- * volume. A change is applied in place. Snapshots stay if you remove this argument, the volume or the cluster.
+ * Scheduled snapshots of the workers' block volumes, which the swarm's leader requests from DigitalOcean. A snapshot is
+ * crash-consistent: it contains what a power cut would leave on the volume. A change is applied in place. Existing snapshots
+ * are retained if you remove this argument, the volume or the cluster.
  * @change applied
  */
 export interface VolumeSnapshotOptions {
-  /** An API token for nothing but snapshots: docs/backups.md lists its scopes. Secret. On the managers, only root can read it. */
+  /**
+   * A DigitalOcean API token that is used only for snapshots. docs/backups.md lists the scopes that it needs. Secret. On the
+   * managers, only root can read the token.
+   */
   readonly token: pulumi.Input<string>;
-  /** When to take them: a time in the format of systemd's `OnCalendar`, by the managers' clocks. @default "daily" */
+  /** When to take snapshots, in systemd's `OnCalendar` format and according to the managers' clocks. @default "daily" */
   readonly schedule?: pulumi.Input<string>;
-  /** How many snapshots of each volume stay, 1 to 24. Those that you took yourself always stay, and count toward the limit of 25. @default 7 */
+  /**
+   * How many snapshots of each volume to retain, 1 to 24. Snapshots that you took manually are never deleted, but count
+   * toward DigitalOcean's limit of 25 per volume. @default 7
+   */
   readonly keep?: number;
-  /** Address at which the managers reach DigitalOcean's API. They send the token there. @default "https://api.digitalocean.com" */
+  /** The URL of DigitalOcean's API. The managers send the token to this URL. @default "https://api.digitalocean.com" */
   readonly apiEndpoint?: pulumi.Input<string>;
 }

@@ -5,12 +5,12 @@ import { input, type Inputs } from "../commands/script";
 import { snapshotValues } from "./snapshots";
 
 /**
- * Turns scheduled backups and snapshots of volumes on or off. Each manager always has a Command for this, whose input says `on` or
- * `off`. So turning backups off changes a Command. Deleting the Command instead would need a connection to its host, which may
- * be gone.
+ * Turns scheduled backups and volume snapshots on or off. Each manager always has a Command whose input says `on` or `off`,
+ * so turning backups off updates that Command. Deleting the Command instead would need a connection to its host, which may
+ * no longer exist.
  *
  * @param change - A new value runs the Commands again.
- * @param after - Resources that make the hosts managers.
+ * @param after - The resources that promote the hosts to managers.
  */
 export function backUp(
   context: SwarmContext,

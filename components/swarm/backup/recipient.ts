@@ -1,10 +1,10 @@
 const LETTERS = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
 const GENERATORS = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
-/** The prefix "age", as it enters the checksum. */
+/** The prefix "age", expanded as the Bech32 checksum requires. */
 const AGE = [3, 3, 3, 0, 1, 7, 5];
 
 /**
- * Returns whether a text is an age public key with a correct checksum. No backup could be taken with a misspelt key.
+ * Returns whether a string is an age public key with a valid Bech32 checksum. A mistyped key would make every backup fail.
  * https://github.com/bitcoin/bips/blob/master/bip-0173.mediawiki
  */
 export function isRecipient(text: string): boolean {

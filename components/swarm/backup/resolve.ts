@@ -5,7 +5,7 @@ import type { Inputs } from "../commands/script";
 import type { BackupOptions } from "./args";
 import { isRecipient } from "./recipient";
 
-/** Checked settings of the backups, with their defaults. */
+/** The validated backup settings, with their defaults filled in. */
 export interface BackupSettings {
   readonly schedule: pulumi.Input<string>;
   readonly recipient: pulumi.Input<string>;
@@ -15,7 +15,7 @@ export interface BackupSettings {
   readonly restore?: pulumi.Output<Pick<Inputs["restore-backup"], "STORAGE" | "IDENTITY" | "BACKUP">>;
 }
 
-/** Matches keys in a bucket that need no quotes anywhere. */
+/** Matches S3 object keys that need no quoting or escaping. */
 const KEY = /^[\w.-]+(\/[\w.-]+)*$/;
 
 /**
@@ -33,7 +33,7 @@ export function resolveBackup(
   if (autolock)
     reader.fault(
       "backup",
-      "stands beside `swarm.autolock`: Docker cannot restore a swarm that is locked (https://github.com/moby/moby/issues/36852). Leave out one of them",
+      "cannot be combined with `swarm.autolock`: Docker cannot restore a locked swarm (https://github.com/moby/moby/issues/36852). Remove one of the two",
     );
   const read = (
     key: string,
@@ -53,14 +53,18 @@ export function resolveBackup(
     prefix: read(
       "prefix",
       backup.prefix ?? own,
-      like(KEY, 'words of letters, digits, ".", "_", "-", and "/"'),
+      like(KEY, 'a path made of letters, digits, ".", "_", "-" and "/"'),
     ),
     access_key_id: read("accessKeyId", backup.accessKeyId, needed),
     secret_access_key: read("secretAccessKey", backup.secretAccessKey, needed),
   });
   const storage = pulumi.secret(words.apply(known => JSON.stringify(known)));
   const wanted = {
-    schedule: read("schedule", backup.schedule ?? "daily", like(/^[\w*:,./~+ -]+$/, "a time of systemd's")),
+    schedule: read(
+      "schedule",
+      backup.schedule ?? "daily",
+      like(/^[\w*:,./~+ -]+$/, "a schedule in systemd's `OnCalendar` format"),
+    ),
     recipient: read("recipient", backup.recipient, checkRecipient),
     storage,
   };
@@ -87,21 +91,21 @@ function like(pattern: RegExp, what: string) {
   };
 }
 
-/** Requires a text without spaces. The message does not repeat the text, which may be secret. */
+/** Requires a non-empty string without spaces. The message does not quote the string, which may be secret. */
 function needed(text: string, report: Report): void {
-  if (!/^\S+$/.test(text)) report("is empty, or has spaces");
+  if (!/^\S+$/.test(text)) report("is empty, or contains spaces");
 }
 
 function checkRecipient(text: string, report: Report): void {
   if (text.includes("AGE-SECRET-KEY"))
-    report("is the secret key: give the public one, `age1...`, and keep this one elsewhere");
+    report("is the secret key: use the public key, `age1...`, and store the secret key elsewhere");
   else if (!isRecipient(text))
     report(
-      `"${text}" is not a public key of age, which \`age-keygen\` prints: \`age1...\`, 62 letters and digits`,
+      `"${text}" is not an age public key; \`age-keygen\` prints one as \`age1...\`, with 62 letters and digits`,
     );
 }
 
 function checkIdentity(text: string, report: Report): void {
   if (!/^AGE-SECRET-KEY-1[02-9AC-HJ-NP-Z]{58}$/m.test(text))
-    report("has no secret key of age, a line `AGE-SECRET-KEY-1...`");
+    report("does not contain an age secret key, which is a line like `AGE-SECRET-KEY-1...`");
 }

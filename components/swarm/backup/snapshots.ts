@@ -5,15 +5,18 @@ import { integer, type Reader } from "../../common/reader";
 import { input, type Inputs } from "../commands/script";
 import type { VolumeSnapshotOptions } from "./args";
 
-/** `volumeSnapshots`, with defaults for what was left out. */
+/** The `volumeSnapshots` argument with its defaults filled in. */
 export type SnapshotSettings = Required<VolumeSnapshotOptions>;
-/** The same, with the volumes of all pools. */
+/** The snapshot settings, together with the block volumes of all pools. */
 export type Snapshots = SnapshotSettings & { readonly volumes: readonly digitalocean.Volume[] };
 
-/** A volume has at most 25 snapshots, and the new one is taken before the oldest one is deleted. */
-const MOST = 24;
+/**
+ * DigitalOcean allows 25 snapshots per volume. One slot must stay free, because a new snapshot is taken before the oldest is
+ * deleted.
+ */
+const MAX_SNAPSHOTS = 24;
 
-/** Reads `volumeSnapshots`. */
+/** Validates `volumeSnapshots`, and fills in its defaults. */
 export function resolveSnapshots(reader: Reader, options: VolumeSnapshotOptions): SnapshotSettings {
   const given = { schedule: "daily", keep: 7, apiEndpoint: "https://api.digitalocean.com", ...options };
   const read = (
@@ -25,20 +28,20 @@ export function resolveSnapshots(reader: Reader, options: VolumeSnapshotOptions)
       if (!form.test(text.trim())) report(reason);
       return text.trim();
     });
-  integer(given.keep, [1, MOST], reader.at("volumeSnapshots.keep"));
+  integer(given.keep, [1, MAX_SNAPSHOTS], reader.at("volumeSnapshots.keep"));
   return {
     keep: given.keep,
     token: pulumi.secret(read("token", /^[\w-]+$/, "is not an API token such as `dop_v1_...`")),
-    schedule: read("schedule", /^.+$/, "is not a time such as `daily` or `*-*-* 03:30:00`"),
+    schedule: read("schedule", /^.+$/, "is not a schedule such as `daily` or `*-*-* 03:30:00`"),
     apiEndpoint: read(
       "apiEndpoint",
       /^https?:\/\/[^\s/]+$/,
-      "is not an address without a path, such as `https://api.digitalocean.com`",
+      "must be a URL without a path, such as `https://api.digitalocean.com`",
     ),
   };
 }
 
-/** Returns the values for snapshots that `backup.sh` takes. Secret. */
+/** Returns the snapshot settings as input for `backup.sh`. Secret. */
 export function snapshotValues(
   { volumes, ...settings }: Snapshots,
   clusterId: pulumi.Output<string>,

@@ -1,4 +1,4 @@
-/** Reads what the script of a Command has printed. */
+/** Extracts results and warnings from the output of a Command's script. */
 import { isDeepStrictEqual } from "node:util";
 
 import type { remote } from "@pulumi/command";
@@ -7,10 +7,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "../../common/faults";
 
 /**
- * Patterns of the answers that scripts print at the end of a line. Node IDs have 25 characters:
+ * Patterns of the results that scripts print at the end of a line. Node IDs have 25 characters:
  * https://github.com/moby/swarmkit/blob/v2.0.0/identity/randomid.go
  */
-const ANSWERS = {
+const RESULTS = {
   "node ID": /[a-z0-9]{25}$/gm,
   "unlock key": /SWMKEY-[\w+/-]+$/gm,
   "report of the swarm": /\{"clusterId".*\}$/gm,
@@ -18,38 +18,40 @@ const ANSWERS = {
   "list of nodes": /\[\{"id".*\}\]$/gm,
   "list of services": /\[\{"name".*\}\]$/gm,
 } as const;
-type Answer = keyof typeof ANSWERS;
+type ResultKind = keyof typeof RESULTS;
 
-/** Returns the answer of the script that a Command ran. */
-export function answerOf({ urn, stdout }: remote.Command, what: Answer): pulumi.Output<string> {
+/** Returns the result, such as a node ID, that a Command's script printed. */
+export function resultOf({ urn, stdout }: remote.Command, what: ResultKind): pulumi.Output<string> {
   return urn.apply(urn => stdout.apply(text => answerIn(text, what, urn.split("::").at(-1) ?? "")));
 }
 
 /**
- * Finds an answer in a Command's stdout. The host's login shell may have printed something there too, because bash reads
+ * Finds a script's result in a Command's stdout. The host's login shell may have printed other text too, because bash reads
  * ~/.bashrc for each command over SSH.
  *
  * @param command - The Command's name.
- * @throws UserError if there is no answer. The message does not quote stdout, which may be secret.
+ * @throws UserError if the result is missing. The message does not quote stdout, which may be secret.
  */
-export function answerIn(stdout: string, what: Answer, command: string): string {
-  const answer = stdout.match(ANSWERS[what])?.at(-1);
-  if (answer === undefined)
+export function answerIn(stdout: string, what: ResultKind, command: string): string {
+  const result = stdout.match(RESULTS[what])?.at(-1);
+  if (result === undefined)
     throw new UserError(
-      `${command}: its host gave no ${what}. Something there, such as ~/.bashrc, ends commands over SSH or hides what they print: remove that, then run \`pulumi up --replace '**::${command}'\``,
+      `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: remove it, then run \`pulumi up --replace '**::${command}'\``,
     );
-  return answer;
+  return result;
 }
 
 /**
- * Shows the plan and the warnings of a Command's script as Pulumi's own messages. In a terminal, a script's progress is gone with its next line.
+ * Repeats the `plan:` and `warning:` lines of a Command's script as Pulumi log messages. Otherwise they would be lost,
+ * because in a terminal each line of a script's progress overwrites the previous one.
  *
- * @param last - Its triggers in the last state. Warnings are only for the `up` in which it runs.
+ * @param last - The Command's triggers in the last state. If they are unchanged, the script did not run and nothing is
+ * logged.
  */
 export function relayWarnings(command: remote.Command, last: Promise<readonly string[] | undefined>): void {
-  // A state may lack this output.
-  const said: pulumi.Output<string | undefined> = command.stderr;
-  pulumi.all([said, command.triggers]).apply(async ([stderr = "", triggers]) => {
+  // `stderr` may be missing from a stored state, although its type says otherwise.
+  const stderrOutput: pulumi.Output<string | undefined> = command.stderr;
+  pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {
     if (isDeepStrictEqual(await last, triggers)) return;
     for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: (plan: .+)$/gm))
       void pulumi.log.info(text, command);

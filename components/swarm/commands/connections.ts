@@ -6,25 +6,25 @@ import type { SshSettings } from "../../ssh/resolve";
 
 /**
  * `@pulumi/command` waits 100 ms after the first failed dial, then 1.5 times as long after each further one, up to 5 s. The
- * first ten waits take 11 s together. The dial itself fails at once if it is refused, and after 5 s if nobody answers. So each
- * later dial takes 5 to 10 s, counted as 7.5 s here.
+ * first ten waits take 11 s in total. A dial fails immediately if it is refused, and after 5 s if the host does not respond.
+ * So each later dial takes 5 to 10 s, counted as 7.5 s here.
  */
 const FIRST_DIALS = 10;
 const SECONDS_PER_DIAL = 7.5;
 
-/** The connection of a Command to a host. */
+/** The SSH connection settings of a Command. */
 export type Connection = pulumi.Unwrap<types.input.remote.ConnectionArgs>;
 /** The part of a connection that all hosts with the same host key share. */
 type Login = Pick<Connection, "port" | "user" | "privateKey" | "hostKey" | "proxy">;
 
-/** Returns the settings with which a connection is tried for about so many seconds. */
-export function patienceFor(seconds: number): Pick<Connection, "perDialTimeout" | "dialErrorLimit"> {
+/** Returns the dial settings that make a Command retry its connection for about the given number of seconds. */
+export function dialLimitsFor(seconds: number): Pick<Connection, "perDialTimeout" | "dialErrorLimit"> {
   return { perDialTimeout: 5, dialErrorLimit: FIRST_DIALS + Math.ceil(seconds / SECONDS_PER_DIAL) };
 }
 
-/** Makes the connections to a swarm's hosts. */
+/** Builds the SSH connection settings for a swarm's hosts. */
 export class Connections {
-  /** The logins by host key. All nodes of a pool have the same host key, so they share one Output. */
+  /** A cache of SSH logins, indexed by host key. All nodes of a pool have the same host key, so they share one Output. */
   private readonly logins = new Map<SwarmNode["hostKey"], pulumi.Output<Login>>();
 
   /** @param seconds - How long to try to reach a host, unless a connection has a limit of its own. */
@@ -41,20 +41,20 @@ export class Connections {
     return this.to(host.apply(loginAddress), hostKey, seconds);
   }
 
-  /** Returns the connection to an address whose host has this key. */
+  /** Returns the connection to an address, verified with the given host key. */
   public to(
     address: pulumi.Input<string>,
     hostKey: SwarmNode["hostKey"],
     seconds: number | pulumi.Output<number> = this.seconds,
   ): pulumi.Output<Connection> {
     if (typeof seconds !== "number") return seconds.apply(known => this.to(address, hostKey, known));
-    const patience = patienceFor(seconds);
+    const dialLimits = dialLimitsFor(seconds);
     return pulumi.output(address).apply(host =>
       this.login(hostKey).apply(({ proxy, ...who }) => ({
         host,
         ...who,
-        ...(proxy ? { proxy: { ...proxy, ...patience } } : {}),
-        ...patience,
+        ...(proxy ? { proxy: { ...proxy, ...dialLimits } } : {}),
+        ...dialLimits,
       })),
     );
   }

@@ -12,64 +12,67 @@ import { type Connection, Connections } from "./connections";
 import { command, commandAtDeletion, type ScriptName } from "./script";
 import { copyScripts } from "./script-copy";
 
-/** Copies of the scripts. Empty if none is needed. */
+/** The resources that upload the scripts to a host. Empty if no upload is needed. */
 export type Copies = pulumi.Output<pulumi.Resource[]>;
 
-/** Calls `copy` if a node's host needs the scripts. A change of the triggers copies them again. */
+/** Calls `copy` if a node's host needs the scripts. Changing the triggers uploads the scripts again. */
 export type CopyOf = (node: SwarmNode, copy: (triggers: pulumi.Input<string>[]) => pulumi.Resource) => Copies;
 
 /** A script to run on a host. */
 export interface Run {
-  /** The Command's name, without the swarm's name that it begins with. */
+  /** The Command's name. The swarm's name is added as a prefix. */
   readonly name: string;
   readonly script: ScriptName;
   /**
    * When the script runs. `create`: when the Command is created, and again when its input changes. `update`: only when its
-   * input changes, so that it costs a new cluster nothing. `delete`: only when the Command is deleted. A script for `delete`
-   * runs on the control endpoint, because any other host may be gone by then.
+   * input changes, so that it does not slow down a new cluster. `delete`: only when the Command is deleted. A script for
+   * `delete` runs on the control endpoint, because any other host may no longer exist by then.
    * @default "create"
    */
   readonly at?: "create" | "update" | "delete";
-  /** Whether the script runs when the Command is created, if that depends on an Output. @default as `at` says */
+  /**
+   * Whether the script runs when the Command is created, for cases where an Output decides this. @default determined by `at`
+   */
   readonly alsoOnCreate?: pulumi.Output<boolean>;
-  /** The node, pool or place that the script's messages begin with. */
+  /** The prefix of the script's log messages, such as the name of a node or a pool. */
   readonly about: string;
-  /** The host that the script runs on: a node's host, or the one that the control endpoint leads to. */
+  /** The host that the script runs on: a node's host, or the manager that the control endpoint points to. */
   readonly on: SwarmNode | "control";
-  /** The script's values, from `input`. */
+  /** The script's parameters, as serialized by `input`. */
   readonly stdin: pulumi.Input<string>;
-  /** Time limit of the script. It is ended after so many seconds. */
+  /** The script's time limit in seconds, after which it is terminated. */
   readonly seconds: number;
   /** Whether stdout is secret. If so, nothing is logged, not even the progress on stderr. */
   readonly secret?: boolean;
   /**
-   * A change of these replaces the Command. The new one is created before the old one is deleted, except by `apply`.
+   * Changing these values replaces the Command. Pulumi creates the new Command before deleting the old one, unless the
+   * Command was made with `SwarmContext.apply`.
    * @default none
    */
   readonly triggers?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
-/** Creates the Commands of a swarm, and has what they share: settings, connections and copies of the scripts. */
+/** Creates the remote Commands of a swarm, and holds what they share: settings, SSH connections and script uploads. */
 export class SwarmContext {
   /** All managers. The first one initialises the swarm. */
   public readonly managers: readonly SwarmNode[];
   public readonly firstManager: SwarmNode;
   public readonly settings: SwarmSettings;
-  /** Address that always leads to a manager. */
+  /** An address that always points to a manager. */
   public readonly controlAddress: pulumi.Input<string>;
   /** Whether the swarm is known to have no host yet. */
   public readonly isNew: pulumi.Output<boolean>;
-  /** What the last `up` has run. */
+  /** The swarm's Commands as recorded in the state by the last `pulumi up`. */
   public readonly last: Promise<LastSwarm>;
-  /** Where SSH connections arrive: at the bastion, or else at the SSH port of each host. */
+  /** The address that SSH connects to first: the bastion if there is one, and otherwise each host's own SSH port. */
   private readonly sshAddress: pulumi.Output<Omit<SshAddress, "host"> & { readonly host?: string }>;
-  /** The connection to the control endpoint. It is made once, because every node has Commands that use it. */
+  /** The connection to the control endpoint. It is created once and shared, because every node has Commands that use it. */
   public readonly toControl: pulumi.Output<Connection>;
   private readonly silence: SilenceWatch;
   private readonly connections: Connections;
-  /** Only behind a bastion. */
+  /** Retries SSH connections that go through a bastion. Undefined if there is no bastion. */
   private readonly redial?: Redial;
-  /** The copies of the scripts for each node. The Commands on its host wait for them. */
+  /** The script uploads for each node. Commands on a node's host depend on that node's upload. */
   private readonly copies: ReadonlyMap<SwarmNode, Copies>;
   private readonly copiesOfManagers: Copies;
 
@@ -97,15 +100,15 @@ export class SwarmContext {
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     const ofManagers = new Map(this.managers.map(node => [node, this.copyTo(node)]));
     this.copiesOfManagers = pulumi.all([...ofManagers.values()]).apply(all => all.flat());
-    // Pulumi takes a few steps at a time, in the order in which they come. So the workers' copies wait for the first manager's:
-    // then they run beside the bootstrap, and not before it.
+    // Pulumi runs only a few steps at a time, in registration order. Registering the workers' uploads after the first
+    // manager's upload lets them run in parallel with the swarm's initialisation instead of delaying it.
     const isFirstCopied = pulumi.output(ofManagers.get(first)).apply(([copy] = []) => copy?.urn);
     this.copies = new Map(
       args.nodes.map(node => [node, ofManagers.get(node) ?? isFirstCopied.apply(() => this.copyTo(node))]),
     );
   }
 
-  /** Creates a Command. It does nothing, and opens no connection, before the moment that `at` names. */
+  /** Creates a Command that runs a script. The Command opens no connection until the event that `run.at` specifies. */
   public run(run: Run, opts: pulumi.CustomResourceOptions = {}): remote.Command {
     const { at = "create", on } = run;
     const copied = on === "control" ? this.copiesOfManagers : this.copies.get(on);
@@ -121,9 +124,9 @@ export class SwarmContext {
           : {}),
         stdin: run.stdin,
         ...(run.triggers ? { triggers: run.triggers } : {}),
-        // Progress is on stderr.
+        // Scripts print their progress on stderr.
         logging: run.secret ? remote.Logging.None : remote.Logging.Stderr,
-        // sshd refuses variables that it was not told to accept.
+        // sshd rejects environment variables that are not listed in its `AcceptEnv`.
         addPreviousOutputInEnv: false,
       },
       {
@@ -135,17 +138,19 @@ export class SwarmContext {
         ...opts,
       },
     );
-    // The first manager may be off by now: warn if it does not answer.
+    // The first manager may be down by now, so warn if it does not respond.
     if (run.script === "reconcile-pool") this.watch(this.firstManager, made);
     return made;
   }
 
   /**
-   * Creates a Command that changes running hosts. It is replaced if its triggers change, or if its stdin changes and it has no
-   * triggers. Pulumi then deletes the old Command first, which runs nothing, and creates the new one, which runs the script.
+   * Creates a Command that changes running hosts. It is replaced if its triggers change, or if it has no triggers and its
+   * stdin changes. Pulumi then deletes the old Command first, which runs nothing, and creates the new one, which runs the
+   * script.
    *
-   * Pulumi's state has only Commands that succeeded. If one fails, the next `up` creates it again and so runs it, even if you
-   * took the change back: a host may have a part of the change. See "Changes that failed" in docs/architecture.md.
+   * Pulumi's state contains only Commands that succeeded. If a Command fails, the next `pulumi up` creates and runs it
+   * again, even if the change was reverted, because a host may have been partly changed. See "Changes that failed" in
+   * docs/architecture.md.
    */
   public apply(run: Omit<Run, "at">, opts: pulumi.CustomResourceOptions = {}): remote.Command {
     const kept = ["connection", "create", "update"];
@@ -168,7 +173,7 @@ export class SwarmContext {
     });
   }
 
-  /** Warns if a host does not answer SSH while a resource waits for it. */
+  /** Warns if a host does not respond to SSH while a resource is waiting for it. */
   private watch({ host }: SwarmNode, { urn }: pulumi.Resource): void {
     if (pulumi.runtime.isDryRun()) return;
     host.apply(facts =>
@@ -179,15 +184,15 @@ export class SwarmContext {
     );
   }
 
-  /** Returns the name of a resource that each generation of the swarm creates anew. */
+  /** Adds the swarm's `generation` to a resource name, so that increasing `generation` creates the resource again. */
   public inGeneration(name: string): string {
     const { generation } = this.settings;
     return generation === 0 ? name : `${name}-g${generation}`;
   }
 
   /**
-   * Returns the connection for a Command. Commands that run only on a change ignore `timeouts.ssh` and use its default.
-   * Otherwise a new value of it would change their input, and they would run.
+   * Returns the connection for a Command. Commands that run only on updates ignore `timeouts.ssh` and use its default.
+   * Otherwise changing that timeout would change their input and make them run.
    */
   private to(on: Run["on"], at: Run["at"]): pulumi.Output<Connection> {
     const all = at === "update" ? DEFAULT_TIMEOUTS.ssh : this.settings.timeouts.ssh;
@@ -199,11 +204,11 @@ export class SwarmContext {
 }
 
 /**
- * Records settings in a Command that runs nothing, before other Commands apply them, and returns its id. Each change of the
- * settings gives a new id, even a change that takes back an earlier one. Commands that have the id in their triggers or stdin
- * then run again. See "Changes that failed" in docs/architecture.md.
+ * Records settings in a Command that runs nothing, before other Commands apply them, and returns that Command's ID. Every
+ * change of the settings gives a new ID, even one that reverts an earlier change. Commands that have the ID in their
+ * triggers or stdin then run again. See "Changes that failed" in docs/architecture.md.
  */
-export function note(
+export function recordSettings(
   name: string,
   settings: readonly unknown[],
   parent: pulumi.Resource,

@@ -1,6 +1,6 @@
 /**
- * The scripts as one tar file, and its place on a host. The program and the commands both upload it. This file imports no
- * provider of Pulumi, which would slow down the start of each command.
+ * Packs the host scripts into one tar file, and defines where it is stored on a host. Both the Pulumi program and the
+ * `digitalocean-swarm` CLI upload it. This file must not import a Pulumi provider, which would slow down the CLI's startup.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
@@ -13,7 +13,7 @@ export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
 /** Name of the tar file on a host. */
 export const ARCHIVE = "scripts.tar";
 
-/** The files in a tar file. The same scripts give the same bytes on every machine. */
+/** The scripts in tar format. Metadata is fixed, so that the same scripts give the same bytes on every machine. */
 const FILES = createTar(
   readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
@@ -22,17 +22,23 @@ const FILES = createTar(
     .map(name => ({ name, data: readFileSync(path.join(SCRIPTS, name)) })),
   { attrs: { mode: "644", uid: 0, gid: 0, mtime: 0 } },
 );
-/** The tar file. tar warns unless the file ends in two empty blocks, which nanotar leaves out at some sizes. */
+/** The complete tar file. tar warns unless the file ends in two empty blocks, which nanotar leaves out at some sizes. */
 export const BYTES = Buffer.concat([FILES, Buffer.alloc(1024)]);
 
-/** Names this edition of the scripts by a hash of their content. */
-export const EDITION = createHash("sha256").update(BYTES).digest("hex").slice(0, 7);
+/** The version of the scripts: a hash of their contents. */
+export const SCRIPTS_VERSION = createHash("sha256").update(BYTES).digest("hex").slice(0, 7);
 
-/** Folder of the scripts on a host, below the home folder of the user who logs in. */
+/** The folder of the scripts on a host, relative to the SSH user's home folder. */
 export const FOLDER = "swarm-steps";
-/** Folder of this edition on a host. Each edition has its own, because a script of another one may be running. */
-export const PLACE = `${FOLDER}/${EDITION}`;
-/** Path that this edition is copied to. */
+/**
+ * The folder for this version of the scripts on a host. Each version has its own, because a script of another version may be
+ * running.
+ */
+export const PLACE = `${FOLDER}/${SCRIPTS_VERSION}`;
+/** The path on a host to which the tar file of this version is uploaded. */
 export const COPY = `${PLACE}/${ARCHIVE}`;
-/** Unpacks a new copy in its folder. The lock is for the other Commands that start on the host at the same time. */
+/**
+ * The shell command that unpacks a newly uploaded tar file. It takes a lock, because other Commands may start on the host at
+ * the same time.
+ */
 export const UNPACK = `flock -w 60 . sh -c '[ ! -e ${ARCHIVE} ] || tar -xmf ${ARCHIVE} && rm -f ${ARCHIVE}'`;

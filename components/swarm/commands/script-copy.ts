@@ -1,6 +1,6 @@
 /**
- * The scripts are uploaded to a host as one tar file. The provider copies the files of a folder one after the other, with three round
- * trips for each, which takes a distant host many seconds.
+ * Uploads the scripts to a host as one tar file. Uploading a folder would take many seconds for a distant host, because the
+ * provider copies files one at a time, with three round trips each.
  */
 import { randomUUID } from "node:crypto";
 import { renameSync, writeFileSync } from "node:fs";
@@ -10,14 +10,14 @@ import * as path from "node:path";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { BYTES, COPY, EDITION } from "./script-archive";
+import { BYTES, COPY, SCRIPTS_VERSION } from "./script-archive";
 
 export { ARCHIVE, COPY, PLACE, SCRIPTS } from "./script-archive";
 
 /** Arguments of {@link copyScripts}. */
 export interface CopyArgs {
   readonly connection: remote.CopyToRemoteArgs["connection"];
-  /** A change of these copies the scripts again. */
+  /** Changing these values uploads the scripts again. */
   readonly triggers: pulumi.Input<string>[];
 }
 
@@ -30,25 +30,27 @@ export function copyScripts(
   return new remote.CopyToRemote(
     name,
     { connection, source: scriptArchive(), remotePath: COPY, triggers },
-    // `source` cannot be ignored: a refresh takes the file's path from the state.
+    // `source` must not be in `ignoreChanges`, because a refresh reads the file at the path stored in the state.
     { ...opts, protect: false, ignoreChanges: ["connection"] },
   );
 }
 
 let written: pulumi.asset.FileAsset | undefined;
 
-/** Returns the tar file. It is a file on this machine, because the state would keep the whole text of any other asset. */
+/**
+ * Returns the tar file as a `FileAsset`. With any other kind of asset, Pulumi would store the whole contents in its state.
+ */
 export function scriptArchive(): pulumi.asset.FileAsset {
   written ??= new pulumi.asset.FileAsset(write());
   return written;
 }
 
 /**
- * Writes the file atomically, because another program may be reading it. An existing file is never reused: somebody else may have
- * put it there, and root runs its content.
+ * Writes the tar file atomically, because another program may be reading it. An existing file is never reused: another user
+ * may have planted it, and its contents run as root on the hosts.
  */
 function write(): string {
-  const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${EDITION}.tar`);
+  const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${SCRIPTS_VERSION}.tar`);
   const fresh = `${file}.${randomUUID()}`;
   writeFileSync(fresh, BYTES, { flag: "wx", mode: 0o600 });
   renameSync(fresh, file);

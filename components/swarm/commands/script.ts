@@ -2,35 +2,38 @@ import type { Availability } from "../../nodes/args";
 import type { Role } from "../../nodes/node";
 import { FOLDER, PLACE, UNPACK } from "./script-archive";
 
-/** Certificates and private key for a manager's Docker API, as the scripts take them. Secret. */
+/** Certificates and private key for a manager's Docker API, as input for the scripts. Secret. */
 export interface ServerFiles {
   readonly CA: string;
   readonly CERTIFICATE: string;
   readonly KEY: string;
 }
 
-/** What is known of a node's disks, as `record-data.py` takes it. */
+/** A description of a node's disks, as input for `record-data.py`. */
 export interface DiskReport {
   readonly id: string;
-  /** The paths that outlive its host, and `volumes` if Docker's volumes do. */
+  /**
+   * The paths whose data survives the replacement of the node's host. Includes the word `volumes` if Docker's volumes
+   * survive too.
+   */
   readonly lasting: readonly string[];
-  /** The volumes and paths that its join has found. */
+  /** The volumes and paths that the join script found on the host. */
   readonly found: readonly string[];
-  /** Empty unless its pool was renamed. */
+  /** The node's previous name if its pool was renamed, and otherwise empty. */
   readonly former_name: string;
 }
 
-/** A node as `reconcile-pool.py` takes it. */
+/** The desired settings of a node, as input for `reconcile-pool.py`. */
 export interface RosterEntry {
   readonly id: string;
   readonly name: string;
   readonly availability: Availability;
   readonly labels: Readonly<Record<string, string>>;
-  /** Left out unless its pool was renamed. */
+  /** The node's previous name. Omitted unless its pool was renamed. */
   readonly former_name?: string;
 }
 
-/** The values that each script takes besides its node's name. The first lines of a script explain them. */
+/** The parameters of each script, apart from the node's name. The comment at the top of each script explains them. */
 export interface Inputs {
   readonly bootstrap: {
     readonly ADVERTISE: string;
@@ -112,7 +115,7 @@ export interface Inputs {
     readonly GENERATION: number;
     readonly NODE_ID: string;
     readonly DRAIN_SECONDS: number;
-    /** Left out if false. */
+    /** Set if the node leaves the swarm before its replacement is created, and omitted otherwise. */
     readonly LEAVES_FIRST?: "true";
   };
   readonly rollout: {
@@ -163,7 +166,7 @@ export interface Inputs {
     /** Secret. */
     readonly TOKEN: string;
     readonly KEEP: number;
-    /** Ids by name. */
+    /** Maps the name of each block volume to its ID. */
     readonly VOLUMES: Readonly<Record<string, string>>;
   };
   readonly "take-backup": {
@@ -184,20 +187,22 @@ export interface Inputs {
   };
 }
 
-/** The settings that can be changed while the swarm lives. Only the pool of managers has them. */
+/**
+ * The swarm-wide settings that can be changed on a running swarm. They are sent only when the manager pool is reconciled.
+ */
 export interface SwarmWide {
-  /** Validity of certificates. 0 keeps the present value, and so does an empty `AUTOLOCK` or `EXTERNAL_CAS`. */
+  /** Validity of node certificates in hours. 0 keeps the current value, as does an empty `AUTOLOCK` or `EXTERNAL_CAS`. */
   readonly CERT_HOURS: number;
   readonly AUTOLOCK: "true" | "false" | "";
   readonly EXTERNAL_CAS: string;
-  /** Left out if false. */
+  /** Omitted unless `allowMissingReplicas` is true. */
   readonly ALLOW_MISSING_REPLICAS?: "true";
 }
 
 /** A script's name. */
 export type ScriptName = keyof Inputs;
 
-/** The interpreter of each script. Bash is for running programs of the host, Python for reading and changing the swarm. */
+/** The interpreter of each script. Bash scripts run programs on the host, and Python scripts read and change the swarm. */
 const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   bootstrap: "bash",
   "report-swarm": "python3",
@@ -223,9 +228,9 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
 
 /** Time limits for waits in the scripts, in seconds. The scripts have the same defaults. */
 export const BOUNDS = {
-  /** For the engine to answer and to find its swarm, and for the managers to agree. */
+  /** How long to wait for the engine to respond and load its swarm state, and for the managers to agree. */
   WAIT_SECONDS: 60,
-  /** For the lock that a script needs to change the membership. */
+  /** How long to wait for the lock that a script must hold to change the swarm's membership. */
   LOCK_SECONDS: 3600,
 } as const;
 
@@ -235,8 +240,8 @@ export function quote(word: string): string {
 }
 
 /**
- * Returns a script's values as JSON for its stdin, with a line for each. They may be secret: on stdin they appear neither in
- * `ps` nor in the error of a Command that fails.
+ * Serializes a script's parameters as JSON for its stdin, one per line. They may be secret: on stdin they appear neither in
+ * `ps` nor in the error of a failed Command.
  */
 export function input(values: Inputs[ScriptName]): string {
   const lines = Object.entries<unknown>({ ...values }).map(
@@ -246,23 +251,24 @@ export function input(values: Inputs[ScriptName]): string {
 }
 
 /**
- * Returns the command that runs a script on a host. It has three short lines: a preview shows three lines of a value, and 150
- * characters of each.
+ * Returns the shell command that runs a script on a host. It is split into three short lines, because a Pulumi preview shows
+ * only three lines of a value, and 150 characters of each.
  *
- * @param about - The node, pool or place that the script's messages begin with.
- * @param seconds - Time limit. The script is ended after so many seconds.
+ * @param about - The prefix of the script's log messages, such as the name of a node or a pool.
+ * @param seconds - The time limit, after which the script is terminated.
  */
 export function command(name: ScriptName, about: string, seconds: number, user = "root"): string {
   const interpreter = INTERPRETERS[name];
   const run = interpreter === "bash" ? `bash ${name}.sh` : `python3 -ES ${name}.py`;
-  // `timeout` must be root itself to end a program of root.
+  // `timeout` itself must run as root to be able to kill a root process.
   const asRoot = user === "root" ? "" : "sudo -n ";
   return `cd ${PLACE} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
 }
 
 /**
- * Returns the command that runs a script when a Command is deleted. An earlier `up` wrote it into the state. The host may
- * have joined later and have only other editions of the scripts, so the command falls back to the newest one.
+ * Returns the shell command that runs a script when a Command is deleted. Pulumi runs the command that an earlier
+ * `pulumi up` stored in the state. A host that joined later may lack that version of the scripts, so the command falls back
+ * to the newest version.
  */
 export function commandAtDeletion(...args: Parameters<typeof command>): string {
   return command(...args).replace(" &&", ` 2>/dev/null || cd "$(ls -td ${FOLDER}/*/ | head -n 1)" &&`);

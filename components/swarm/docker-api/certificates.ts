@@ -8,28 +8,28 @@ export interface KeyPair {
   readonly key: pulumi.Output<string>;
 }
 
-/** Validity of the authority (ten years) and of the other certificates (one year), in hours. */
+/** Validity of the CA certificate (ten years) and of the other certificates (one year), in hours. */
 const CA_HOURS = 87_600;
 const HOURS = 8_760;
-/** The first `up` in the last 30 days of a certificate renews it. */
+/** A certificate is renewed by the first `pulumi up` that runs within 30 days of its expiry. */
 const EARLY_HOURS = 720;
 
-/** A certificate authority for one cluster's Docker API, and for nothing else. */
+/** A certificate authority that is used only for one cluster's Docker API. */
 export class Authority {
   public readonly certificate: pulumi.Output<string>;
   private readonly key: tls.PrivateKey;
 
-  /** @param stem - The names of all resources begin with it. A new stem creates a new authority. */
+  /** @param prefix - The prefix of all resource names. A different prefix creates a new certificate authority. */
   public constructor(
-    private readonly stem: string,
+    private readonly prefix: string,
     private readonly opts: pulumi.CustomResourceOptions,
   ) {
     this.key = this.privateKey("ca");
     this.certificate = new tls.SelfSignedCert(
-      `${stem}-ca`,
+      `${prefix}-ca`,
       {
         privateKeyPem: this.key.privateKeyPem,
-        subject: { commonName: `${stem} certificate authority` },
+        subject: { commonName: `${prefix} certificate authority` },
         isCaCertificate: true,
         setSubjectKeyId: true,
         validityPeriodHours: CA_HOURS,
@@ -49,7 +49,7 @@ export class Authority {
     return this.issue(name, "server_auth", { dnsNames, ipAddresses });
   }
 
-  /** Issues a certificate that a client identifies itself with. */
+  /** Issues a TLS client certificate. */
   public client(name: string): KeyPair {
     return this.issue(name, "client_auth", {});
   }
@@ -61,12 +61,12 @@ export class Authority {
   ): KeyPair {
     const { privateKeyPem } = this.privateKey(name);
     const request = new tls.CertRequest(
-      `${this.stem}-${name}`,
+      `${this.prefix}-${name}`,
       { privateKeyPem, subject: { commonName: name }, ...subject },
       this.opts,
     );
     const { certPem } = new tls.LocallySignedCert(
-      `${this.stem}-${name}`,
+      `${this.prefix}-${name}`,
       {
         certRequestPem: request.certRequestPem,
         caPrivateKeyPem: this.key.privateKeyPem,
@@ -81,6 +81,10 @@ export class Authority {
   }
 
   private privateKey(name: string): tls.PrivateKey {
-    return new tls.PrivateKey(`${this.stem}-${name}`, { algorithm: "ECDSA", ecdsaCurve: "P256" }, this.opts);
+    return new tls.PrivateKey(
+      `${this.prefix}-${name}`,
+      { algorithm: "ECDSA", ecdsaCurve: "P256" },
+      this.opts,
+    );
   }
 }

@@ -23,19 +23,19 @@ export interface DockerApiOutput {
 export interface DockerApiServers {
   readonly managers: readonly SwarmNode[];
   readonly context: SwarmContext;
-  /** A new number replaces the authority and all certificates. Without a number, the API is off. */
+  /** Changing this number replaces the certificate authority and all certificates. If it is undefined, the API is off. */
   readonly renewal?: number;
 }
 
 /**
- * The managers' Docker API over TLS on port 2376, for clients with a certificate. A host that becomes a manager serves the API
- * before it joins. If the API is turned on, renewed or turned off later, each manager's engine restarts.
+ * Serves the managers' Docker API over TLS on port 2376, for clients with a certificate. A new manager serves the API before
+ * it joins the swarm. If the API is turned on, renewed or turned off later, each manager's engine restarts.
  *
- * Each manager always has a Command for this, whose input says `on` or `off`. So turning the API off changes a Command.
- * Deleting the Command instead would need a connection to its host, which may be gone.
+ * Each manager always has a Command whose input says `on` or `off`, so turning the API off updates that Command. Deleting
+ * the Command instead would need a connection to its host, which may no longer exist.
  */
 export class DockerApi extends pulumi.ComponentResource {
-  /** Address and credentials for a client. Missing if the API is off. */
+  /** Address and credentials for a client. Undefined if the API is off. */
   public readonly output?: DockerApiOutput;
   private readonly files = new Map<SwarmNode, pulumi.Output<ServerFiles>>();
 

@@ -2,15 +2,15 @@ import type { SwarmSettings } from "../resolve";
 
 /** Addresses that a node's engine gets when it initialises or joins the swarm. */
 export interface EngineAddresses {
-  /** `ip:port` at which the other nodes reach this one. */
+  /** The `ip:port` at which the other nodes reach this node. */
   readonly advertise: string;
   /** `ip:port` that a manager listens on. */
   readonly listen: string;
-  /** Address for the traffic of containers. Empty: the advertised address. */
+  /** The address for container traffic. An empty string means the advertised address. */
   readonly dataPath: string;
 }
 
-/** Returns the addresses of a node that the swarm's options choose. */
+/** Returns a node's advertise, listen and data path addresses, as selected by the swarm's options. */
 export function engineAddresses(
   node: { privateAddress: string; publicAddress: string },
   swarm: Pick<SwarmSettings, "ports" | "advertise" | "listen" | "dataPath">,

@@ -1,13 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
-import { answerOf } from "../commands/answer";
+import { resultOf } from "../commands/answer";
 import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange } from "../updates/software";
 import { engineAddresses } from "./addresses";
 
-/** The report of `report-swarm.py`. It stays the same as long as the swarm lives. */
+/**
+ * The output of `report-swarm.py`, recorded when the swarm is initialised. It does not change during the swarm's lifetime.
+ */
 export interface Bootstrap {
   readonly clusterId: string;
   /** Advertise address of the manager that the bootstrap ran on, as `ip:port`. */
@@ -15,31 +17,38 @@ export interface Bootstrap {
   readonly workerRotation: number;
   readonly managerRotation: number;
   readonly caRotation: number;
-  /** Hostname of that manager. Another host may have its address by now. */
+  /**
+   * Hostname of the manager that initialised the swarm. Its address alone is ambiguous, because another host may have it by
+   * now.
+   */
   readonly hostname: string;
-  /** Whether the report has the join tokens. Earlier releases did not report them. */
+  /** Whether the report includes the join tokens. Reports from older versions of this package do not. */
   readonly hasTokens: boolean;
 }
 
 /** The join token for each role. Secret. */
 export type JoinTokens = Readonly<Record<Role, string>>;
 
-/** The result of the bootstrap. */
+/** The result of initialising the swarm. */
 export interface Initialised {
   readonly bootstrapped: pulumi.Output<Bootstrap>;
-  /** The join tokens that the swarm began with. A rotation makes them invalid. Empty if they were not reported. */
+  /** The swarm's original join tokens, which are invalid after a rotation. Empty strings if they were not reported. */
   readonly firstTokens: pulumi.Output<JoinTokens>;
 }
 
-/** Time to install age and to fetch a backup. */
+/** Extra time for a restore: to install the encryption tool `age`, and to download the backup. */
 const RESTORE_SECONDS = 900;
 
-/** Initialises the swarm, once in each generation. The Command does not run again if the first manager or the script changes. */
+/**
+ * Initialises the swarm, once for each value of `generation`. The Command does not run again if the first manager or the
+ * script changes.
+ */
 export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { firstManager, settings } = context;
   const { timeouts } = settings;
-  // Only a later generation needs the addresses of the other managers. The script checks that no swarm lives there, because a
-  // second swarm would do harm. If all managers are new, only the control endpoint leads to the old swarm.
+  // When `generation` was raised, the script gets the other managers' addresses to check that the old swarm is not still
+  // running, because two swarms would conflict. If all managers are new, the old swarm is reachable only at the control
+  // endpoint.
   const isLater = settings.generation > 0;
   const others = isLater ? context.managers.filter(node => node !== firstManager) : [];
   const hosts = pulumi.all([
@@ -101,14 +110,14 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
       about: firstManager.name,
       on: firstManager,
       stdin,
-      // The four waits: for the engine to find its swarm, for a leader, for a leader again if this host became the only
-      // manager, and for the report.
+      // The script waits up to four times: for the engine to load its swarm state, for a leader, for a leader again if this
+      // host became the only manager, and for the report.
       seconds:
         timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.args.backup?.restore ? RESTORE_SECONDS : 0),
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
   );
-  const report = answerOf(command, "report of the swarm").apply(
+  const report = resultOf(command, "report of the swarm").apply(
     text => JSON.parse(text) as Bootstrap & { readonly tokens?: JoinTokens },
   );
   return {

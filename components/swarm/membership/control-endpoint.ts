@@ -6,25 +6,27 @@ import type { HostFacts } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 
 /**
- * Assigns the reserved IP to the first manager. If the IP may lead to another host, it moves only when the new first manager is
- * in the swarm: if all managers are replaced at once, the IP is the only way to the old ones, which are still members. In a new
- * cluster it is assigned while the first host boots, because the provider takes at least 13 s for it.
+ * Assigns the reserved IP to the first manager. In an existing cluster, the IP moves only after the new first manager has
+ * joined the swarm: if all managers are replaced at once, the IP is the only way to reach the old ones, which are still
+ * members. In a new cluster, the IP is assigned while the first host boots, because the provider needs at least 13 s for the
+ * assignment.
  *
- * @param member - The first manager's host, known when it is in the swarm.
- * @returns The control endpoint, known when the swarm answers there.
+ * @param member - The first manager's host. Resolves once that host has joined the swarm.
+ * @returns The control endpoint. Resolves once the swarm is reachable there.
  */
-export function leadToFirstManager(
+export function assignToFirstManager(
   { stem, args, parent, isNew, firstManager }: SwarmContext,
   member: pulumi.Output<HostFacts>,
 ): pulumi.Output<string> {
   const { reservedIp } = args;
   if (!reservedIp) return pulumi.output(args.controlAddress);
   const name = `${stem}-control`;
-  const holder = isNew.apply(leadsNowhere => (leadsNowhere ? firstManager.host : member));
+  const holder = isNew.apply(isUnassigned => (isUnassigned ? firstManager.host : member));
   const assignment = new digitalocean.ReservedIpAssignment(
     name,
     { ipAddress: reservedIp.ipAddress, dropletId: holder.apply(({ dropletId }) => Number(dropletId)) },
-    // An assignment ends with the next one, its droplet or its address. Deleting it fails if one of these is gone.
+    // Never delete an assignment explicitly. It ends when the IP is reassigned or the droplet or IP is deleted, and deleting
+    // it after that fails.
     {
       parent,
       retainOnDelete: true,

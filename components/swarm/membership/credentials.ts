@@ -1,9 +1,9 @@
-/** The join tokens, the root CA and the unlock key, and their rotations. */
+/** Reads and rotates the swarm's join tokens, root CA and unlock key. */
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
-import { answerOf } from "../commands/answer";
+import { resultOf } from "../commands/answer";
 import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Initialised, JoinTokens } from "./bootstrap";
@@ -12,11 +12,11 @@ import type { Initialised, JoinTokens } from "./bootstrap";
 const ROTATE_SECONDS = 600;
 
 /**
- * Returns the join tokens: those that the swarm began with, or those of the last rotation. Secret. A new root CA replaces them
- * too. A return to an earlier rotation is refused.
+ * Returns the current join tokens: the swarm's original tokens, or those of the last rotation. Secret. Rotating the root CA
+ * also replaces the tokens. Lowering a rotation number is refused.
  *
- * A rotation needs the control endpoint, which may be assigned later. A new cluster does not wait for it: an `apply` that
- * returns one of two Outputs waits only for that one.
+ * A rotation needs the control endpoint, which may be assigned later. A new cluster does not wait for the endpoint, because
+ * an `apply` that returns one of two Outputs waits only for the Output that it returns.
  */
 export function joinTokens(
   context: SwarmContext,
@@ -29,7 +29,8 @@ export function joinTokens(
       found.caRotation === caRotation &&
       found.workerRotation === workerTokenRotation &&
       found.managerRotation === managerTokenRotation &&
-      // After a rotation the script must run, to refuse the return to the first tokens.
+      // Once a rotation has happened, the script must always run, so that it can refuse a return to the original rotation
+      // numbers.
       !hasRotated,
   );
   const rotation = context.apply({
@@ -47,12 +48,12 @@ export function joinTokens(
         ROTATE_SECONDS,
       } satisfies Inputs["rotate"]),
     ),
-    // This includes the wait for the lock.
+    // The time limit includes waiting for the swarm's membership lock.
     seconds: 2 * BOUNDS.LOCK_SECONDS + ROTATE_SECONDS + 4 * BOUNDS.WAIT_SECONDS,
     secret: true,
   });
   const tokens = isFirst.apply(same =>
-    same ? firstTokens : answerOf(rotation, "join tokens").apply(text => JSON.parse(text) as JoinTokens),
+    same ? firstTokens : resultOf(rotation, "join tokens").apply(text => JSON.parse(text) as JoinTokens),
   );
   return {
     worker: pulumi.secret(tokens.apply(({ worker }) => worker)),
@@ -61,8 +62,8 @@ export function joinTokens(
 }
 
 /**
- * Returns the key that unlocks managers. A rotation replaces it. The key is read again whenever the managers were reconciled,
- * because autolock has a new key if it was turned off and on again.
+ * Returns the key that unlocks managers, and rotates it if requested. The key is read again whenever the managers' settings
+ * were applied, because turning autolock off and on again generates a new key.
  */
 export function unlockKey(
   context: SwarmContext,
@@ -80,5 +81,5 @@ export function unlockKey(
     seconds: BOUNDS.LOCK_SECONDS + 60,
     secret: true,
   });
-  return pulumi.secret(answerOf(read, "unlock key"));
+  return pulumi.secret(resultOf(read, "unlock key"));
 }

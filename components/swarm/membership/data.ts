@@ -1,4 +1,4 @@
-/** The Commands that tell the swarm about data: which may be deleted, and what the nodes' disks have. See docs/data.md. */
+/** The Commands that record in the swarm which data each node holds, and which data may be deleted. See docs/data.md. */
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -11,7 +11,10 @@ import { BOUNDS, type DiskReport, input, type Inputs } from "../commands/script"
 import { digest } from "../updates/software";
 import type { Member } from "./join";
 
-/** Writes `deleteData` into the swarm. `leave` reads it there, as it runs with the input of an earlier `up`. */
+/**
+ * Stores `deleteData` in the swarm. The `leave` script must read it from there, because a delete command runs with the
+ * inputs of an earlier `pulumi up`.
+ */
 export function permitDeletion(
   context: SwarmContext,
   clusterId: pulumi.Output<string>,
@@ -32,7 +35,10 @@ export function permitDeletion(
   );
 }
 
-/** Updates the swarm's records of data whenever a node has joined or is to leave. Stacks are deployed after that. */
+/**
+ * Updates the swarm's records of which nodes hold data, whenever a node has joined or is about to leave. Stacks are deployed
+ * afterwards.
+ */
 export function recordData(
   context: SwarmContext,
   members: readonly Member[],
@@ -48,26 +54,28 @@ export function recordData(
     pulumi.all(nodes.map(({ identity }) => identity)),
     pulumi.all(nodes.map(node => node.lastingPaths ?? (node.leavesFirst ? ["/mnt"] : []))),
   ]);
-  const values = known.apply(async ([CLUSTER, answers, identities, paths]) => {
-    const disks = nodes.map((node, i) => diskOf(node, answers[i] ?? "", paths[i] ?? []));
+  const values = known.apply(async ([CLUSTER, outputs, identities, paths]) => {
+    const disks = nodes.map((node, i) => diskOf(node, outputs[i] ?? "", paths[i] ?? []));
     for (const [i, { name }] of nodes.entries())
       if (cluster?.withLastingVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
         void pulumi.log.warn(
-          `${name} keeps Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
+          `${name} still stores Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
         );
     const [last, found] = await Promise.all([context.last, cluster?.found]);
-    const going = last.leaves(CLUSTER).filter(one => !identities.includes(one.identity));
-    if (found) refuseUnseen(going.filter(one => one.isOfAnotherSwarm && !found.isGone(one.identity)));
-    const leaving = going.filter(one => !one.isOfAnotherSwarm);
-    const gone = leaving.filter(one => found?.isGone(one.identity)).map(one => one.nodeId);
+    const removed = last.leaves(CLUSTER).filter(node => !identities.includes(node.identity));
+    if (found)
+      refuseUncheckedNodes(removed.filter(node => node.isOfAnotherSwarm && !found.isGone(node.identity)));
+    const leaving = removed.filter(node => !node.isOfAnotherSwarm);
+    const gone = leaving.filter(node => found?.isGone(node.identity)).map(node => node.nodeId);
     return {
       CLUSTER,
       MEMBERS: disks.map(({ id }) => id),
       ASKED: `${settings.generation} ${settings.reconcile}`,
       DISKS: disks.filter(disk => disk.lasting.length + disk.found.length > 0 || disk.former_name),
-      // They are no longer in the next state, and that is no reason to run again.
+      // Reuse the previous list once the deleted nodes have left Pulumi's state, so that the Command does not run again for
+      // that reason alone.
       GONE: gone.length > 0 ? gone : last.goneNodes,
-      UNGUARDED: leaving.filter(one => one.isUnguarded).map(one => one.nodeId),
+      UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
   });
   const made = context.apply(
@@ -98,21 +106,24 @@ export function recordData(
   return made;
 }
 
-/** @throws UserError if there are such nodes: they would be deleted, and no swarm knows what their disks have. */
-function refuseUnseen(nodes: readonly LastLeave[]): void {
+/**
+ * @throws UserError if any nodes of a previous swarm are about to be deleted, because the new swarm cannot check their disks
+ * for data.
+ */
+function refuseUncheckedNodes(nodes: readonly LastLeave[]): void {
   if (nodes.length === 0) return;
   const names = nodes.map(({ name, identity }) => `${name} (droplet ${identity})`).join(", ");
   throw new UserError(
-    `the new swarm cannot tell whether these nodes of the old one have data, so they are not deleted: ${names}. Keep them in the program for one \`pulumi up\`, and remove them in the next. Or, if they have nothing to keep, delete their droplets yourself, and run \`pulumi up --refresh\``,
+    `the new swarm cannot tell whether these nodes of the old swarm hold data, so they were not deleted: ${names}. Keep them in the program for one \`pulumi up\`, and remove them in the next. Or, if they hold nothing that you need, delete their droplets yourself, and run \`pulumi up --refresh\``,
   );
 }
 
-/** Reads what a join has printed: see scripts/shared/disk.sh. */
-function diskOf({ name, formerName = "" }: SwarmNode, answer: string, paths: readonly string[]): DiskReport {
+/** Parses the `disk:` lines in the output of a node's join script. See scripts/shared/disk.sh. */
+function diskOf({ name, formerName = "" }: SwarmNode, stdout: string, paths: readonly string[]): DiskReport {
   const lines = (word: string) =>
-    [...answer.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
+    [...stdout.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
   return {
-    id: answerIn(answer, "node ID", `${name}-join`),
+    id: answerIn(stdout, "node ID", `${name}-join`),
     lasting: [...paths, ...lines("lasting")],
     found: lines("found"),
     former_name: formerName,

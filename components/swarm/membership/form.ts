@@ -8,7 +8,7 @@ import type { DockerApi } from "../docker-api/docker-api";
 import { joinsAgainFor } from "../released-states";
 import type { SoftwareChange } from "../updates/software";
 import { bootstrap } from "./bootstrap";
-import { leadToFirstManager } from "./control-endpoint";
+import { assignToFirstManager } from "./control-endpoint";
 import { joinTokens } from "./credentials";
 import { permitDeletion, recordData } from "./data";
 import { admission, join, type Member } from "./join";
@@ -16,24 +16,24 @@ import { knownMembers } from "./known-members";
 import { leave } from "./leave";
 import { type Pool, reconcilePool } from "./reconcile-pool";
 
-/** A swarm whose hosts have joined. */
+/** A swarm whose hosts have all joined. */
 export interface Joined {
   readonly clusterId: pulumi.Output<string>;
-  /** Secret. */
+  /** The join token for each role. Secret. */
   readonly tokens: Readonly<Record<Role, pulumi.Output<string>>>;
   readonly first: Member;
-  /** The host of the first manager, known when it is in the swarm. */
+  /** The first manager's host. Resolves once that host has joined the swarm. */
   readonly firstHost: pulumi.Output<HostFacts>;
-  /** Known when it leads to the first manager. */
+  /** The control endpoint. Resolves once it points to the first manager. */
   readonly controlAddress: pulumi.Output<string>;
   readonly members: readonly Member[];
 }
 
-/** A swarm whose nodes are as they were asked for. */
+/** A swarm whose nodes have their requested roles, labels and availability. */
 export interface Settled {
-  /** The pools, the managers' first, each with the Command that reconciles it. */
+  /** The pools, starting with the managers. Each has the Command that applies its nodes' roles, labels and availability. */
   readonly pools: readonly (Pool & { readonly reconciled: remote.Command })[];
-  /** The Command after which the swarm knows where data is. */
+  /** The Command that records in the swarm which nodes hold data. */
   readonly recorded: remote.Command;
 }
 
@@ -45,32 +45,35 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const { clusterId } = bootstrapped;
   const tokens = joinTokens(context, initialised);
   const known = knownMembers(context, clusterId);
-  const asked = joinsAgainFor(settings, bootstrapped);
-  // The bootstrap makes the first manager a member. If it is replaced, the new one joins like any other node. It cannot ask
-  // at the control endpoint what the managers know about it, because that address is about to lead to itself.
+  const triggers = joinsAgainFor(settings, bootstrapped);
+  // Initialising the swarm makes the first manager a member. A replacement joins like any other node, except that it cannot
+  // query its membership at the control endpoint, because that address is about to point to the replacement itself.
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
     known: () => pulumi.output({ KNOWN: "manager" }),
-    asked,
+    triggers: asked,
     server: api.filesOf(node),
   });
-  // On the host that initialised the swarm, the join finds that it is a member already, so nothing waits for it.
+  // The host that initialised the swarm is already a member, so there is no need to wait for its join Command.
   const firstHost = node.host.apply(facts =>
     bootstrapped.apply(({ hostname }) =>
       facts.hostname === hostname ? pulumi.output(facts) : first.id.apply(() => facts),
     ),
   );
-  const controlAddress = leadToFirstManager(context, firstHost);
+  const controlAddress = assignToFirstManager(context, firstHost);
   const asWorker = admission(context, bootstrapped, tokens.worker);
-  const members = args.nodes.map(one =>
-    one === node
+  const members = args.nodes.map(other =>
+    other === node
       ? first
-      : join(context, one, { admission: asWorker, known, asked, server: api.filesOf(one) }),
+      : join(context, other, { admission: asWorker, known, triggers: asked, server: api.filesOf(other) }),
   );
   return { clusterId, tokens, first, firstHost, controlAddress, members };
 }
 
-/** Reconciles each pool, records where data is, and creates the Commands by which nodes leave. */
+/**
+ * Applies each pool's roles and labels, records which nodes hold data, and creates the Commands that remove nodes from the
+ * swarm.
+ */
 export function settle(
   context: SwarmContext,
   { clusterId, first, controlAddress, members }: Joined,
@@ -79,11 +82,12 @@ export function settle(
     ...pool,
     reconciled: reconcilePool(context, pool, clusterId, first.joined),
   }));
-  // Nodes leave at the control endpoint, so it must lead to the manager that is told. None leaves a new cluster.
-  const leadsThere = context.isNew
+  // Nodes are removed through the control endpoint, so it must point to the first manager before `deleteData` is written
+  // there. A new cluster skips this wait, because it removes no nodes.
+  const afterAssignment = context.isNew
     .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
     .apply(() => [first.joined]);
-  const permitted = permitDeletion(context, clusterId, leadsThere);
+  const permitted = permitDeletion(context, clusterId, afterAssignment);
   context.args.cluster?.onPermitted(permitted);
   const recorded = recordData(context, members, clusterId, [
     ...pools.map(pool => pool.reconciled),
@@ -104,6 +108,6 @@ function poolsOf(members: readonly Member[]): Pool[] {
     pools.set(key, found);
   }
   return [...pools.values()].sort(
-    (one, other) => Number(other.role === "manager") - Number(one.role === "manager"),
+    (pool, other) => Number(other.role === "manager") - Number(pool.role === "manager"),
   );
 }

@@ -2,14 +2,14 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../../nodes/node";
-import { answerOf } from "../commands/answer";
+import { resultOf } from "../commands/answer";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import { engineAddresses } from "./addresses";
 import type { Bootstrap } from "./bootstrap";
 import type { MembershipOf } from "./known-members";
 
-/** A node, and the Command that made it a member. */
+/** A node, and the Command that joined it to the swarm. */
 export interface Member {
   readonly node: SwarmNode;
   readonly joined: remote.Command;
@@ -26,29 +26,29 @@ export interface Admission {
   readonly peers: readonly string[];
 }
 
-/** The part of a join that is not the same for all nodes. */
+/** The inputs of a join that differ between nodes. */
 export interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
   /** Returns what the managers know about the host. */
   readonly known: MembershipOf;
-  /** A change of these makes the host join again. */
-  readonly asked: pulumi.Output<string[]>;
-  /** Certificates and key for a manager's Docker API, which its engine serves before it joins. Secret. */
+  /** Triggers: changing these values makes the host join again. */
+  readonly triggers: pulumi.Output<string[]>;
+  /** Certificates and key for a manager's Docker API. The engine starts serving the API before the host joins. Secret. */
   readonly server?: pulumi.Output<ServerFiles>;
 }
 
 /**
- * Joins a host to the swarm, once. The host joins again only if the program asks for it with a new `generation` or `reconcile`.
- * A new token or a new edition of the script makes no difference to a member.
+ * Joins a host to the swarm, once. The host joins again only if `generation` or `reconcile` changes. A new join token or a
+ * new version of the script does not affect a host that has already joined.
  *
- * The calls of `apply` are nested because `pulumi.all` would make five Outputs of these two. With a thousand nodes, that is a
- * tenth of the program's memory.
+ * The `apply` calls are nested because `pulumi.all` would create five Outputs instead of two. With a thousand nodes, that
+ * would cost a tenth of the program's memory.
  */
 export function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
   const { settings } = context;
   const { timeouts } = settings;
   const { imageCleanup } = context.args;
-  const { admission, known, asked, server } = details;
+  const { admission, known, asked: triggers, server } = details;
   const stdin = (files?: ServerFiles) =>
     admission.apply(({ clusterId, token, peers: addresses }) =>
       node.host.apply(facts =>
@@ -82,24 +82,25 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
       about: node.name,
       on: node,
       stdin: server ? server.apply(stdin) : stdin(),
-      // The five minutes are for the engine to find its swarm, for its start with the API, and for the last try to end.
+      // The extra five minutes let the engine load its swarm state, restart with the TLS API, and finish the last join
+      // attempt.
       seconds: timeouts.boot + timeouts.join + 5 * 60,
-      triggers: asked.apply(words => [node.identity, ...words]),
+      triggers: triggers.apply(words => [node.identity, ...words]),
     },
-    // A host does not join again because of a new token, address or edition of the script. If it joins again for another
-    // reason, it gets the present ones.
+    // A new token, address or script version does not make a host join again. If the host joins again for another reason, it
+    // uses the current values.
     { ignoreChanges: ["connection", "create", "stdin"] },
   );
-  return { node, joined, id: answerOf(joined, "node ID") };
+  return { node, joined, id: resultOf(joined, "node ID") };
 }
 
 /**
- * Returns what a node needs to join. Its `peers` are the manager that initialised the swarm, then all managers of the program,
- * so that nodes can join while a manager is off. The control endpoint comes last: if all managers are being replaced and no new
- * one has joined yet, it leads to an old one that is still in the swarm.
+ * Returns what a node needs to join. `peers` lists the manager that initialised the swarm, then all managers in the program,
+ * so that nodes can join while one manager is down. The control endpoint comes last: if all managers are being replaced and
+ * no new one has joined yet, it points to an old manager that is still in the swarm.
  *
  * Waiting for the addresses of all managers costs no time, because a new cluster is not ready before its last manager has a
- * host. Nodes that have joined ignore a change of the peers (`ignoreChanges` in `join`), so replacing a manager touches no
+ * host. Nodes that have joined ignore changes to `peers` (`ignoreChanges` in `join`), so replacing a manager affects no
  * other node.
  */
 export function admission(
@@ -111,7 +112,7 @@ export function admission(
   const present = pulumi.all(
     managers.map(({ host }) => host.apply(facts => engineAddresses(facts, settings).advertise)),
   );
-  // Managers that listen on one address do not answer at the control endpoint.
+  // Managers that listen on one specific address are not reachable at the control endpoint's address.
   const control =
     settings.listen === "any" ? [pulumi.interpolate`${controlAddress}:${settings.ports.listen}`] : [];
   return pulumi

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../../nodes/node";
-import { answerOf } from "../commands/answer";
+import { resultOf } from "../commands/answer";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 
-/** What the managers know about a host, as `join.sh` takes it. */
+/** What the managers know about a host, in the format that `join.sh` expects. */
 export interface Membership {
-  /** `ID:ROLE ...`, `nothing`, or an empty text if they were not asked. */
+  /** The host's nodes as `ID:ROLE ...`, `nothing` if it has none, or an empty string if the managers were not queried. */
   readonly KNOWN: string;
-  /** The paths that services have as data, a line each. Left out if there are none. */
+  /** The host paths in which services store data, one per line. Omitted if there are none. */
   readonly PATHS?: string;
 }
 
@@ -20,13 +20,13 @@ export type MembershipOf = (node: SwarmNode) => pulumi.Output<Membership>;
 const JOIN_SECONDS = 900;
 
 /**
- * Asks the managers which nodes they know, each time the program has a new `generation` or `reconcile`. A host may not know
- * that its node was removed by hand, or that its swarm was given up.
+ * Queries the managers for their list of nodes whenever `generation` or `reconcile` changes. A host itself may not know that
+ * its node was removed manually, or that its swarm was abandoned.
  */
 export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<string>): MembershipOf {
   const { generation, reconcile } = context.settings;
   if (generation === 0 && reconcile === "") return () => pulumi.output({ KNOWN: "" });
-  const asked = context.apply({
+  const query = context.apply({
     name: "members",
     script: "members",
     about: "control endpoint",
@@ -40,7 +40,7 @@ export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<str
     ),
     seconds: JOIN_SECONDS + 240,
   });
-  const list = pulumi.all([answerOf(asked, "list of nodes"), asked.stdout.apply(pathsIn)]);
+  const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(pathsIn)]);
   return ({ name, host }) =>
     list.apply(([text, paths]) =>
       host.apply(({ hostname }) => ({ KNOWN: knownOf(text, hostname, name), ...paths })),
@@ -57,13 +57,13 @@ interface Listed {
   readonly id: string;
   readonly role: "manager" | "worker";
   readonly hostname: string;
-  /** Value of its name label. Empty if it has none. */
+  /** The value of the node's name label, or an empty string if it has none. */
   readonly name: string;
 }
 
 /**
- * Finds the nodes that have a host's hostname or name label in a list of `members.py`. Returns them as `ID:ROLE ...`, or
- * `nothing`.
+ * Finds the nodes in the output of `members.py` that match a host's hostname or name label. Returns them as `ID:ROLE ...`,
+ * or the string `nothing` if none match.
  */
 export function knownOf(list: string, hostname: string, name: string): string {
   const own = (JSON.parse(list) as Listed[])

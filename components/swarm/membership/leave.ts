@@ -5,10 +5,10 @@ import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Member } from "./join";
 
 /**
- * Creates the Command that takes a node out of the swarm. It runs when Pulumi deletes it: when the node is removed, or when its
- * host was replaced and the new one is reconciled. It does not run if the whole cluster is deleted.
+ * Creates the Command that removes a node from the swarm. Its script runs when Pulumi deletes the Command: when the node is
+ * removed, or when its host was replaced and the new host is set up. It does not run if the whole cluster is deleted.
  *
- * @param recorded - The Command that records data.
+ * @param recorded - The Command that records which nodes hold data.
  */
 export function leave(
   context: SwarmContext,
@@ -41,7 +41,8 @@ export function leave(
     },
     {
       deletedWith: context.args.deletedWith,
-      // If the last one has no guard for data, `record-data` stands in for it, and finds it only while it is not replaced.
+      // Leave Commands from older versions of this package do not check for data. `record-data` checks in their place, and
+      // must run before the old Command is replaced in the state.
       dependsOn: context.last.then<pulumi.Resource[]>(last =>
         last.isUnguarded(node.name) ? [recorded] : [],
       ),

@@ -9,7 +9,7 @@ import { sentBefore } from "../released-states";
 import type { SwarmSettings } from "../resolve";
 import type { Member } from "./join";
 
-/** Members that get their labels and availability together. */
+/** A group of nodes whose labels and availability are applied together. */
 export interface Pool {
   readonly name: string;
   readonly role: Role;
@@ -17,8 +17,8 @@ export interface Pool {
 }
 
 /**
- * Gives a pool's nodes their role, labels and availability, in one session on the first manager. With the pool of managers, it
- * also changes the settings of the swarm itself.
+ * Applies the role, labels and availability of a pool's nodes, in one SSH session on the first manager. For the manager
+ * pool, also applies the swarm-wide settings.
  */
 export function reconcilePool(
   context: SwarmContext,
@@ -38,7 +38,7 @@ export function reconcilePool(
         ROLE: role,
         READY_SECONDS: BOUNDS.WAIT_SECONDS,
         LISTEN_PORT: settings.ports.listen,
-        DATA_PATH_PORT: carriesOnSamePlane(settings) ? settings.ports.dataPath : 0,
+        DATA_PATH_PORT: usesAdvertisedDataPath(settings) ? settings.ports.dataPath : 0,
         RECONCILE: settings.reconcile,
         ...wide,
         ROSTER: rosterOf(entries),
@@ -62,8 +62,8 @@ export function reconcilePool(
 }
 
 /**
- * Returns the output for a node, known when its pool is reconciled. It waits for the Command's URN, which a preview knows, so a
- * preview shows everything that does not change about the node.
+ * Returns the output for a node, which resolves once its pool is reconciled. It waits only for the Command's URN, which is
+ * known in a preview, so that a preview can show all unchanged properties of the node.
  */
 export function nodeOutput({ node, id }: Member, reconciled: remote.Command): pulumi.Output<NodeOutput> {
   return reconciled.urn.apply(() =>
@@ -81,11 +81,13 @@ export function nodeOutput({ node, id }: Member, reconciled: remote.Command): pu
 }
 
 /** Returns whether nodes use their advertised address for the traffic between containers, too. */
-function carriesOnSamePlane({ advertise, dataPath = advertise }: SwarmSettings): boolean {
+function usesAdvertisedDataPath({ advertise, dataPath = advertise }: SwarmSettings): boolean {
   return dataPath === advertise;
 }
 
-/** Returns the settings that can be changed while the swarm lives, as `reconcile-pool.py` takes them. */
+/**
+ * Returns the swarm-wide settings that can be changed on a running swarm, in the format that `reconcile-pool.py` expects.
+ */
 function swarmWide(settings: SwarmSettings, externalCas: readonly string[]): SwarmWide {
   return {
     CERT_HOURS: 24 * (settings.certificateDays ?? 0),
@@ -98,7 +100,7 @@ function swarmWide(settings: SwarmSettings, externalCas: readonly string[]): Swa
 /** Returns a pool's nodes with their keys and labels in a fixed order, so that another order does not count as a change. */
 export function rosterOf(entries: readonly RosterEntry[]): readonly RosterEntry[] {
   return entries.map(({ id, name, availability, labels, former_name }) => {
-    const sorted = Object.entries(labels).sort(([one], [other]) => (one < other ? -1 : 1));
+    const sorted = Object.entries(labels).sort(([key], [other]) => (key < other ? -1 : 1));
     return {
       id,
       name,

@@ -1,4 +1,4 @@
-/** Gives running nodes another `imageCleanup`. A new node gets the setting with its join. */
+/** Applies a changed `imageCleanup` to running nodes. New nodes get the setting when they join. */
 import * as pulumi from "@pulumi/pulumi";
 
 import type { LastSwarm } from "../../last-state/swarm";
@@ -9,17 +9,25 @@ import { input, type Inputs } from "../commands/script";
 import type { Member } from "../membership/join";
 import type { ResolvedSwarmArgs } from "../resolved";
 
-/** The Command of a node. */
+/** Describes the Command that sets `imageCleanup` on one node. */
 export interface Cleanup {
   readonly days: number;
-  /** Whether it runs in this `up`. Otherwise it only stays in the state, as the record of what the node has. */
+  /**
+   * Whether the Command runs in this `pulumi up`. If not, it only stays in the state to record the node's current setting.
+   */
   readonly runs: boolean;
 }
 
-/** The Command that a node needs. Most nodes need none, and get no Output, which costs time in a large cluster. */
+/**
+ * The cleanup Command that a node needs. For most nodes this resolves to `undefined` without an Output, because Outputs are
+ * slow in a large cluster.
+ */
 export type NeededCleanup = Promise<pulumi.Output<Cleanup | undefined> | undefined>;
 
-/** Returns the Command that a node needs, if any. A node that is off gets a warning, and the change with a later `up`. */
+/**
+ * Returns the cleanup Command that a node needs, if any. An unreachable node causes a warning, and is updated by a later
+ * `pulumi up`.
+ */
 export async function cleanupOf(
   node: SwarmNode,
   { imageCleanup: wanted, ssh }: ResolvedSwarmArgs,
@@ -35,20 +43,24 @@ export async function cleanupOf(
   return pulumi.all([node.identity, node.host]).apply(async ([identity, host]) => {
     if (identity !== had.identity) return undefined;
     if (days === wanted.days) return kept;
-    // Behind a bastion the program cannot find out whether a node is off, and that must not hold up an upgrade.
+    // Behind a bastion, the program cannot check whether a node is down. So old nodes are not given the default setting,
+    // because an unreachable node would make an upgrade of this package fail.
     const runs = ssh.proxy
       ? had.imageDays !== undefined || !wanted.isDefault
       : pulumi.runtime.isDryRun() || (await answers(loginAddress(host), ssh.port));
     if (runs) return { days: wanted.days, runs };
     const warning = ssh.proxy
-      ? "was made by an earlier version, and keeps all images until you set `imageCleanup.days`"
-      : "does not answer SSH, so it gets `imageCleanup` with a later `pulumi up`";
+      ? "was created by an older version of this package, and keeps all images until you set `imageCleanup.days`"
+      : "does not respond to SSH, so a later `pulumi up` will apply `imageCleanup` to it";
     void pulumi.log.warn(`${node.name} ${warning}`, parent);
     return kept;
   });
 }
 
-/** Creates a Command for each running node whose join gave it other days than `imageCleanup` has. A new cluster has none. */
+/**
+ * Creates a Command for each running node that joined with a different value of `imageCleanup.days`. A new cluster needs
+ * none.
+ */
 export function changeImageCleanup(
   context: SwarmContext,
   members: readonly Member[],
@@ -68,7 +80,7 @@ function change(context: SwarmContext, { node, joined }: Member, days: number): 
       script: "image-cleanup",
       about: node.name,
       on: node,
-      // It waits for the join, which writes the same files if it runs again.
+      // Wait for the join Command, because it writes the same files if it runs again.
       stdin: joined.urn.apply(() => input({ IMAGE_DAYS: days } satisfies Inputs["image-cleanup"])),
       seconds: 120,
       triggers: [node.identity, String(days)],

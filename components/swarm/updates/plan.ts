@@ -1,4 +1,4 @@
-/** Decides what is to run on hosts that are members already, and which hosts need the scripts for it. */
+/** Decides which updates must run on hosts that have already joined, and which hosts need a copy of the scripts for them. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { lastSwarm } from "../../last-state/swarm";
@@ -9,25 +9,28 @@ import type { ResolvedSwarmArgs } from "../resolved";
 import { cleanupOf, type NeededCleanup } from "./image-cleanup";
 import { changeOf, type SoftwareChange } from "./software";
 
-/** The changes of running hosts that this `up` makes. */
+/** The changes that this `pulumi up` makes to running hosts. */
 export interface UpdatePlan {
-  /** The software change, if the program asks for one. */
+  /** The software change, if the program requests one. */
   readonly software?: SoftwareChange;
   /** The Command for `imageCleanup` that each node needs. */
   readonly cleanups: ReadonlyMap<SwarmNode, NeededCleanup>;
-  /** Managers get each edition of the scripts. Workers get it only if a script is to run there, because others may be off. */
+  /**
+   * Managers get every new version of the scripts. Workers get it only when a script has to run on them, so that a worker
+   * that is down does not block an update.
+   */
   readonly copyOf: CopyOf;
 }
 
-/** Compares the arguments of the swarm of this name with its last state. */
+/** Plans the updates by comparing the swarm's arguments with the state of the last `pulumi up`. */
 export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): UpdatePlan {
   const last = lastSwarm(stem);
   const software = changeOf(stem, args, last, parent);
   const cleanups = new Map(args.nodes.map(node => [node, cleanupOf(node, args, last, parent)]));
   const asked = `${args.settings.generation} ${args.settings.reconcile}`;
-  // The scripts are in the home folder of the user who logs in.
+  // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const home = args.ssh.user === "root" ? [] : [args.ssh.user];
-  const { id, isThere = false } = software ?? {};
+  const { id, isApplied: isThere = false } = software ?? {};
   const change = id ? [id] : [];
 
   const ofWorker = async (
@@ -41,7 +44,7 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
       .all([node.identity, change, isThere, cleanup])
       .apply(([identity, update, hasChange, cleaning]) => {
         const isJoined = join.identity === identity && join.asked === asked;
-        const isUpdated = hasChange || update.every(one => updatedFor.includes(one));
+        const isUpdated = hasChange || update.every(changeId => updatedFor.includes(changeId));
         return isJoined && isUpdated && !cleaning?.runs ? [] : copy();
       });
   };

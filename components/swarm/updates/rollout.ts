@@ -12,16 +12,16 @@ import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange, softwareText } f
 /** Time to fetch and install packages, and for the engine to start. */
 const UPDATE_SECONDS = 1200;
 /**
- * The most batches that a pool is split into by default. Each batch has its own Commands, so more batches would make a cluster
- * of hundreds of nodes slow to create.
+ * The maximum number of batches that a pool is split into by default. Each batch has its own Commands, so more batches would
+ * make a cluster of hundreds of nodes slow to create.
  */
-const MOST_BATCHES = 20;
+const MAX_BATCHES = 20;
 
-/** A software change and the nodes that get it. */
+/** A software change and the nodes to apply it to. */
 export interface Rollout {
   readonly pools: readonly Pool[];
   readonly change: SoftwareChange;
-  /** How many workers of a pool are changed at a time. */
+  /** How many workers of a pool are updated at a time. */
   readonly parallel?: number;
   readonly clusterId: pulumi.Output<string>;
   /** Resources that must be ready before engines are restarted. */
@@ -31,15 +31,15 @@ export interface Rollout {
 }
 
 /**
- * Changes the software of running nodes, batch after batch. The managers drain the nodes of a batch, the hosts are changed, and
- * the nodes get tasks again before the next batch is drained. If a node fails, the rollout stops, and the next `up` continues
- * there.
+ * Updates the software of running nodes, one batch at a time. The managers drain the nodes of a batch, the hosts are
+ * updated, and the nodes are reactivated before the next batch is drained. If a node fails, the rollout stops, and the next
+ * `pulumi up` resumes at that node.
  *
- * The Commands for this exist only while the program sets a Docker version, settings of the engine or a maintenance.
+ * The Commands for this exist only while the program sets a Docker version, daemon settings or `maintenance`.
  */
 export function rollOut(context: SwarmContext, rollout: Rollout): void {
   const { pools, parallel, unlockKey } = rollout;
-  let earlier: readonly pulumi.Resource[] = [giveUp(context, rollout)];
+  let earlier: readonly pulumi.Resource[] = [reactivateOnDelete(context, rollout)];
   for (const batch of batches(pools, parallel)) {
     const drained = drain(context, rollout, batch, earlier);
     earlier = batch.map(member => update(context, rollout, member, drained));
@@ -51,17 +51,21 @@ export function rollOut(context: SwarmContext, rollout: Rollout): void {
 }
 
 /**
- * Creates a Command that runs when Pulumi deletes it, because the program sets none of these any more. If a rollout stopped and
- * left nodes drained, the Command gives them their tasks back.
+ * Creates a Command whose script runs on deletion, which happens when the program no longer sets a Docker version, daemon
+ * settings or `maintenance`. The script reactivates any nodes that an interrupted rollout left drained.
  */
-function giveUp(context: SwarmContext, { clusterId, after }: Rollout): remote.Command {
+function reactivateOnDelete(context: SwarmContext, { clusterId, after }: Rollout): remote.Command {
   return context.run(
-    { name: "rollout", at: "delete", ...leading(context, clusterId, [], { wanted: NO_SOFTWARE, pools: {} }) },
+    {
+      name: "rollout",
+      at: "delete",
+      ...rolloutScript(context, clusterId, [], { wanted: NO_SOFTWARE, pools: {} }),
+    },
     { dependsOn: after, deletedWith: context.args.deletedWith },
   );
 }
 
-/** Gives the previous batch its tasks back, and drains this one. An empty batch ends the rollout. */
+/** Reactivates the previous batch of nodes, and drains this batch. An empty batch finishes the rollout. */
 function drain(
   context: SwarmContext,
   rollout: Rollout,
@@ -72,7 +76,7 @@ function drain(
   const name = first ? `${first.node.name}-rollout` : "rollout-end";
   const made = updateCommand(context, rollout, after, {
     name,
-    ...leading(context, rollout.clusterId, batch, rollout.change),
+    ...rolloutScript(context, rollout.clusterId, batch, rollout.change),
     triggers: [batch.map(({ node }) => node.name).join(" ")],
   });
   relayWarnings(
@@ -82,8 +86,8 @@ function drain(
   return made;
 }
 
-/** Returns the script that the managers run for a batch. */
-function leading(
+/** Returns the settings of the Command that runs the `rollout` script on a manager for one batch of nodes. */
+function rolloutScript(
   { settings: { timeouts } }: SwarmContext,
   clusterId: pulumi.Output<string>,
   batch: readonly Member[],
@@ -161,8 +165,8 @@ function unlock(
 }
 
 /**
- * Creates a Command that runs when the program asks for other software. It also runs when it is created, if there are running
- * nodes without that software. The hosts of a new cluster are created with it.
+ * Creates a Command that runs whenever the desired software changes. It also runs on creation if running nodes lack that
+ * software. The hosts of a new cluster already have the software from their first boot.
  */
 function updateCommand(
   context: SwarmContext,
@@ -174,14 +178,14 @@ function updateCommand(
     {
       ...run,
       triggers: [change.id, ...run.triggers],
-      alsoOnCreate: pulumi.all([context.isNew, change.isThere]).apply(are => !are.includes(true)),
+      alsoOnCreate: pulumi.all([context.isNew, change.isApplied]).apply(are => !are.includes(true)),
     },
     { dependsOn: [...after] },
   );
 }
 
 /**
- * Groups nodes into batches, in the order in which running hosts are changed: the managers one by one, then each pool of
+ * Groups nodes into batches, in the order in which running hosts are updated: the managers one by one, then each pool of
  * workers.
  *
  * @param parallel - How many workers of a pool are in a batch.
@@ -192,7 +196,7 @@ export function batches<Item>(
   parallel?: number,
 ): Item[][] {
   return pools.flatMap(({ role, members }) => {
-    const size = role === "manager" ? 1 : (parallel ?? Math.ceil(members.length / MOST_BATCHES));
+    const size = role === "manager" ? 1 : (parallel ?? Math.ceil(members.length / MAX_BATCHES));
     return Array.from({ length: Math.ceil(members.length / (size || 1)) }, (_, i) =>
       members.slice(i * size, (i + 1) * size),
     );

@@ -5,26 +5,26 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlain, map } from "../../common/reader";
 import type { LastSwarm } from "../../last-state/swarm";
 import type { Daemon } from "../../nodes/daemon";
-import { note } from "../commands/context";
+import { recordSettings } from "../commands/context";
 import type { Inputs } from "../commands/script";
 import { cameWithDaemon } from "../released-states";
 import type { ResolvedSwarmArgs, RolloutSettings } from "../resolved";
 
-/** The software that running hosts must have, as the scripts take it. */
+/** The desired software of running hosts, in the format that the `update-host` script expects. */
 export type Software = Inputs["update-host"];
 
-/** A change of the software of running hosts. */
+/** A change to the Docker version, the daemon settings or the `maintenance` value of running hosts. */
 export interface SoftwareChange {
   readonly wanted: pulumi.Input<Software>;
-  /** The software of pools that differ from the cluster, by the pool's name. */
+  /** The software of pools that override the cluster's settings, indexed by pool name. */
   readonly pools: Readonly<Record<string, pulumi.Input<Software>>>;
-  /** Each change has its own id. */
+  /** An ID that is different for each change. Commands use it as a trigger. */
   readonly id: pulumi.Output<string>;
-  /** Whether running hosts already have it, as far as the state shows. */
-  readonly isThere: pulumi.Output<boolean>;
+  /** Whether the running hosts already have the desired software, according to Pulumi's state. */
+  readonly isApplied: pulumi.Output<boolean>;
 }
 
-/** The software that asks for no change. */
+/** The software settings that leave running hosts unchanged. */
 export const NO_SOFTWARE: Software = {
   DOCKER_VERSION: "any",
   DOCKER_MIRROR: "",
@@ -32,7 +32,10 @@ export const NO_SOFTWARE: Software = {
   MAINTENANCE: "",
 };
 
-/** Returns the software change that the program asks for, and records it with `note`. `undefined` if it asks for none. */
+/**
+ * Returns the software change that the program requests, and records it in Pulumi's state. Returns `undefined` if none is
+ * requested.
+ */
 export function changeOf(
   stem: string,
   { rollout: settings, nodes }: ResolvedSwarmArgs,
@@ -48,7 +51,7 @@ export function changeOf(
   if (isNothing(wanted) && pools.every(([, own]) => isNothing(own))) return undefined;
   const ofPools = pools.map(([pool, own]) => map(own, known => `${pool} ${softwareText(known)}`));
   const first = nodes.find(({ role }) => role === "manager")?.name ?? "";
-  const isThere = pulumi
+  const isApplied = pulumi
     .output(wanted)
     .apply(
       async software =>
@@ -57,8 +60,8 @@ export function changeOf(
   return {
     wanted,
     pools: Object.fromEntries(pools),
-    id: note(`${stem}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
-    isThere: pulumi.unsecret(isThere),
+    id: recordSettings(`${stem}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
+    isApplied: pulumi.unsecret(isApplied),
   };
 }
 
@@ -77,7 +80,7 @@ function isNothing(wanted: pulumi.Input<Software>): boolean {
   return isPlain(wanted) && softwareText(wanted as Software) === softwareText(NO_SOFTWARE);
 }
 
-/** Returns the digests of the engine settings of pools that differ from the cluster, as the scripts take them. */
+/** Returns a hash of the daemon settings of each pool that overrides the cluster's settings, as input for the scripts. */
 export function poolDaemons(
   pools: Readonly<Record<string, Software>>,
 ): Pick<Inputs["rollout"], "POOL_DAEMONS"> {
@@ -85,15 +88,18 @@ export function poolDaemons(
   return digests.length > 0 ? { POOL_DAEMONS: Object.fromEntries(digests) } : {};
 }
 
-/** Returns the settings that daemon.json must have, as `daemon.py` takes them. Empty if there are none. */
+/** Returns the desired daemon.json settings as input for `daemon.py`, or an empty string if there are none. */
 function daemonText({ wanted }: Pick<Daemon, "wanted">): string {
   return Object.keys(wanted).length === 0 ? "" : JSON.stringify({ defaults: {}, wanted });
 }
 
-/** Returns a short hash that stands for a text, which may have secrets in it. */
+/** Returns a short hash of a string, for use in place of a string that may contain secrets. */
 export const digest = (text: string): string =>
   text && createHash("sha256").update(text).digest("hex").slice(0, 12);
 
-/** Returns a text that differs if nodes must change. A new source of packages alone is no reason for that. */
+/**
+ * Returns a string that changes whenever nodes need an update. It omits the package mirror, because a new mirror alone needs
+ * no update.
+ */
 export const softwareText = ({ DOCKER_VERSION, DAEMON, MAINTENANCE }: Software): string =>
   [DOCKER_VERSION, MAINTENANCE, ...(DAEMON ? [digest(DAEMON)] : [])].join(" ");

@@ -1,63 +1,65 @@
-/** Reads the files that a stack names, within its limits. */
+/** Reads the local files that a stack refers to, and enforces the size limits. */
 import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
-import type { Faults } from "../faults";
-import { hasGap } from "../gaps";
-import { Budget, KIB, MOST_FILE_BYTES } from "../limits";
+import type { ErrorCollector } from "../errors";
+import { hasErrorMarker } from "../error-markers";
+import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
 import { parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
 import { HIDDEN, type LookUp } from "./variables";
 
-/** Returns the path of a file that another one in `folder` names. */
+/** Resolves a path that is relative to `folder`, absolute, or starts with `~`. */
 export function within(folder: string, file: string): string {
   if (/^~(\/|$)/.test(file)) return path.join(homedir(), file.slice(1));
   return path.isAbsolute(file) ? file : path.join(folder, file);
 }
 
-/** Returns whether a path is the address of a repository or an archive. */
-export const isRemote = (place: string): boolean => /^(\w+:\/\/|git@|github\.com\/)/.test(place);
+/** Returns whether a path is the URL of a Git repository or of an archive. */
+export const isRemote = (location: string): boolean => /^(\w+:\/\/|git@|github\.com\/)/.test(location);
 
-/** Reports why a file cannot be read, at the key that names it. */
+/** Reports why a file cannot be read. The error is attributed to the compose key that refers to the file. */
 export type Report = (reason: string) => void;
 
-/** An env file that a key names. */
+/** An env file that a compose file refers to. */
 export interface EnvFile {
   readonly path: string;
   readonly report: Report;
   readonly format?: string;
 }
 
-/** This machine's files, as one stack reads them. */
+/** Reads local files for one stack, and tracks their total size and the values found in env files. */
 export class Disk {
   public readonly budget = new Budget();
-  /** The names and values in `.env` and each `env_file`. They count as secret, as people keep passwords there. */
+  /**
+   * The variables in `.env` and in each `env_file`. They are treated as secrets, because such files often hold passwords.
+   */
   public readonly values: [name: string, value: string][] = [];
-  /** The paths of those files. */
+  /** The paths of the env files that were read and define at least one variable. */
   public readonly envPaths = new Set<string>();
-  private readonly noted = new Set<string>();
+  private readonly recorded = new Set<string>();
   private readonly settings = new Map<string, readonly Setting[]>();
 
-  /** @param hides - Whether the values of `.env` and each `env_file` are read as `HIDDEN`. */
+  /** @param hides - Whether to replace the values from `.env` and each `env_file` with the placeholder `HIDDEN`. */
   public constructor(
-    private readonly faults: Faults,
+    private readonly errors: ErrorCollector,
     private readonly hides: boolean,
   ) {}
 
   /**
-   * Returns the content of a file; `undefined` if it cannot be read, which is a fault.
+   * Returns the contents of a file. If the file cannot be read, reports an error and returns `undefined`.
    *
-   * @param tooLarge - The least size that is refused, and the advice for it.
+   * @param tooLarge - The smallest size that is rejected, and the advice to print for such a file.
    */
   public read(file: string, report: Report, tooLarge: { bytes: number; advice: string }): Buffer | undefined {
     const refuse = (reason: string) => report(`${path.resolve(file)} ${reason}`);
     let content: Buffer;
     try {
       const stats = statSync(file);
-      // A pipe or a device may never end.
+      // Reading a pipe or a device could block forever.
       if (!stats.isFile() && file !== "/dev/null") {
-        refuse("is no file");
+        refuse("is not a regular file");
         return;
       }
       if (stats.size >= tooLarge.bytes) {
@@ -74,15 +76,17 @@ export class Disk {
     return content;
   }
 
-  /** Returns the text of a file, also of one that Windows has saved. It is empty after a fault. */
+  /** Returns the text of a file, accepting UTF-16 and Windows line endings. Returns "" after reporting an error. */
   public text(file: string, report: Report): string {
-    const bytes = this.read(file, report, { bytes: MOST_FILE_BYTES, advice: "split it" }) ?? Buffer.alloc(0);
+    const bytes =
+      this.read(file, report, { bytes: MAX_FILE_BYTES, advice: "split it into smaller files" }) ??
+      Buffer.alloc(0);
     const mark = bytes.toString("hex", 0, 2);
     const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
     const text = new TextDecoder(encoding).decode(bytes);
     const wrong = encoding === "utf-8" && !isUtf8(bytes) ? text.indexOf("\ufffd") : text.indexOf("\0");
     if (wrong < 0) return text.replaceAll(/\r\n?/g, "\n");
-    this.faults.add(
+    this.errors.add(
       file,
       `line ${text.slice(0, wrong).split("\n").length}`,
       "is not UTF-8; save the file as UTF-8",
@@ -90,7 +94,10 @@ export class Disk {
     return "";
   }
 
-  /** Returns the values of env files, each over those before it. @param lookUp - The variables that they may use. */
+  /**
+   * Returns the merged values of env files, where later files win. @param lookUp - The variables that the files may refer
+   * to.
+   */
   public envFiles(files: readonly EnvFile[], lookUp: LookUp): Map<string, string> {
     const all = new Map<string, string>();
     for (const file of files)
@@ -98,10 +105,10 @@ export class Disk {
         this.budget.spend(1, value.length);
         all.set(name, value);
         const line = `${name}=${value}`;
-        if (!hasGap(value) && !this.noted.has(line)) this.values.push([name, value]);
-        this.noted.add(line);
+        if (!hasErrorMarker(value) && !this.recorded.has(line)) this.values.push([name, value]);
+        this.recorded.add(line);
       }
-    // A preview must have the same services.
+    // COMPOSE_PROFILES is never masked, because the masked stack in a preview must have the same services as the real one.
     if (this.hides) for (const name of all.keys()) if (name !== "COMPOSE_PROFILES") all.set(name, HIDDEN);
     return all;
   }
@@ -111,7 +118,7 @@ export class Disk {
     const parse = format === "raw" ? parseRawFile : parseEnvFile;
     const settings =
       this.settings.get(key) ??
-      parse(this.text(file, report), (line, reason) => this.faults.add(file, `line ${line}`, reason));
+      parse(this.text(file, report), (line, reason) => this.errors.add(file, `line ${line}`, reason));
     this.settings.set(key, settings);
     if (settings.length > 0) this.envPaths.add(file);
     this.budget.spend(settings.filter(({ value }) => value === undefined).length);

@@ -1,20 +1,22 @@
-/** Reads a `.env` or an `env_file` as Compose does: https://github.com/compose-spec/compose-go/blob/v2.15.0/dotenv/parser.go */
+/**
+ * Parses a `.env` or an `env_file` as Compose does: https://github.com/compose-spec/compose-go/blob/v2.15.0/dotenv/parser.go
+ */
 import { interpolate, type LookUp } from "./variables";
 
-/** A line of an env file. Without a value it passes the variable of its name on. */
+/** One entry of an env file. An entry without a value inherits the value of the variable with the same name. */
 export interface Setting {
   readonly name: string;
   readonly value?: string;
-  /** Whether a "$" in the value is only text. */
+  /** Whether the value is used literally, without interpolating `$NAME`. */
   readonly isLiteral?: boolean;
 }
 
-/** Reports why a line cannot be read. */
+/** Reports a syntax error at a line of the env file. */
 type Report = (line: number, reason: string) => void;
 
 const NOTHING = /\s+|#[^\n]*/y;
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/uy;
-/** What may follow a closing quote: the line's end, a comment, or another setting. */
+/** What may follow a closing quote: the end of the line, a comment, or another `NAME=` entry. */
 const AFTER_QUOTE = /[^\S\n]*(?:\n|#|$)|[ \t]+[\w.-]+=/y;
 const ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
@@ -29,7 +31,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
-/** Returns the settings of an env file. It reports the first line that cannot be read, and returns none then. */
+/** Parses an env file. At the first syntax error, reports the line and returns an empty list. */
 export function parseEnvFile(text: string, report: Report): Setting[] {
   const settings: Setting[] = [];
   let at = 0;
@@ -42,19 +44,19 @@ export function parseEnvFile(text: string, report: Report): Setting[] {
     return [];
   };
   while (at < text.length) {
-    const [taken, name, sign] = take(NOTHING) ?? take(NAME) ?? [];
-    if (taken === undefined) return fail("is not NAME=value; put a value of several lines in quotes");
+    const [taken, name, character] = take(NOTHING) ?? take(NAME) ?? [];
+    if (taken === undefined) return fail("is not in the form NAME=value; put multi-line values in quotes");
     at += taken.length;
     if (name === undefined) continue;
     const quote = text[at];
-    if (!sign) settings.push({ name });
+    if (!character) settings.push({ name });
     else if (quote === '"' || quote === "'") {
       const [start, end] = [at, closingQuote(text, at)];
       at = end + 1;
       if (end < 0 || !take(AFTER_QUOTE)) {
         at = start;
         return fail(
-          `has a quote that is not closed, or text after it; write \\${quote} for such a quote inside a value`,
+          `has an unclosed quote, or text after the closing quote; write \\${quote} for a quote inside a value`,
         );
       }
       settings.push({ name, value: unescaped(text.slice(start + 1, end), quote), isLiteral: quote === "'" });
@@ -76,27 +78,27 @@ function closingQuote(text: string, start: number): number {
 function unescaped(text: string, quote: string): string {
   const inner = text.replaceAll(/\\[^]/g, pair => (pair[1] === quote ? quote : pair));
   if (quote === "'") return inner;
-  return inner.replaceAll(/\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g, (all, octal?: string, sign?: string) => {
-    if (octal === undefined) return ESCAPES[sign ?? ""] ?? all;
+  return inner.replaceAll(/\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g, (all, octal?: string, character?: string) => {
+    if (octal === undefined) return ESCAPES[character ?? ""] ?? all;
     return /^[0-3][0-7]{2}$/.test(octal) ? String.fromCharCode(parseInt(octal, 8)) : `\\${octal}`;
   });
 }
 
-/** Returns the settings of a file with `format: raw`, in which neither quotes nor "$" mean anything. */
+/** Parses an env file with `format: raw`, in which quotes and "$" have no special meaning. */
 export function parseRawFile(text: string, report: Report): Setting[] {
   return text.split("\n").flatMap((line, i) => {
     if (/^\s*(#|$)/.test(line)) return [];
     const [, name, value] = /^\s*([^\s=]+)(?:=([^]*))?$/.exec(line) ?? [];
-    if (name === undefined) report(i + 1, "is not NAME=value");
+    if (name === undefined) report(i + 1, "is not in the form NAME=value");
     return name === undefined ? [] : { name, value, isLiteral: true };
   });
 }
 
 /**
- * Yields the names and values of settings. A value may use the lines above it.
+ * Yields the name and interpolated value of each entry of an env file. A value may refer to entries above it.
  *
- * @param lookUp - The variables that win over those lines.
- * @param earlier - The values of the files before this one.
+ * @param lookUp - Variables that take precedence over the file's own entries.
+ * @param earlier - The values from the env files that were read before this one.
  */
 export function* valuesOf(
   settings: readonly Setting[],
@@ -107,8 +109,8 @@ export function* valuesOf(
   const above = new Map<string, string>();
   const known: LookUp = name => lookUp(name) ?? above.get(name) ?? earlier.get(name);
   for (const { name, value: written, isLiteral } of settings) {
-    // The name of an unknown variable may be the end of a password.
-    const reason = `the value of ${name} in ${file} has a "$" that begins no known variable; put it in single quotes, or write \${NAME:-} for a variable that may be empty`;
+    // The message does not name the unknown variable, because the text after a "$" may really be part of a password.
+    const reason = `the value of ${name} in ${file} has a "$" that is not followed by a known variable; put the value in single quotes, or write \${NAME:-} for a variable that may be empty`;
     const value =
       written === undefined ? lookUp(name) : isLiteral ? written : interpolate(written, known, reason);
     if (value === undefined) continue;

@@ -1,10 +1,10 @@
-/** Loads compose files into one tree: `.env`, `include`, `extends` and overrides. */
+/** Loads compose files and merges them into one tree, applying `.env`, `include`, `extends` and override files. */
 import { statSync } from "node:fs";
 import * as path from "node:path";
 
-import type { Faults } from "../faults";
-import { MOST_DEPTH, TooLarge } from "../limits";
-import { either, keys, list, text } from "../shapes";
+import type { ErrorCollector } from "../errors";
+import { MAX_DEPTH, TooLarge } from "../limits";
+import { either, keys, list, string } from "../shapes";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
 import { type Disk, type EnvFile, isRemote, type Report, within } from "./disk";
 import { type Layer, layerOf } from "./layer";
@@ -12,35 +12,41 @@ import { merge, mergeService, without } from "./merge";
 import type { LookUp } from "./variables";
 import { parseYaml } from "./yaml";
 
-/** The folder that a file's paths begin in, its variables, and the files that include it. */
+/**
+ * The context of a compose file: the base folder of its relative paths, its variables, and the chain of files that include
+ * it.
+ */
 interface Scope {
   readonly folder: string;
   readonly lookUp: LookUp;
   readonly chain: readonly string[];
-  /** The files that its services extend from, each read once. */
+  /** A cache of the files named in `extends.file`, so that each is read only once. */
   readonly bases: Map<string, Extending>;
 }
 
-/** Services that may extend others. */
+/** A compose file whose services may extend other services. */
 interface Extending extends Layer {
   readonly folder: string;
-  /** Those that are merged over their bases by now. One that is just being merged is `undefined`. */
+  /**
+   * The services whose `extends` is already resolved. A service maps to `undefined` while it is being resolved, to detect
+   * cycles.
+   */
   readonly done: Map<string, unknown>;
 }
 
-const paths = either(text, list(text));
-const INCLUDE = either(text, keys({ path: paths, env_file: paths, project_directory: text }));
-const EXTENDS = either(text, keys({ file: text, service: text }));
-/** The longest row of services that extend each other. */
-const MOST_BASES = 1000;
+const paths = either(string, list(string));
+const INCLUDE = either(string, keys({ path: paths, env_file: paths, project_directory: string }));
+const EXTENDS = either(string, keys({ file: string, service: string }));
+/** The maximum length of a chain of services that extend each other. */
+const MAX_BASES = 1000;
 
 const isText = (source: string): boolean => /\n|^\{/.test(source);
 
-/** Returns the folder that the paths of a stack begin in. */
+/** Returns the base folder of a stack's relative paths: the folder of its first compose file. */
 export const folderOf = ([first = ""]: readonly string[]): string =>
   isText(first) ? "." : path.dirname(first);
 
-/** Returns the `compose.override.yaml` beside the first file, if there is one and the stack has no overrides. */
+/** Returns the `compose.override.yaml` next to the first compose file, if it exists and the stack sets no `overrides`. */
 export function overridesBeside([first = "", ...others]: readonly string[]): string[] {
   const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(isText(first) ? "" : first) ?? [];
   return stem && others.length === 0
@@ -48,16 +54,16 @@ export function overridesBeside([first = "", ...others]: readonly string[]): str
     : [];
 }
 
-/** Reads the files of one stack. */
+/** Loads and merges the compose files of one stack. */
 export class Files {
-  /** @param project - The folder of the first file. */
+  /** @param project - The folder of the stack's first compose file. */
   public constructor(
     private readonly project: string,
     private readonly disk: Disk,
-    private readonly faults: Faults,
+    private readonly errors: ErrorCollector,
   ) {}
 
-  /** Returns variables with those of env files below them; by default with those of the folder's `.env`. */
+  /** Returns a variable lookup that tries `given` first, then the env files. `files` defaults to the `.env` in `folder`. */
   public variables(given: LookUp, folder: string, files?: readonly EnvFile[]): LookUp {
     const dotEnv = path.join(folder, ".env");
     const usual = isFile(dotEnv) ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
@@ -66,8 +72,8 @@ export class Files {
   }
 
   /**
-   * Loads files, each over those before it.
-   * @param above - The files that include them, and the key that does.
+   * Loads and merges compose files. Later files override earlier ones.
+   * @param above - For included files: the chain of files that include them, and a reporter for errors at the `include` key.
    */
   public load(
     sources: readonly string[],
@@ -80,7 +86,7 @@ export class Files {
     let all: Tree = {};
     for (const layer of sources.flatMap(source => this.layers(source, scope, above.report))) {
       const { include, ...written } = layer.tree;
-      // The file itself wins over what it includes, and so does an earlier include over a later one.
+      // A file overrides the files that it includes, and an earlier include overrides a later one.
       const included = listOf(include).map((entry, i) =>
         this.included(entry, `include[${i}]`, layer.file, scope),
       );
@@ -88,79 +94,83 @@ export class Files {
       const extending = { ...layer, tree, folder, done: new Map<string, unknown>() };
       if (isTree(tree.services))
         tree.services = mapValues(tree.services, (_, name) => this.extended(extending, name, scope, 0));
-      this.faults.layers.push(layer);
+      this.errors.layers.push(layer);
       all = merge(treeOf(without(all, layer.resets)), tree);
     }
     return all;
   }
 
   private reportAt(file: string, at: string): Report {
-    return reason => this.faults.add(file, at, reason);
+    return reason => this.errors.add(file, at, reason);
   }
 
   private layers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
-    const { faults, disk, project } = this;
+    const { faults: errors, disk, project } = this;
     const file = isText(source) ? "compose" : source;
     const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
-      faults.add(file, line, reason),
+      errors.add(file, line, reason),
     );
-    if (documents.length > MOST_DEPTH) throw new TooLarge(`${file} has more than ${MOST_DEPTH} documents`);
-    if (documents.some(one => one !== null && !isTree(one)))
-      faults.add(file, "", "is no compose file: its top level takes keys, such as `services`");
-    const setting = { file, folder, project, lookUp, faults, budget: disk.budget };
+    if (documents.length > MAX_DEPTH) throw new TooLarge(`${file} has more than ${MAX_DEPTH} YAML documents`);
+    if (documents.some(document => document !== null && !isTree(document)))
+      errors.add(
+        file,
+        "",
+        "is not a compose file: its top level must be a mapping with keys such as `services`",
+      );
+    const setting = { file, folder, project, lookUp, faults: errors, budget: disk.budget };
     return documents.filter(isTree).map(document => layerOf(document, setting));
   }
 
   private included(entry: unknown, at: string, file: string, { folder, lookUp, chain }: Scope): Tree {
     const report = this.reportAt(file, at);
     const refuse = (reason: string): Tree => (report(reason), {});
-    const read = INCLUDE(entry, at, (here, reason) => this.faults.add(file, here, reason));
+    const read = INCLUDE(entry, at, (here, reason) => this.errors.add(file, here, reason));
     const {
       path: named = [],
       env_file,
       project_directory,
     } = typeof read === "string" ? { path: read } : { ...read };
     if ([named].flat().some(isRemote))
-      return refuse("names a file that is not on this machine; fetch it, and name its path");
-    const sources = [named].flat().map(one => within(folder, one));
-    if (sources.length === 0) return read === undefined ? {} : refuse("takes a `path`");
+      return refuse("refers to a remote file; download it, and use its local path");
+    const sources = [named].flat().map(source => within(folder, source));
+    if (sources.length === 0) return read === undefined ? {} : refuse("needs a `path`");
     if (sources.some(source => chain.includes(path.resolve(source))))
-      return refuse("leads back to this file");
-    if (chain.length > MOST_DEPTH) return refuse(`is inside more than ${MOST_DEPTH} other files`);
-    const home = project_directory ? within(folder, project_directory) : folderOf(sources);
+      return refuse("is circular: it leads back to this file");
+    if (chain.length > MAX_DEPTH) return refuse(`is nested in more than ${MAX_DEPTH} other included files`);
+    const baseFolder = project_directory ? within(folder, project_directory) : folderOf(sources);
     const envFiles = env_file?.length
-      ? [env_file].flat().map(one => ({ path: within(folder, one), report }))
+      ? [env_file].flat().map(envFile => ({ path: within(folder, envFile), report }))
       : undefined;
-    const variables = this.variables(lookUp, home, envFiles);
-    const tree = this.load(sources, home, variables, { chain, report });
-    // Its variables count for its configs and secrets, too.
-    for (const one of [tree.configs, tree.secrets]
+    const variables = this.variables(lookUp, baseFolder, envFiles);
+    const tree = this.load(sources, baseFolder, variables, { chain, report });
+    // Resolve `environment` in the included file's configs and secrets now, using that file's own variables.
+    for (const declaration of [tree.configs, tree.secrets]
       .flatMap(all => Object.values(treeOf(all)))
       .filter(isTree)) {
-      const content = typeof one.environment === "string" && variables(one.environment);
-      if (content) Object.assign(one, { content, environment: null });
+      const content = typeof declaration.environment === "string" && variables(declaration.environment);
+      if (content) Object.assign(declaration, { content, environment: null });
     }
     return tree;
   }
 
-  /** Returns a service, merged over the one that it extends. */
+  /** Returns a service merged with the base service that its `extends` names. */
   private extended(among: Extending, name: string, scope: Scope, depth: number): unknown {
     const service = own(treeOf(among.tree.services), name);
     if (!isTree(service) || !service.extends) return service;
     if (among.done.has(name)) return among.done.get(name);
-    if (depth > MOST_BASES) throw new TooLarge(`more than ${MOST_BASES} services extend each other in a row`);
+    if (depth > MAX_BASES) throw new TooLarge(`more than ${MAX_BASES} services extend each other in a chain`);
     among.done.set(name, undefined);
     const { extends: written, ...rest } = service;
     const at = `services.${name}.extends`;
-    const read = EXTENDS(written, at, (here, reason) => this.faults.add(among.file, here, reason));
+    const read = EXTENDS(written, at, (here, reason) => this.errors.add(among.file, here, reason));
     const { file, service: baseName = "" } = typeof read === "string" ? { service: read } : { ...read };
     const others = file
       ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at))
       : among;
     const base = this.extended(others, baseName, scope, depth + 1);
     if (!isTree(base) && base !== null)
-      this.faults.add(among.file, at, "names a service that does not exist, or that extends this one");
-    this.faults.layers.push({ file: others.file, tree: { services: { [name]: base } } });
+      this.errors.add(among.file, at, "names a service that does not exist, or that extends this one");
+    this.errors.layers.push({ file: others.file, tree: { services: { [name]: base } } });
     const resets = among.resets.get("services");
     const kept = without(this.disk.budget.count(base), resets === true ? undefined : resets?.get(name));
     const merged = mergeService(kept, rest);
@@ -173,25 +183,27 @@ export class Files {
     if (known) return known;
     const folder = path.dirname(file);
     const layers = this.layers(file, { ...scope, folder }, report);
-    const tree = layers.reduce((all, one) => merge(treeOf(without(all, one.resets)), one.tree), {});
+    const tree = layers.reduce((all, layer) => merge(treeOf(without(all, layer.resets)), layer.tree), {});
     const read = { file, folder, tree, resets: layers.at(-1)?.resets ?? new Map(), done: new Map() };
     scope.bases.set(file, read);
     return read;
   }
 }
 
-/** Merges trees, each over those before it. By halves, a key is copied only a few times, however many trees there are. */
+/**
+ * Merges trees so that later ones override earlier ones. Splitting the list in halves copies each key only O(log n) times.
+ */
 function mergeAll(trees: readonly Tree[]): Tree {
   const half = trees.length >> 1;
   return half === 0 ? (trees[0] ?? {}) : merge(mergeAll(trees.slice(0, half)), mergeAll(trees.slice(half)));
 }
 
-/** `.env` is also a usual name for a folder of Python's. */
+/** Checks that a path exists and is not a directory. `.env` is also a common name for a Python virtual environment. */
 function isFile(file: string): boolean {
   try {
     return !statSync(file).isDirectory();
   } catch (error) {
-    // Reading it then says what is wrong.
+    // Treat a path without access permission as a file, so that reading it reports the error.
     return (error as NodeJS.ErrnoException).code === "EACCES";
   }
 }

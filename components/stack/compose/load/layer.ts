@@ -1,9 +1,12 @@
-/** Turns one document of a compose file into what can be merged: variables filled in, long forms, and paths from one folder. */
+/**
+ * Prepares one YAML document of a compose file for merging: interpolates variables, expands short syntax, and resolves
+ * relative paths.
+ */
 import * as path from "node:path";
 
-import type { Faults } from "../faults";
-import { gap, hasGap } from "../gaps";
-import { type Budget, MOST_DEPTH } from "../limits";
+import type { ErrorCollector } from "../errors";
+import { errorMarker, hasErrorMarker } from "../error-markers";
+import { type Budget, MAX_DEPTH } from "../limits";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
@@ -11,78 +14,88 @@ import { type Resets, withoutRepeats } from "./merge";
 import { interpolate, type LookUp } from "./variables";
 import { Replacing } from "./yaml";
 
-/** A document of a file. All its single values are text. */
+/** One YAML document of a compose file. All its scalar values are strings. */
 export interface Layer {
   readonly file: string;
   readonly tree: Tree;
   readonly resets: Resets;
 }
 
-/** What a document is read with. */
-export interface Setting {
+/** The context needed to read one YAML document of a compose file. */
+export interface LayerContext {
   readonly file: string;
-  /** The folder that its paths begin in. */
+  /** The base folder of the document's relative paths. */
   readonly folder: string;
-  /** The folder of the stack's first file. */
+  /** The folder of the stack's first compose file. */
   readonly project: string;
   readonly lookUp: LookUp;
-  readonly faults: Faults;
+  readonly errors: ErrorCollector;
   readonly budget: Budget;
 }
 
-/** An extension at the top level counts only in the places that refer to it. */
+/** Top-level `x-` extensions are skipped. Their contents matter only where a YAML alias refers to them. */
 const isUnread = (keys: readonly string[]): boolean => keys.length === 1 && keys.join().startsWith("x-");
 
-export function layerOf(document: Tree, setting: Setting): Layer {
+export function layerOf(document: Tree, layerContext: LayerContext): Layer {
   const resets: Resets = new Map();
-  const tree = treeOf(filled(document, [], [], resets, setting));
-  const each = (kind: string, change: (one: Tree) => Tree) => {
-    if (isTree(tree[kind])) tree[kind] = mapValues(tree[kind], one => (isTree(one) ? change(one) : one));
+  const tree = treeOf(interpolated(document, [], [], resets, layerContext));
+  const each = (kind: string, change: (entry: Tree) => Tree) => {
+    if (isTree(tree[kind]))
+      tree[kind] = mapValues(tree[kind], entry => (isTree(entry) ? change(entry) : entry));
   };
   each("services", service =>
-    withoutRepeats(withLongItems(inLongForms(passedOn(service, setting)), setting)),
+    withoutRepeats(withLongItems(inLongForms(withInheritedEnvironment(service, layerContext)), layerContext)),
   );
   for (const kind of ["networks", "volumes"]) each(kind, inLongForms);
   for (const kind of ["configs", "secrets"])
-    each(kind, one =>
-      typeof one.file === "string" ? { ...one, file: within(setting.folder, one.file) } : one,
+    each(kind, entry =>
+      typeof entry.file === "string" ? { ...entry, file: within(layerContext.folder, entry.file) } : entry,
     );
-  return { file: setting.file, tree, resets };
+  return { file: layerContext.file, tree, resets };
 }
 
 /**
- * Returns a copy of a value with its variables filled in, and notes its resets.
+ * Returns a copy of a value with its variables interpolated, and records its `!reset` and `!override` tags in `resets`.
  *
- * @param keys - Its path. Items of lists have the key "".
- * @param above - The values that it is part of.
+ * @param keys - The key path of the value. List items have the key "".
+ * @param above - The enclosing values, used to detect cycles.
  */
-function filled(value: unknown, keys: string[], above: unknown[], resets: Resets, setting: Setting): unknown {
+function interpolated(
+  value: unknown,
+  keys: string[],
+  above: unknown[],
+  resets: Resets,
+  layerContext: LayerContext,
+): unknown {
   if (value instanceof Replacing) {
-    if (!keys.includes("")) noteReset(resets, keys);
-    return value.value === undefined ? undefined : filled(value.value, keys, above, resets, setting);
+    if (!keys.includes("")) recordReset(resets, keys);
+    return value.value === undefined
+      ? undefined
+      : interpolated(value.value, keys, above, resets, layerContext);
   }
   if (typeof value === "number")
     return isDecimalMode(value, keys.join(".")) ? `0${value.toString(8)}` : String(value);
-  if (typeof value === "string") return setting.budget.count(interpolate(value, setting.lookUp));
-  setting.budget.spend(1);
+  if (typeof value === "string") return layerContext.budget.count(interpolate(value, layerContext.lookUp));
+  layerContext.budget.spend(1);
   if (value === null || isUnread(keys)) return null;
-  if (above.includes(value) || above.length > MOST_DEPTH) {
-    setting.faults.add(
-      setting.file,
+  if (above.includes(value) || above.length > MAX_DEPTH) {
+    layerContext.errors.add(
+      layerContext.file,
       keys.filter(Boolean).join("."),
-      `contains itself by an alias, or has more than ${MOST_DEPTH} levels`,
+      `contains itself through a YAML alias, or is nested more than ${MAX_DEPTH} levels deep`,
     );
     return null;
   }
-  const part = (one: unknown, key: string) => filled(one, [...keys, key], [...above, value], resets, setting);
+  const part = (entry: unknown, key: string) =>
+    interpolated(entry, [...keys, key], [...above, value], resets, layerContext);
   if (Array.isArray(value)) return value.map(item => part(item, "")).filter(item => item !== undefined);
-  const entries = Object.entries(treeOf(value)).map(([key, one]) => [key, part(one, key)]);
-  return Object.fromEntries(entries.filter(([, one]) => one !== undefined));
+  const entries = Object.entries(treeOf(value)).map(([key, entry]) => [key, part(entry, key)]);
+  return Object.fromEntries(entries.filter(([, entry]) => entry !== undefined));
 }
 
 /**
- * Compose reads a mode without quotes and without a leading 0 as a decimal number. For a tmpfs its own documentation writes
- * `1777`, so there a number that makes no sense as a decimal one is octal.
+ * Compose reads an unquoted file mode without a leading 0 as a decimal number. However, its documentation writes `1777` for
+ * a tmpfs, so a tmpfs mode that is implausible in decimal is read as octal.
  */
 function isDecimalMode(mode: number, at: string): boolean {
   if (/^services\..*\.volumes\.\.tmpfs\.mode$/.test(at))
@@ -90,14 +103,17 @@ function isDecimalMode(mode: number, at: string): boolean {
   return /^services\..*\.(configs|secrets)\.\.mode$/.test(at);
 }
 
-function noteReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {
+function recordReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {
   const inner = rest.length === 0 || (resets.get(first) ?? new Map<string, Resets>());
   resets.set(first, inner);
-  if (inner !== true) noteReset(inner, rest);
+  if (inner !== true) recordReset(inner, rest);
 }
 
-/** Gives `environment: [NAME]` the value that the variable has for this file. An included file has variables of its own. */
-function passedOn(service: Tree, { lookUp }: Setting): Tree {
+/**
+ * Fills in `environment: [NAME]` from this file's variables. This happens before merging, because an included file has its
+ * own variables.
+ */
+function withInheritedEnvironment(service: Tree, { lookUp }: LayerContext): Tree {
   if (!Array.isArray(service.environment)) return service;
   const environment = service.environment.map((item: unknown) => {
     const value = typeof item === "string" ? lookUp(item) : undefined;
@@ -106,37 +122,43 @@ function passedOn(service: Tree, { lookUp }: Setting): Tree {
   return { ...service, environment };
 }
 
-function withLongItems(service: Tree, setting: Setting): Tree {
+function withLongItems(service: Tree, layerContext: LayerContext): Tree {
   return mapValues(service, (value, key) => {
-    if (key === "build" && isTree(value)) return withContext(value, setting.folder);
+    if (key === "build" && isTree(value)) return withContext(value, layerContext.folder);
     const long = own(ITEMS, key);
     if (!long || value === null) return value;
     return listOf(value).flatMap((written, index) => {
       const items: unknown[] = typeof written === "string" ? long(written) : [written];
-      setting.budget.spend(items.length);
-      const place = { file: setting.file, index };
+      layerContext.budget.spend(items.length);
+      const origin = { file: layerContext.file, index };
       for (const item of items.filter(isTree)) {
-        anchor(item, key, setting);
-        setting.faults.places.set(item, place);
+        resolveItemPath(item, key, layerContext);
+        layerContext.errors.origins.set(item, origin);
       }
       return items;
     });
   });
 }
 
-/** Lets the context of a build begin in its file's folder. `x-folder` is for a build that has none in any file. */
+/**
+ * Resolves a build context relative to its compose file's folder. `x-folder` records that folder as the default, in case no
+ * file sets a context.
+ */
 function withContext(build: Tree, folder: string): Tree {
   const { context } = build;
   if (typeof context !== "string") return { ...build, "x-folder": folder };
   return { ...build, context: isRemote(context) ? context : within(folder, context) };
 }
 
-/** Lets the path of an item begin in its file's folder. That of a mount stays relative, to the folder of the first file. */
-function anchor(item: Tree, key: string, { folder, project }: Setting): void {
+/**
+ * Resolves the path of an env file, label file or bind mount relative to its compose file's folder. A bind mount's source
+ * stays a relative path, but relative to the folder of the stack's first compose file.
+ */
+function resolveItemPath(item: Tree, key: string, { folder, project }: LayerContext): void {
   if (key.endsWith("_file") && typeof item.path === "string") item.path = within(folder, item.path);
   if (key !== "volumes" || item.type !== "bind" || typeof item.source !== "string") return;
   const source = withShellFolder(item.source);
-  if (source === "") item.source = gap("is empty; name a path");
-  else if (hasGap(source) || /^(\/|~(\/|$))/.test(source)) item.source = source;
+  if (source === "") item.source = errorMarker("is empty; specify a path");
+  else if (hasErrorMarker(source) || /^(\/|~(\/|$))/.test(source)) item.source = source;
   else item.source = `./${path.relative(project, path.resolve(folder, source))}`;
 }

@@ -1,8 +1,8 @@
-/** Writes the keys of a service that have several forms in their long one, so that files can be merged. */
-import { gap, hasGap, leadingUnset, UNREADABLE } from "../gaps";
+/** Converts service keys that have several syntaxes to Compose's long syntax, so that files can be merged. */
+import { errorMarker, hasErrorMarker, leadingUnset, UNREADABLE } from "../error-markers";
 import { isTree, listOf, mapValues, own, type Tree } from "../tree";
 
-/** Turns a list of `KEY=value` into keys with values. A key without a value gets `null`. */
+/** Converts a list of `KEY=value` strings to a mapping. A key without a value maps to `null`. */
 export function pairs(value: unknown): unknown {
   if (!Array.isArray(value) || !value.every(item => typeof item === "string")) return value;
   return Object.fromEntries(
@@ -13,7 +13,9 @@ export function pairs(value: unknown): unknown {
   );
 }
 
-/** Returns a service or a top-level object in long forms. A value that cannot be read stays, for the check of its shape. */
+/**
+ * Converts a service, network or volume to the long syntax. Values that cannot be parsed are left for validation to report.
+ */
 export function inLongForms(service: Tree): Tree {
   return mapValues(service, (value, key) => (value === null ? value : (own(FORMS, key)?.(value) ?? value)));
 }
@@ -28,11 +30,11 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
       ? mapValues(pairs(value) as Tree, () => ({ condition: "service_started", required: "true" }))
       : value,
   deploy: value => (isTree(value) ? inLongForms(value) : value),
-  dns: value => listOf(value).filter(one => one !== ""),
+  dns: value => listOf(value).filter(server => server !== ""),
   "x-ports": listOf,
   build: value => {
     const build = typeof value === "string" ? { context: value } : value;
-    return isTree(build) ? mapValues(build, (one, key) => buildPart(one, key)) : build;
+    return isTree(build) ? mapValues(build, (part, key) => buildPart(part, key)) : build;
   },
   dns_search: listOf,
   tmpfs: listOf,
@@ -47,19 +49,22 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
 function buildPart(value: unknown, key: string): unknown {
   if (key === "args" || key === "labels") return pairs(value);
   return key === "secrets" && value
-    ? listOf(value).map(one => (typeof one === "string" ? { source: one } : one))
+    ? listOf(value).map(secret => (typeof secret === "string" ? { source: secret } : secret))
     : value;
 }
 
-/** Reads `HOST=ADDRESS[,ADDRESS]`, also with a colon for the "=". */
+/** Parses an `extra_hosts` entry: `HOST=ADDRESS[,ADDRESS]`, where a colon may replace the "=". */
 function hosts(line: string): string[] {
   const cut = line.indexOf(line.includes("=") ? "=" : ":");
-  if (cut < 1) return [hasGap(line) ? line : gap("takes a host with its address, such as `db=10.0.0.1`")];
+  if (cut < 1)
+    return [
+      hasErrorMarker(line) ? line : errorMarker("must be a host name and its address, such as `db=10.0.0.1`"),
+    ];
   const addresses = line.slice(cut + 1).split(",");
   return addresses.map(address => `${line.slice(0, cut)}:${address.replace(/^\[(.+)\]$/, "$1")}`);
 }
 
-/** For the lists of a service whose items have a short form, what one item stands for. */
+/** For each service key whose list items have a short syntax, the function that expands one item to the long syntax. */
 export const ITEMS: Readonly<Record<string, (short: string) => Tree[]>> = {
   env_file: path => [{ path }],
   label_file: path => [{ path }],
@@ -70,10 +75,10 @@ export const ITEMS: Readonly<Record<string, (short: string) => Tree[]>> = {
 };
 
 const unreadable = (short: string, reason: string): Tree[] => [
-  { [UNREADABLE]: hasGap(short) ? short : gap(reason) },
+  { [UNREADABLE]: hasErrorMarker(short) ? short : errorMarker(reason) },
 ];
 
-/** Reads `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`. Ranges of the same length become single ports. */
+/** Parses `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`. Port ranges of equal length are expanded to single ports. */
 function ports(short: string): Tree[] {
   const parts = short.split(":");
   const [inner = "", protocol = "tcp", ...more] = (parts.pop() ?? "").split("/");
@@ -83,7 +88,7 @@ function ports(short: string): Tree[] {
   if (targets.length === 0 || more.length > 0 || (published && published.length !== targets.length))
     return unreadable(
       short,
-      "takes ports such as `8080:80` or `53:53/udp`; two ranges must have the same length",
+      "must be a port mapping such as `8080:80` or `53:53/udp`; two ranges must have the same length",
     );
   return targets.map((target, i) => ({
     host_ip,
@@ -99,30 +104,36 @@ function range(text: string): string[] {
   return Array.from({ length }, (_, i) => String(first + i));
 }
 
-/** Replaces `${PWD}` or `${HOME}` at the start of a mount's source. A shell sets them for Compose, and they name local folders. */
+/**
+ * Replaces an unset `${PWD}` or `${HOME}` at the start of a mount's source with `.` or `~`. With Docker Compose, the shell
+ * sets these variables to local folders.
+ */
 export function withShellFolder(source: string): string {
   const { variable = "", rest } = leadingUnset(source);
   const folder = own({ PWD: ".", HOME: "~" }, variable);
   return folder && /^([/:]|$)/.test(rest) ? folder + rest : source;
 }
 
-/** Reads `[SOURCE:]TARGET[:OPTIONS]`. Options for SELinux and Docker Desktop mean nothing to a swarm. */
+/**
+ * Parses the mount syntax `[SOURCE:]TARGET[:OPTIONS]`. Options for SELinux and Docker Desktop are dropped: a swarm has no
+ * use for them.
+ */
 function mount(short: string): Tree[] {
   const parts = withShellFolder(short).split(":");
   const [source = "", target, flags = ""] = parts;
   if (/^[a-z]:\\|^\\\\/i.test(short))
     return unreadable(
       short,
-      "is a path of Windows, which nodes do not have; write it from the compose file's folder, as in `./data`",
+      "is a Windows path, which does not exist on the nodes; write it relative to the compose file's folder, as in `./data`",
     );
   if (parts.includes("") || parts.length > 3)
-    return unreadable(short, "takes SOURCE:TARGET or SOURCE:TARGET:OPTIONS, and none of them may be empty");
+    return unreadable(short, "must be SOURCE:TARGET or SOURCE:TARGET:OPTIONS, with no empty part");
   if (target === undefined) return [{ type: "volume", target: source }];
   const options = flags.split(",");
   const isPath = /^[./~]/.test(source);
   const propagation = options.findLast(option => /^r?(shared|slave|private)$/.test(option));
   return [
-    hasGap(flags)
+    hasErrorMarker(flags)
       ? { [UNREADABLE]: flags }
       : {
           type: isPath ? "bind" : "volume",

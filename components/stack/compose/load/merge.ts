@@ -3,10 +3,13 @@ import * as path from "node:path";
 
 import { isTree, mapValues, own, type Tree, treeOf } from "../tree";
 
-/** Merges a later value over an earlier one. */
+/** Merges a value from a later compose file into the value from an earlier file. */
 type Rule = (earlier: unknown, later: unknown) => unknown;
 
-/** Returns the rule for keys that have these rules, or else `others`. A key without a value changes nothing. */
+/**
+ * Returns a merge rule for a mapping. Each key uses its rule in `rules`, or else `others`. A null value keeps the earlier
+ * value.
+ */
 const keys =
   (rules: Readonly<Record<string, Rule>> = {}, others?: Rule): Rule =>
   (earlier, later) => {
@@ -21,11 +24,11 @@ const keys =
   };
 const plain = keys();
 const replaced: Rule = (_, later) => later;
-/** Among variables and labels, a name without a value counts, too. */
+/** For environment variables and labels, a later name without a value also overrides the earlier value. */
 const pairs = keys({}, replaced);
-/** The options of one driver mean nothing to another. */
+/** If the logging driver changes, drop the earlier options, because they belong to the other driver. */
 const logging: Rule = (earlier, later) => {
-  const drivers = new Set([earlier, later].flatMap(one => treeOf(one).driver ?? []));
+  const drivers = new Set([earlier, later].flatMap(entry => treeOf(entry).driver ?? []));
   return drivers.size > 1 ? later : plain(earlier, later);
 };
 
@@ -40,7 +43,7 @@ const SERVICE = keys({
   deploy: keys({ labels: pairs }),
   build: keys({ args: pairs, labels: pairs }),
   logging,
-  // Equal steps run twice.
+  // Concatenate the steps without removing duplicates: a step that is listed twice runs twice.
   pre_start: (earlier, later) => [earlier ?? [], later ?? []].flat(),
 });
 const OBJECTS = keys(
@@ -49,10 +52,10 @@ const OBJECTS = keys(
 );
 const FILE = keys({ services: keys({}, mergeService), networks: OBJECTS, volumes: OBJECTS });
 
-/** Returns `base` with `over` merged into it. Both are files in long forms. */
+/** Returns `base` with `over` merged into it. Both are compose files that were converted to the long syntax. */
 export const merge = (base: Tree, over: Tree): Tree => FILE(base, over) as Tree;
 
-/** Does the same for two services. */
+/** Returns the service `base` with the service `over` merged into it. */
 export function mergeService(base: unknown, over: unknown): unknown {
   const merged = SERVICE(base, over);
   return isTree(merged) ? withoutRepeats(merged) : merged;
@@ -62,7 +65,10 @@ const byTarget = (folder: string) => (item: Tree) =>
   typeof (item.target ?? item.source) === "string" &&
   path.posix.resolve(folder, String(item.target ?? item.source));
 
-/** For some lists of a service, what two items share if the later one replaces the earlier one. */
+/**
+ * For these lists in a service, the function that identifies an item. A later item replaces an earlier item with the same
+ * identity.
+ */
 const IDENTITIES: Readonly<Record<string, (item: Tree) => unknown>> = {
   volumes: byTarget("/"),
   configs: byTarget("/"),
@@ -73,30 +79,30 @@ const IDENTITIES: Readonly<Record<string, (item: Tree) => unknown>> = {
 };
 const SETS = ["cap_add", "cap_drop", "dns", "dns_search", "extra_hosts"];
 
-/** Returns a service whose lists have each thing once. */
+/** Returns the service with duplicates removed from its lists. */
 export function withoutRepeats(service: Tree): Tree {
   return mapValues(service, (list, key) => {
     if (!Array.isArray(list)) return list;
     const identityOf = own(IDENTITIES, key);
-    // An item that cannot be read stays, for the check of its shape.
+    // Keep items that have no identity because they are malformed, so that validation can report them.
     if (identityOf) return lastOf(list, item => [identityOf(treeOf(item))].find(Boolean) ?? item);
     if (key === "tmpfs") return lastOf(list, item => String(item).split(":")[0]);
     return SETS.includes(key) ? [...new Set<unknown>(list)] : (list as unknown[]);
   });
 }
 
-/** Returns the last item of each identity, at the place of the first one. */
+/** Removes duplicates: keeps the last item of each identity, at the position of the first. */
 function lastOf(items: readonly unknown[], identityOf: (item: unknown) => unknown): unknown[] {
   return [...new Map(items.map(item => [identityOf(item), item])).values()];
 }
 
-/** The paths that have `!reset` or `!override`. Each ends in `true`. */
+/** A tree of the key paths that are tagged `!reset` or `!override`. Each tagged key maps to `true`. */
 export type Resets = Map<string, Resets | true>;
 
-/** Returns a value without these paths. */
+/** Returns a copy of `value` without the key paths in `resets`. */
 export function without(value: unknown, resets: Resets | true | undefined): unknown {
   if (resets === true) return undefined;
   if (!resets?.size || !isTree(value)) return value;
   const left = Object.entries(value).filter(([key]) => resets.get(key) !== true);
-  return Object.fromEntries(left.map(([key, one]) => [key, without(one, resets.get(key))]));
+  return Object.fromEntries(left.map(([key, entry]) => [key, without(entry, resets.get(key))]));
 }

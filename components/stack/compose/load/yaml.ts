@@ -1,12 +1,14 @@
 /**
- * Parses the YAML of compose files. js-yaml is as lenient about indentation and comments as Docker's parser, which the package
- * `yaml` is not.
+ * Parses the YAML of compose files. js-yaml is used because it is as lenient about indentation and comments as Docker's
+ * parser, whereas the `yaml` package is stricter.
  */
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from "js-yaml";
 
 import type { Complain } from "../tree";
 
-/** A value with the tag `!override`, or none with the tag `!reset`. Both remove what earlier files have there. */
+/**
+ * A value tagged `!override`, or no value for the tag `!reset`. Both tags discard what earlier files set for the same key.
+ */
 export class Replacing {
   public constructor(public readonly value?: unknown) {}
 }
@@ -19,7 +21,7 @@ const standard = (name: string, pattern: RegExp, construct: (text: string) => un
     construct,
   });
 
-/** Only whole numbers are numbers, so that `1.10` and `0440` keep their meaning. */
+/** Only plain integers are parsed as numbers. `1.10` and `0440` stay strings, so that no digits are lost. */
 const SCHEMA = FAILSAFE_SCHEMA.extend({
   implicit: [
     standard("null", /^(~|null|Null|NULL|)$/, () => null),
@@ -35,14 +37,14 @@ const SCHEMA = FAILSAFE_SCHEMA.extend({
   ],
 });
 
-/** Returns the documents of a text; none if it is not valid. */
+/** Returns the YAML documents in `text`. For invalid YAML, reports the error and returns an empty list. */
 export function parseYaml(text: string, complain: Complain): unknown[] {
   try {
     const options = { schema: SCHEMA, maxTotalMergeKeys: 500_000 };
     return loadAll(text, null, options);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
-    // The name of an alias or a tag may be a password that lacks its quotes.
+    // Do not quote the name of an unknown alias or tag: it may be an unquoted password that starts with "*" or "!".
     const reason = /alias|tag/.test(error.reason)
       ? 'it has an unknown alias or tag; put a value that begins with "*" or "!" in quotes'
       : error.reason;

@@ -1,41 +1,39 @@
-/** Reads the key `build` of services, if the stack says where images go. */
+/** Parses the `build` key of services. It is used only if the stack sets `build.repository`. */
 import * as path from "node:path";
 
-import { gapsIn } from "../gaps";
+import { markedErrors } from "../error-markers";
 import { isRemote } from "../load/disk";
-import { all, dropped, items, keys, list, refused, text, truth } from "../shapes";
+import { all, dropped, items, keys, list, refused, string, boolean } from "../shapes";
 import { type ComposeFile, environment, values } from "../table";
 import { mapValues, own } from "../tree";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
-/** How an image is built. */
+/** The settings for building one image. */
 export interface Build {
-  /** The whole path of its folder. */
+  /** The absolute path of the build context. */
   readonly context: string;
-  /** The path of the Dockerfile from there, or its text. */
+  /** The Dockerfile: its path relative to the build context, or its inline contents. */
   readonly dockerfile: { readonly path: string } | { readonly text: string };
   readonly args: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   readonly target?: string;
   readonly platforms: readonly string[];
-  /** The secrets by their ids. They are no part of the image. */
+  /** The build secrets, indexed by ID. They do not end up in the image. */
   readonly secrets: Readonly<Record<string, { readonly file: string } | { readonly value: string }>>;
-  /** Further options of `docker buildx build`, which do not change the image. */
+  /** Extra options for `docker buildx build` that are not part of the image's content hash. */
   readonly options: readonly string[];
 }
 
 const BUILD = keys({
-  ...all(text, "context", "dockerfile", "dockerfile_inline", "target", "network", "x-folder"),
-  ...all(list(text), "platforms", "cache_from", "cache_to", "ssh"),
-  ...all(truth, "pull", "no_cache"),
+  ...all(string, "context", "dockerfile", "dockerfile_inline", "target", "network", "x-folder"),
+  ...all(list(string), "platforms", "cache_from", "cache_to", "ssh"),
+  ...all(boolean, "pull", "no_cache"),
   args: environment,
   labels: values,
-  secrets: items(keys(all(text, "source", "target"))),
+  secrets: items(keys(all(string, "source", "target"))),
   ...all(dropped, "tags", "provenance", "sbom"),
   ...all(
-    refused(
-      "is not passed to `docker buildx`; remove it, or build the image yourself and name it in `image`",
-    ),
+    refused("is not passed to `docker buildx`; remove it, or build the image yourself and set `image`"),
     ...([
       "additional_contexts",
       "entitlements",
@@ -48,8 +46,8 @@ const BUILD = keys({
   ),
 });
 
-/** Returns the builds, by the names of their services. */
-export function buildsOf(file: ComposeFile, { lookUp, complain }: Reading): Record<string, Build> {
+/** Returns the build settings of each service that has a `build`, indexed by service name. */
+export function buildsOf(file: ComposeFile, { lookUp, complain }: TranslationContext): Record<string, Build> {
   const builds = Object.entries(file.services ?? {}).flatMap(([name, service]): [string, Build][] => {
     const at = `services.${name}.build`;
     if (service.build === undefined) return [];
@@ -61,23 +59,23 @@ export function buildsOf(file: ComposeFile, { lookUp, complain }: Reading): Reco
       labels = {},
       target,
     } = build;
-    if (isRemote(context)) complain(`${at}.context`, "is not on this machine; clone it, and name its folder");
+    if (isRemote(context)) complain(`${at}.context`, "is a remote URL; clone it, and use the local folder");
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
     for (const [key, value = ""] of args)
-      for (const reason of gapsIn(value)) complain(`${at}.args.${key}`, reason);
+      for (const reason of markedErrors(value)) complain(`${at}.args.${key}`, reason);
     const secrets = (build.secrets ?? []).map(({ source = "", target: id = source }, i) => {
       const {
-        file: place,
+        file: secretFile,
         environment: variable = "",
         content = lookUp(variable),
       } = own(file.secrets, source) ?? {};
-      if (!/^[\w.-]+$/.test(id) || (place ?? content) === undefined)
+      if (!/^[\w.-]+$/.test(id) || (secretFile ?? content) === undefined)
         complain(
           `${at}.secrets[${i}]`,
           "needs a secret at the top level of the file, with a `file` or a variable that has a value",
         );
-      for (const reason of gapsIn(content ?? "")) complain(`${at}.secrets[${i}]`, reason);
-      return [id, place ? { file: path.resolve(place) } : { value: content ?? "" }] as const;
+      for (const reason of markedErrors(content ?? "")) complain(`${at}.secrets[${i}]`, reason);
+      return [id, secretFile ? { file: path.resolve(secretFile) } : { value: content ?? "" }] as const;
     });
     const flags = {
       "cache-from": build.cache_from,
@@ -86,7 +84,9 @@ export function buildsOf(file: ComposeFile, { lookUp, complain }: Reading): Reco
       network: build.network,
     };
     const options = [
-      ...Object.entries(flags).flatMap(([flag, given = []]) => [given].flat().map(one => `--${flag}=${one}`)),
+      ...Object.entries(flags).flatMap(([flag, given = []]) =>
+        [given].flat().map(value => `--${flag}=${value}`),
+      ),
       ...(build.pull ? ["--pull"] : []),
       ...(build.no_cache ? ["--no-cache"] : []),
     ];

@@ -1,49 +1,57 @@
-/** Finds what Docker would refuse in a service whose keys all have their shapes. */
+/** Finds settings that Docker would reject, in a service whose individual values are all well-formed. */
 import type { ComposeFile, Service } from "../table";
 import { type Complain, own } from "../tree";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
-/** Reports the faults of a service. */
-export function checkService(name: string, service: Service, file: ComposeFile, reading: Reading): void {
-  const complain: Complain = (key, reason) => reading.complain(`services.${name}.${key}`, reason);
+/** Reports the validation errors of a service. */
+export function checkService(
+  name: string,
+  service: Service,
+  file: ComposeFile,
+  translation: TranslationContext,
+): void {
+  const complain: Complain = (key, reason) => translation.complain(`services.${name}.${key}`, reason);
   const { depends_on = {}, pre_start = [], links = [], ulimits = {}, healthcheck, deploy = {} } = service;
-  if (!/^[\w-]{1,62}[a-z\d]$/i.test(`${reading.stack}_${name}`))
-    reading.complain(
+  if (!/^[\w-]{1,62}[a-z\d]$/i.test(`${translation.stack}_${name}`))
+    translation.complain(
       `services.${name}`,
-      'a swarm takes names of letters, digits, "-" and "_", at most 63 with the stack\'s name; rename it',
+      'a service name may contain only letters, digits, "-" and "_", and at most 63 characters including the stack\'s name; rename the service',
     );
   checkNames(service, file, complain);
   checkMounts(service, file, complain);
   for (const [other, { required = true }] of Object.entries(depends_on))
     if (required && !own(file.services, other))
-      complain(`depends_on.${other}`, "names no service that is deployed");
+      complain(`depends_on.${other}`, "refers to a service that is not deployed");
   pre_start.forEach((step, i) => {
     if (!step.command && !step.image) complain(`pre_start[${i}]`, "has nothing to run; give it a `command`");
   });
   if (links.some(link => new Set(link.split(":")).size > 1))
-    complain("links", "a swarm has no links; put the other name into `aliases` of that service's network");
+    complain(
+      "links",
+      "Swarm does not support link aliases; add the alias to `aliases` under the linked service's network",
+    );
   for (const [key, limit] of Object.entries(ulimits))
     if (typeof limit === "object" && (limit.soft === undefined || limit.hard === undefined))
-      complain(`ulimits.${key}`, "takes one number, or both `soft` and `hard`");
+      complain(`ulimits.${key}`, "must be one number, or have both `soft` and `hard`");
   if (
     Array.isArray(healthcheck?.test) &&
     !["NONE", "CMD", "CMD-SHELL", undefined].includes(healthcheck.test[0])
   )
-    complain("healthcheck.test", "a list begins with CMD, CMD-SHELL or NONE");
+    complain("healthcheck.test", "must begin with CMD, CMD-SHELL or NONE when written as a list");
   if (deploy.mode?.startsWith("global") && (deploy.replicas ?? service.scale) !== undefined)
     complain("deploy.replicas", "a global service has one task on each node; remove `replicas` or `scale`");
   if (service.entrypoint?.length === 0 && !service.command?.length)
     complain(
       "entrypoint",
-      "is empty, and a swarm then forgets the image's command, too; give the service a `command`",
+      "is empty, which makes Swarm drop the image's default command too; give the service a `command`",
     );
 }
 
-/** Reports what a service names and the file does not have. */
+/** Reports networks, volumes, configs and secrets that a service uses but the compose file does not declare. */
 function checkNames(service: Service, file: ComposeFile, complain: Complain): void {
   const need = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
     if (!own<unknown>(file[kind], name))
-      complain(at, `is not among the \`${kind}\` at the top level of the file; add it there`);
+      complain(at, `is not declared under \`${kind}\` at the top level of the file; add it there`);
   };
   for (const name of Object.keys(service.networks ?? {}))
     if (name !== "default") need("networks", name, `networks.${name}`);
@@ -60,17 +68,19 @@ function checkMounts({ volumes = [] }: Service, file: ComposeFile, complain: Com
     const refuse = (reason: string) => complain(`volumes[${i}]`, reason);
     if (!type || !target?.startsWith("/")) refuse("needs a `type`, and a target that begins with a slash");
     else if (type === "tmpfs" ? source : type !== "volume" && !source)
-      refuse(`a mount of the type ${type} ${source ? "has no" : "needs a"} source`);
+      refuse(`a mount of type ${type} ${source ? "must not have a" : "needs a"} source`);
     for (const kind of ["volume", "bind", "tmpfs", "image"] as const)
       if (type && kind !== type && mount[kind])
-        refuse(`has options under \`${kind}\`, which its type does not take; remove them`);
+        refuse(`has options under \`${kind}\`, which do not apply to this type of mount; remove them`);
     if (type === "bind" && source?.startsWith("/") && mount.bind?.create_host_path)
-      refuse("has `create_host_path`, and a swarm creates no folders on nodes; use a volume, or `cloudInit`");
+      refuse(
+        "has `create_host_path`, but Swarm does not create folders on nodes; use a volume, or create the folder in `cloudInit`",
+      );
     const { o = "", device = "/" } =
       own(file.volumes, (type === "volume" ? source : undefined) ?? "")?.driver_opts ?? {};
     if (/\br?bind\b/.test(o) && !device.startsWith("/"))
       refuse(
-        "is a volume whose `device` is a path of this machine, which nodes do not have; mount that path itself, or remove `driver_opts`",
+        "is a volume whose `device` is a path on this machine, which the nodes do not have; mount that path directly, or remove `driver_opts`",
       );
   });
 }

@@ -1,11 +1,11 @@
 /** Reads the configs and secrets of a stack. */
-import { gapsIn } from "../gaps";
+import { markedErrors } from "../error-markers";
 import { KIB } from "../limits";
 import type { ComposeFile } from "../table";
 import type { Tree } from "../tree";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
-/** The sizes that a swarm refuses: https://github.com/moby/swarmkit/tree/v2.0.0/manager/controlapi */
+/** The sizes at which Swarm rejects a config or a secret: https://github.com/moby/swarmkit/tree/v2.0.0/manager/controlapi */
 export const TOO_LARGE = {
   configs: { bytes: 1000 * KIB, advice: "put it into the image" },
   secrets: { bytes: 500 * KIB, advice: "put it into the image" },
@@ -14,22 +14,24 @@ export type Kind = keyof typeof TOO_LARGE;
 
 /** The configs or the secrets of a stack. */
 export interface Contents {
-  /** As the file for the swarm has them. */
+  /** The top-level declarations, as they appear in the compose file that is sent to the swarm. */
   readonly declared: Tree;
-  /** The contents of those that are not external, in base64. */
+  /** The base64 contents of the configs or secrets that are not external. */
   readonly data: Record<string, string>;
 }
 
-/** Turns the old form `external: { name }` into the one that Docker takes today. */
-export function withName(one: { readonly external?: boolean | object }): Tree {
-  return typeof one.external === "object" ? { ...one, ...one.external, external: true } : one;
+/** Converts the deprecated `external: { name }` to `external: true` with a separate `name`. */
+export function withName(declaration: { readonly external?: boolean | object }): Tree {
+  return typeof declaration.external === "object"
+    ? { ...declaration, ...declaration.external, external: true }
+    : declaration;
 }
 
 /** Reads the configs or the secrets that services use. */
 export function readContents(
   kind: Kind,
   compose: ComposeFile,
-  { disk, lookUp, complain }: Reading,
+  { disk, lookUp, complain }: TranslationContext,
 ): Contents {
   const mounts = Object.values(compose.services ?? {}).flatMap(service => service[kind] ?? []);
   const used = new Set(mounts.map(({ source }) => source));
@@ -38,17 +40,18 @@ export function readContents(
     if (!used.has(name)) continue;
     declared[name] = withName(rest);
     const at = `${kind}.${name}`;
-    if (rest.driver && kind === "configs") complain(`${at}.driver`, "only a secret has a driver; remove it");
+    if (rest.driver && kind === "configs")
+      complain(`${at}.driver`, "only secrets can have a driver; remove this key");
     // A secret with a driver has no data of its own.
     if (rest.driver && !rest.external) data[name] = "";
     if ([rest.external, rest.driver].some(Boolean)) continue;
-    if ([file, content, environment].filter(one => one !== undefined).length > 1)
+    if ([file, content, environment].filter(source => source !== undefined).length > 1)
       complain(
         at,
-        "takes only one of `file`, `content` and `environment`; remove the others, in an override by `!reset`",
+        "must have only one of `file`, `content` and `environment`; remove the others (in an override file, with `!reset`)",
       );
     const text = content ?? lookUp(environment ?? "") ?? "";
-    for (const reason of gapsIn(text)) complain(at, reason);
+    for (const reason of markedErrors(text)) complain(at, reason);
     const bytes = file
       ? disk.read(file, reason => complain(`${at}.file`, reason), TOO_LARGE[kind])
       : Buffer.from(text);
@@ -57,7 +60,7 @@ export function readContents(
         at,
         environment
           ? `the variable ${environment} has no value; add it to \`variables\``
-          : "is empty, which a swarm refuses; give it a `file` or an `environment` that is not",
+          : "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`",
       );
     if (bytes && bytes.length >= TOO_LARGE[kind].bytes)
       complain(

@@ -1,4 +1,7 @@
-/** Decides which of the local folders that a stack mounts become volumes. The others are uploaded. */
+/**
+ * Decides which of the local folders that a stack mounts become volumes. The other folders are uploaded as configs and
+ * secrets.
+ */
 import * as path from "node:path";
 
 import { within } from "../load/disk";
@@ -9,7 +12,7 @@ import { digest } from "./uploads";
 
 export type Mount = NonNullable<Service["volumes"]>[number];
 
-/** Where images look for files that they only read. */
+/** Matches container paths where images usually expect read-only configuration. */
 const CONFIG_TARGET = /^\/(docker-entrypoint[^/]*|etc\/(?!letsencrypt)[^/]+)(\/|$)/;
 const DATA_NAME =
   /data|(^|[^a-z])(db|storage|state|store|uploads?|media|files|attachments|backups?|dumps?|logs?|cache|letsencrypt|acme)([^a-z]|$)/i;
@@ -17,12 +20,18 @@ const DATA_TARGET = /^\/var\/(lib|log|spool)(\/[^/]+)?$/;
 const DATA_FILE =
   /\.(db|sqlite3?|rdb|aof|wal|ldb|mdb|wt|ibd|log|lock|pid|dump|bak)$|\/(PG_VERSION|ibdata1|WiredTiger|acme\.json|LOCK)$/;
 
-/** Returns whether a mount names a path of this machine. layer.ts has given it "./" or "~". */
+/**
+ * Returns whether a mount's source is a path on the machine that runs Pulumi. load/layer.ts has prefixed such paths with
+ * "./" or "~".
+ */
 export const isLocal = ({ type, source = "" }: Mount): boolean => type === "bind" && /^[.~]/.test(source);
 /** Returns the path of a local mount as the user would write it. */
 export const shownPath = ({ source = "" }: Mount): string => source.replace(/^\.\/(?=\.\.(\/|$))/, "");
 
-/** Returns the key of a folder's volume: `data-db` for `./data/db`. It must never change, as the data is found by it. */
+/**
+ * Returns the key of a folder's volume: `data-db` for `./data/db`. This mapping must never change, or existing data would
+ * not be found.
+ */
 export function keyOf(folder: string): string {
   const parts = folder.split("/").filter(part => !["", ".", ".."].includes(part));
   const key = parts.map(part => (part === "~" ? "home" : part.replace(/^\./, ""))).join("-");
@@ -31,18 +40,21 @@ export function keyOf(folder: string): string {
     : `${key.replaceAll(/[^\w.-]/g, "-").slice(0, 100)}-${digest(folder)}`;
 }
 
-/** The kinds of the folders of one stack, by their whole paths. */
+/** Classifies the local folders that one stack mounts. Folders are identified by their absolute paths. */
 export class FolderKinds {
   /** The folders that become volumes. */
   public readonly volumes = new Set<string>();
-  /** The folders that are mounted without `:ro`, and are uploaded unless the swarm has their volumes. */
+  /**
+   * Folders that are mounted without `:ro` but look like configuration. They are uploaded unless the swarm already has a
+   * volume for them.
+   */
   public readonly undecided = new Set<string>();
-  /** The mounts of each folder. */
+  /** The mounts of each folder, indexed by the folder's absolute path. */
   private readonly mounts: ReadonlyMap<string, readonly Mount[]>;
 
   /**
-   * @param all - The services of all profiles.
-   * @param former - The keys of the volumes that the last deployment has made of folders.
+   * @param all - All services, including those whose profile is not active.
+   * @param former - The keys of the volumes that replaced local folders in the last deployment.
    */
   public constructor(
     private readonly project: string,
@@ -52,55 +64,59 @@ export class FolderKinds {
   ) {
     this.mounts = this.foldersOf(deployed);
     const inAllProfiles = this.foldersOf(all);
-    // An inner folder comes first, because its files are not those of the outer one if it is a volume.
-    for (const [place, mounts] of [...this.mounts].sort(([a], [b]) => b.length - a.length)) {
-      const key = keyOf(this.shown(place));
+    // Classify subfolders first: if a subfolder becomes a volume, its files do not count toward its parent.
+    for (const [absolutePath, mounts] of [...this.mounts].sort(([a], [b]) => b.length - a.length)) {
+      const key = keyOf(this.shown(absolutePath));
       const wasVolume = former.includes(key);
       if (mounts.some(isWritable)) {
-        const isConfiguration = !wasVolume && key !== "" && this.isConfiguration(place, mounts);
-        (isConfiguration ? this.undecided : this.volumes).add(place);
+        const isConfiguration = !wasVolume && key !== "" && this.isConfiguration(absolutePath, mounts);
+        (isConfiguration ? this.undecided : this.volumes).add(absolutePath);
       } else {
-        // A folder that is only read stays a volume while its writer's profile is off, or after its writer was removed.
-        const signs = [wasVolume, inAllProfiles.get(place)?.some(isWritable)].filter(Boolean).length;
-        if (signs === 2 || (signs === 1 && !hasFiles(place))) this.volumes.add(place);
+        // A folder that is mounted only read-only stays a volume if the service that writes to it is in an inactive profile,
+        // or was removed.
+        const signs = [wasVolume, inAllProfiles.get(absolutePath)?.some(isWritable)].filter(Boolean).length;
+        if (signs === 2 || (signs === 1 && !hasFiles(absolutePath))) this.volumes.add(absolutePath);
       }
     }
-    // The writer of the outer folder fills it.
-    for (const place of this.mounts.keys())
-      if (foldersAbove(place).some(outer => this.volumes.has(outer)) && !hasFiles(place))
-        this.volumes.add(place);
+    // An empty folder inside a volume becomes a volume too, because the service that writes to the parent will fill it.
+    for (const absolutePath of this.mounts.keys())
+      if (foldersAbove(absolutePath).some(outer => this.volumes.has(outer)) && !hasFiles(absolutePath))
+        this.volumes.add(absolutePath);
   }
 
-  public placeOf({ source = "" }: Mount): string {
+  public absolutePathOf({ source = "" }: Mount): string {
     return path.resolve(within(this.project, source));
   }
 
   /** Returns the path of a mounted folder as the user would write it. */
-  public shown(place: string): string {
-    return shownPath(this.mounts.get(place)?.[0] ?? {});
+  public shown(absolutePath: string): string {
+    return shownPath(this.mounts.get(absolutePath)?.[0] ?? {});
   }
 
-  /** Returns the folders inside a folder that become volumes. */
-  public volumesIn(place: string): string[] {
-    return [...this.volumes].filter(inner => inner.startsWith(path.join(place, "/"))).sort();
+  /** Returns the subfolders of a folder that become volumes. */
+  public volumesIn(absolutePath: string): string[] {
+    return [...this.volumes].filter(inner => inner.startsWith(path.join(absolutePath, "/"))).sort();
   }
 
   private foldersOf(services: readonly Service[]): Map<string, Mount[]> {
     const folders = new Map<string, Mount[]>();
     for (const mount of services.flatMap(({ volumes = [] }) => volumes.filter(isLocal))) {
-      const place = this.placeOf(mount);
-      if (unlessUnreadable(() => statsOf(place)?.isDirectory()) !== false)
-        folders.set(place, [...(folders.get(place) ?? []), mount]);
+      const absolutePath = this.absolutePathOf(mount);
+      if (unlessUnreadable(() => statsOf(absolutePath)?.isDirectory()) !== false)
+        folders.set(absolutePath, [...(folders.get(absolutePath) ?? []), mount]);
     }
     return folders;
   }
 
-  /** Returns whether a folder has a few files, and nothing suggests that a service keeps data in it. */
-  private isConfiguration(place: string, mounts: readonly Mount[]): boolean {
-    // A user who marks one mount as read-only means the other one to write.
-    if (!mounts.every(isWritable) || mounts.some(({ target = "" }) => isNamedLikeData(place, target)))
+  /**
+   * Returns whether a folder looks like configuration: it has a few small files, and nothing suggests that a service stores
+   * data in it.
+   */
+  private isConfiguration(absolutePath: string, mounts: readonly Mount[]): boolean {
+    // If only some mounts of the folder are marked `:ro`, the user intends the other mounts to write to it.
+    if (!mounts.every(isWritable) || mounts.some(({ target = "" }) => isNamedLikeData(absolutePath, target)))
       return false;
-    const files = unlessUnreadable(() => filesToUpload(place, this.volumes)) ?? [];
+    const files = unlessUnreadable(() => filesToUpload(absolutePath, this.volumes)) ?? [];
     const fits = (file: string) => (statsOf(file)?.size ?? Infinity) < TOO_LARGE.configs.bytes;
     return files.length > 0 && files.every(file => !DATA_FILE.test(file) && fits(file));
   }
@@ -108,14 +124,16 @@ export class FolderKinds {
 
 const isWritable = (mount: Mount): boolean => !mount.read_only;
 
-function isNamedLikeData(place: string, target: string): boolean {
+function isNamedLikeData(absolutePath: string, target: string): boolean {
   const folder = path.posix.resolve("/", target);
   if (CONFIG_TARGET.test(folder)) return false;
-  const names = [path.basename(place), path.posix.basename(folder)];
+  const names = [path.basename(absolutePath), path.posix.basename(folder)];
   return DATA_TARGET.test(folder) || names.some(name => DATA_NAME.test(name.replace(/datasources?/, "")));
 }
 
-/** The mount reports a path that cannot be read. */
+/**
+ * Returns `undefined` if `read` fails with a file system error. The error is reported later, when the mount is translated.
+ */
 function unlessUnreadable<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -1,20 +1,23 @@
-/** Looks into the folders of this machine that a stack mounts. */
+/** Lists the files in the local folders that a stack mounts. */
 import { readdirSync, type Stats, statSync } from "node:fs";
 import * as path from "node:path";
 
-import { MIB, MOST_DEPTH } from "../limits";
+import { MIB, MAX_DEPTH } from "../limits";
 
-export const MOST_FILES = 200;
-export const MOST_FOLDER_BYTES = 5 * MIB;
+export const MAX_FILES = 200;
+export const MAX_FOLDER_BYTES = 5 * MIB;
 
-/** Files that are only there to keep a folder in Git, or that a file manager has left. */
+/** Matches placeholder files that keep a folder in Git, and files left by a file manager. They do not count as content. */
 const NO_CONTENT = /^(\.gitkeep|\.keep|\.gitignore|\.placeholder|\.empty|\.DS_Store|Thumbs\.db)$/;
 
-/** Returns what is at a path, after its links; nothing if it is missing. @throws If it cannot be looked at. */
+/**
+ * Returns the stats of a path, following symlinks, or `undefined` if it does not exist. @throws On any other file system
+ * error.
+ */
 export const statsOf = (file: string): Stats | undefined => statSync(file, { throwIfNoEntry: false });
 
 /**
- * Yields the whole paths of the files below a folder, in one order on every machine.
+ * Yields the absolute paths of all files under a folder, in the same order on every machine.
  *
  * @param skipped - Folders to leave out.
  * @throws If a folder cannot be read.
@@ -22,14 +25,17 @@ export const statsOf = (file: string): Stats | undefined => statSync(file, { thr
 function* filesIn(folder: string, skipped?: ReadonlySet<string>, depth = 0): Generator<string> {
   for (const name of readdirSync(folder).sort()) {
     const file = path.join(folder, name);
-    // A link may lead back to a folder above it.
-    const isFolder = depth < MOST_DEPTH && statsOf(file)?.isDirectory();
+    // Limit the depth, because a symlink may point back to a parent folder.
+    const isFolder = depth < MAX_DEPTH && statsOf(file)?.isDirectory();
     if (isFolder && !skipped?.has(file)) yield* filesIn(file, skipped, depth + 1);
     else if (!isFolder && !NO_CONTENT.test(name)) yield file;
   }
 }
 
-/** Returns whether a folder has files. One that a container has closed to this user has some. */
+/**
+ * Returns whether a folder contains files. A folder without read permission, typically one that a container created, is
+ * assumed to.
+ */
 export function hasFiles(folder: string, skipped?: ReadonlySet<string>): boolean {
   try {
     return statsOf(folder) !== undefined && !filesIn(folder, skipped).next().done;
@@ -39,18 +45,21 @@ export function hasFiles(folder: string, skipped?: ReadonlySet<string>): boolean
   }
 }
 
-/** Returns the files below a folder; `undefined` if they are too many or too large to upload. @throws If it cannot be read. */
+/**
+ * Returns all files under a folder, or `undefined` if they are too many or too large to upload.
+ * @throws If the folder cannot be read.
+ */
 export function filesToUpload(folder: string, skipped: ReadonlySet<string>): string[] | undefined {
   const files: string[] = [];
   let bytes = 0;
   for (const file of filesIn(folder, skipped)) {
     bytes += statsOf(file)?.size ?? 0;
-    if (files.push(file) > MOST_FILES || bytes > MOST_FOLDER_BYTES) return undefined;
+    if (files.push(file) > MAX_FILES || bytes > MAX_FOLDER_BYTES) return undefined;
   }
   return files;
 }
 
-export function foldersAbove(place: string): string[] {
-  const parent = path.dirname(place);
-  return parent === place ? [] : [parent, ...foldersAbove(parent)];
+export function foldersAbove(folder: string): string[] {
+  const parent = path.dirname(folder);
+  return parent === folder ? [] : [parent, ...foldersAbove(parent)];
 }

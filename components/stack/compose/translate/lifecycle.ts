@@ -1,20 +1,23 @@
-/** Decides from the compose file whether a service is a server or a one-off. scripts/deploy/plan/lifecycle.py goes on from here. */
+/**
+ * Decides from the compose file whether a service is a long-running server or a one-off that exits.
+ * scripts/deploy/plan/lifecycle.py decides the remaining cases during deployment.
+ */
 import type { ComposeFile, Service } from "../table";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
 const LIFECYCLES = ["server", "one-off"] as const;
 const LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle";
 
-/** A server must run. A one-off is done when it has exited with 0. */
+/** A server must keep running. A one-off is complete once it has exited with status 0. */
 export type Lifecycle = (typeof LIFECYCLES)[number];
 
-/** The services that others wait for. */
+/** The services that other services wait for with `depends_on`, grouped by condition. */
 export interface Awaited {
   readonly completed: ReadonlySet<string>;
   readonly healthy: ReadonlySet<string>;
 }
 
-/** Returns the services that others wait for, by the condition of `depends_on`. */
+/** Returns the services that other services wait for, grouped by the `depends_on` condition. */
 export function awaitedIn({ services = {} }: ComposeFile): Awaited {
   const needs = Object.values(services).flatMap(({ depends_on = {} }) => Object.entries(depends_on));
   const withCondition = (wanted: string) =>
@@ -25,7 +28,9 @@ export function awaitedIn({ services = {} }: ComposeFile): Awaited {
   };
 }
 
-/** Returns a service's lifecycle, or `undefined` if only its tasks can show it. */
+/**
+ * Returns whether a service is a server or a one-off, or `undefined` if that can only be determined by watching its tasks.
+ */
 export function lifecycleOf(name: string, service: Service, awaited: Awaited): Lifecycle | undefined {
   const { deploy = {}, ports = [], restart, "x-ports": routes = [] } = service;
   if (awaited.completed.has(name) || deploy.mode?.endsWith("-job")) return "one-off";
@@ -36,24 +41,38 @@ export function lifecycleOf(name: string, service: Service, awaited: Awaited): L
   return LIFECYCLES.find(word => word === labelOf(service)) ?? (isServer ? "server" : undefined);
 }
 
-/** Returns whether `deploy.restart_policy` says when a task is restarted. It then wins over the lifecycle. */
+/**
+ * Returns whether `deploy.restart_policy` specifies when tasks restart. If so, it overrides the default for servers and
+ * one-offs.
+ */
 export function hasRestartPolicy({ deploy }: Service): boolean {
   return (deploy?.restart_policy?.condition ?? deploy?.restart_policy?.max_attempts) !== undefined;
 }
 
-/** Reports an invalid lifecycle label, and notes a `restart` that does not apply. */
-export function checkLifecycle(name: string, service: Service, awaited: Awaited, reading: Reading): void {
+/** Reports an invalid lifecycle label, and tells the user if the service's `restart` setting will be ignored. */
+export function checkLifecycle(
+  name: string,
+  service: Service,
+  awaited: Awaited,
+  translation: TranslationContext,
+): void {
   const label = labelOf(service);
   if (label !== undefined && !LIFECYCLES.some(word => word === label))
-    reading.complain(`services.${name}.deploy.labels.${LIFECYCLE_LABEL}`, "takes `server` or `one-off`");
+    translation.complain(
+      `services.${name}.deploy.labels.${LIFECYCLE_LABEL}`,
+      "must be `server` or `one-off`",
+    );
   const { restart = "always", healthcheck } = service;
   if (["always", "unless-stopped"].includes(restart) || hasRestartPolicy(service)) return;
   const lifecycle = lifecycleOf(name, service, awaited);
   const text =
-    "does not apply to a server. It is always restarted, so that a drain or a reboot cannot stop it";
-  if (lifecycle === "server") reading.note(`services.${name}.restart`, text);
+    "does not apply to a server (a long-running service). A server is always restarted, so that a drain or a reboot cannot stop it";
+  if (lifecycle === "server") translation.note(`services.${name}.restart`, text);
   if (lifecycle === undefined && healthcheck && !healthcheck.disable)
-    reading.note(`services.${name}.restart`, `${text}. The service is one once it passes its health check`);
+    translation.note(
+      `services.${name}.restart`,
+      `${text}. This service counts as a server once it passes its health check`,
+    );
 }
 
 const labelOf = ({ deploy, labels }: Service): string | undefined =>

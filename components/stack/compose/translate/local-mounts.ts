@@ -1,4 +1,7 @@
-/** Gives the nodes what a service mounts from this machine: files as configs and secrets, and folders to write to as volumes. */
+/**
+ * Converts bind mounts of local paths, which do not exist on the nodes. Files are uploaded as configs or secrets, and
+ * folders that services write to become named volumes.
+ */
 import * as path from "node:path";
 
 import { MIB } from "../limits";
@@ -6,47 +9,50 @@ import type { ComposeFile, Service } from "../table";
 import { own } from "../tree";
 import type { Kind } from "./contents";
 import { type FolderKinds, isLocal, keyOf, type Mount, shownPath } from "./folder-kinds";
-import { filesToUpload, foldersAbove, hasFiles, MOST_FILES, MOST_FOLDER_BYTES, statsOf } from "./folders";
-import type { Reading } from "./reading";
+import { filesToUpload, foldersAbove, hasFiles, MAX_FILES, MAX_FOLDER_BYTES, statsOf } from "./folders";
+import type { TranslationContext } from "./context";
 import type { Upload, Uploads } from "./uploads";
 
-/** A missing path with such a name is a file that somebody has forgotten, not a folder for data. */
+/** A missing path with a name like this is assumed to be a forgotten file, not a data folder that has yet to be created. */
 const FILE_NAME =
   /(\.(cfg|cnf|conf|crt|env|html|ini|js|json|key|pem|php|properties|py|sh|sql|toml|txt|xml|ya?ml)|\/Caddyfile)$/;
 
-/** A volume that takes the place of a folder. */
+/** A mounted local folder that becomes a named volume on the swarm. */
 export interface Folder {
-  /** The first mount that names the folder: `services.db.volumes`. */
+  /** The key path of the first mount of this folder, such as `services.db.volumes`. */
   readonly at: string;
-  /** Its path from the compose file, and the whole one. */
+  /** `path` is relative to the compose file, and `absolutePath` is the same folder's absolute path. */
   readonly path: string;
-  readonly place: string;
-  /** Whether the folder has files on this machine, which the volume would lack. */
+  readonly absolutePath: string;
+  /** Whether the local folder contains files. They are not copied into the volume. */
   readonly hasFiles: boolean;
-  /** The keys of the folders around it that are volumes, or may be. */
+  /** The volume keys of the parent folders that are, or may be, volumes too. */
   readonly inside: readonly string[];
 }
 
-/** A mount of an uploaded folder, and what takes its place if the swarm has the folder as a volume: scripts/deploy/plan/folders.py. */
+/**
+ * A mount of an uploaded folder, with the volume mounts to use instead if the swarm already has a volume for that folder.
+ * scripts/deploy/plan/folders.py makes the choice.
+ */
 export interface UploadedMount {
   readonly key: string;
   readonly path: string;
   readonly service: string;
   readonly target: string;
-  /** The targets of its configs and secrets. */
+  /** The container paths of the configs and secrets that the folder's files become. */
   readonly files: readonly string[];
   readonly volumes: readonly Mount[];
 }
 
-/** One mount of a service. */
+/** One bind mount of a local path in one service. */
 interface Use {
   readonly service: string;
   readonly mount: Mount;
-  /** `services.db.volumes[0]`, and the same without the index. */
+  /** `at` is the mount's key path, such as `services.db.volumes[0]`. `list` is that path without the index. */
   readonly at: string;
   readonly list: string;
-  readonly place: string;
-  /** Returns whether another mount of the service hides a path inside this one. */
+  readonly absolutePath: string;
+  /** Returns whether a container path inside this mount is covered by another mount of the same service. */
   readonly isHidden: (target: string) => boolean;
 }
 
@@ -55,9 +61,9 @@ interface Translated {
   readonly files?: readonly Upload[];
 }
 
-/** The local mounts of one stack. */
+/** Converts one stack's bind mounts of local paths to configs, secrets and volumes. */
 export class LocalMounts {
-  /** The folders that services write to, by the keys of their volumes. */
+  /** The local folders that become volumes, indexed by volume key. */
   public readonly folders = new Map<string, Folder>();
   public readonly uploaded: UploadedMount[] = [];
 
@@ -65,10 +71,10 @@ export class LocalMounts {
     private readonly file: ComposeFile,
     private readonly kinds: FolderKinds,
     private readonly uploads: Uploads,
-    private readonly reading: Reading,
+    private readonly translation: TranslationContext,
   ) {}
 
-  /** Returns a service whose mounts are all such that a node can have them. */
+  /** Returns the service with its mounts of local paths replaced by configs, secrets and volumes. */
   public of(name: string, service: Service): Service {
     if (!service.volumes?.some(isLocal)) return service;
     const targets = [service.volumes, service.configs ?? []].flat().map(({ target = "" }) => target);
@@ -82,7 +88,7 @@ export class LocalMounts {
         mount,
         at: `${list}[${i}]`,
         list,
-        place: this.kinds.placeOf(mount),
+        place: this.kinds.absolutePathOf(mount),
         isHidden,
       };
       try {
@@ -90,11 +96,11 @@ export class LocalMounts {
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
         if (!code) throw error;
-        this.reading.complain(use.at, `${use.place} cannot be read (${code})`);
+        this.translation.complain(use.at, `${use.place} cannot be read (${code})`);
         return {};
       }
     });
-    // Files that only their owner may read are to belong to the service's user.
+    // Make the service's user the owner of uploaded files, so that it can read those that are readable only by their owner.
     const [, uid, gid] = /^(\d+)(?::(\d+))?$/.exec(service.user ?? "") ?? [];
     const all = (wanted: Kind) => [
       ...(service[wanted] ?? []),
@@ -107,32 +113,32 @@ export class LocalMounts {
   }
 
   private translate(use: Use): Translated {
-    const stats = statsOf(use.place);
+    const stats = statsOf(use.absolutePath);
     if (stats && !stats.isDirectory()) return this.uploadFile(use, stats.size);
-    if (!stats && FILE_NAME.test(use.place))
-      return this.refuse(use, "does not exist; if it is a folder for data, create it");
-    if (this.kinds.volumes.has(use.place)) return this.mountVolume(use);
+    if (!stats && FILE_NAME.test(use.absolutePath))
+      return this.refuse(use, "does not exist; if it is meant to be a data folder, create it");
+    if (this.kinds.volumes.has(use.absolutePath)) return this.mountVolume(use);
     if (!stats) return this.refuse(use, "does not exist, and no service writes to it; create it");
     return this.uploadFolder(use);
   }
 
   private refuse({ at, mount }: Use, reason: string): Translated {
-    this.reading.complain(at, `${shownPath(mount)} ${reason}`);
+    this.translation.complain(at, `${shownPath(mount)} ${reason}`);
     return {};
   }
 
   private uploadFile(use: Use, size: number): Translated {
-    const { mount, place, at, list } = use;
-    if (!mount.read_only && (size === 0 || /\.(db|sqlite3?)$/.test(place)))
+    const { mount, place: absolutePath, at, list } = use;
+    if (!mount.read_only && (size === 0 || /\.(db|sqlite3?)$/.test(absolutePath)))
       return this.refuse(
         use,
-        "is a file to be written, and a swarm sends files only to be read; mount its folder, or add `:ro`",
+        "looks like a file that the service writes to, but uploaded files are read-only; mount its folder instead, or add `:ro`",
       );
-    const upload = this.uploads.add(place, at);
+    const upload = this.uploads.add(absolutePath, at);
     if (!upload) return {};
     const text = `${shownPath(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
-    if (mount.read_only) this.reading.note(list, text);
-    else this.reading.warn(list, `${text}, ${WRITES_FAIL}`);
+    if (mount.read_only) this.translation.note(list, text);
+    else this.translation.warn(list, `${text}, ${WRITES_FAIL}`);
     return { files: [{ ...upload, target: mount.target ?? "" }] };
   }
 
@@ -142,28 +148,33 @@ export class LocalMounts {
     if (key === "")
       return this.refuse(
         use,
-        "has the compose file, so it cannot become a volume; add `:ro`, or put the files into the image",
+        "contains the compose file, so it cannot become a volume; add `:ro`, or put the files into the image",
       );
     const other = this.folders.get(key);
     if (own(this.file.volumes, key) ?? (other && other.path !== shown))
       return this.refuse(
         use,
-        `would become the volume ${key}, and the file has another one of that name; rename one of them`,
+        `would become the volume ${key}, but the compose file already has a volume with that name; rename one of them`,
       );
     const { volumes, undecided } = this.kinds;
-    const outer = foldersAbove(use.place).filter(place => volumes.has(place) || undecided.has(place));
+    const outer = foldersAbove(use.absolutePath).filter(
+      absolutePath => volumes.has(absolutePath) || undecided.has(absolutePath),
+    );
     if (!other)
       this.folders.set(key, {
         at: use.list,
         path: shown,
-        place: use.place,
-        hasFiles: hasFiles(use.place, volumes),
-        inside: outer.map(place => keyOf(this.kinds.shown(place))),
+        absolutePath: use.absolutePath,
+        hasFiles: hasFiles(use.absolutePath, volumes),
+        inside: outer.map(absolutePath => keyOf(this.kinds.shown(absolutePath))),
       });
     return { mounts: this.volumesFor(use) };
   }
 
-  /** Returns the volume of a folder, and those of the folders inside it. With Compose, the service sees their files, too. */
+  /**
+   * Returns the volume mounts for a folder and for its subfolders that are separate volumes. With Compose, the service would
+   * see the files in those subfolders too.
+   */
   private volumesFor(use: Use): Mount[] {
     const { read_only, target } = use.mount;
     const inner = this.innerVolumes(use).map(({ path: shown, target: at }) => ({
@@ -174,45 +185,47 @@ export class LocalMounts {
     return all.map(volume => ({ type: "volume", ...volume, read_only }));
   }
 
-  /** Returns the volumes inside a folder, unless the service mounts something else in their place. */
-  private innerVolumes({ mount, place, isHidden }: Use): { path: string; target: string }[] {
+  /**
+   * Returns the subfolders of a mounted folder that are volumes, except where the service mounts something else over them.
+   */
+  private innerVolumes({ mount, place: absolutePath, isHidden }: Use): { path: string; target: string }[] {
     return this.kinds
-      .volumesIn(place)
-      .map(inner => ({ path: this.kinds.shown(inner), target: targetOf(inner, place, mount) }))
+      .volumesIn(absolutePath)
+      .map(inner => ({ path: this.kinds.shown(inner), target: targetOf(inner, absolutePath, mount) }))
       .filter(({ target }) => !isHidden(target));
   }
 
   private uploadFolder(use: Use): Translated {
-    const { service, mount, place, at, list } = use;
+    const { service, mount, place: absolutePath, at, list } = use;
     const [shown, target = ""] = [shownPath(mount), mount.target];
-    const paths = filesToUpload(place, this.kinds.volumes);
+    const paths = filesToUpload(absolutePath, this.kinds.volumes);
     if (!paths)
       return this.refuse(
         use,
-        `has more than ${MOST_FILES} files or ${MOST_FOLDER_BYTES / MIB} MiB; put them into the image, or into a volume`,
+        `has more than ${MAX_FILES} files or ${MAX_FOLDER_BYTES / MIB} MiB, which is too much to upload; put the files into the image, or into a volume`,
       );
-    this.reading.disk.budget.spend(4 * paths.length);
+    this.translation.disk.budget.spend(4 * paths.length);
     const all = paths.flatMap(file => {
       const upload = this.uploads.add(file, at);
-      return upload ? { ...upload, target: targetOf(file, place, mount) } : [];
+      return upload ? { ...upload, target: targetOf(file, absolutePath, mount) } : [];
     });
     const files = all.filter(file => !use.isHidden(file.target));
     const secrets = all.filter(({ kind }) => kind === "secrets").length;
     const text = `${shown} is uploaded as ${describeCounts(all.length - secrets, secrets)}`;
     for (const inner of this.innerVolumes(use))
-      this.reading.warn(
+      this.translation.warn(
         list,
         `${shown} is uploaded without ${inner.path}, which is a volume. If ${service} needs its files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
       );
-    // The tmpfs hides what the image has in this folder, as the folder itself would.
-    if (!this.kinds.undecided.has(place)) {
-      this.reading.note(list, text);
+    // Mount a tmpfs under the uploaded files to hide the image's own files in this folder, as a bind mount would.
+    if (!this.kinds.undecided.has(absolutePath)) {
+      this.translation.note(list, text);
       return { mounts: [{ type: "tmpfs", target }], files };
     }
     const key = keyOf(shown);
-    this.reading.warn(
+    this.translation.warn(
       list,
-      `${text}, ${WRITES_FAIL}. If the swarm has the volume ${this.reading.stack}_${key}, that is mounted instead`,
+      `${text}, ${WRITES_FAIL}. If the swarm already has the volume ${this.translation.stack}_${key}, that volume is mounted instead`,
     );
     const targets = files.map(file => file.target);
     this.uploaded.push({ key, path: shown, service, target, files: targets, volumes: this.volumesFor(use) });
@@ -223,7 +236,7 @@ export class LocalMounts {
 const WRITES_FAIL =
   "so writes to it fail. If the service only reads it, add `:ro`; if it writes, use a named volume";
 
-/** Returns where a path inside a mounted folder is in the container. */
+/** Returns the container path of a file or subfolder inside a mounted folder. */
 const targetOf = (inner: string, folder: string, { target = "" }: Mount): string =>
   path.posix.join(target, path.relative(folder, inner));
 const isInside = (inner = "", outer = ""): boolean => `${inner}/`.startsWith(path.posix.join(outer, "/"));

@@ -1,14 +1,17 @@
 /** Decides which ports of a service a swarm publishes. */
 import type { Service } from "../table";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
 type Ports = NonNullable<Service["ports"]>;
 
 const ALL_ADDRESSES = ["", "0.0.0.0", "::"];
 const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
 
-/** Returns the ports without their addresses. A port on a loopback address is not for the public, and is left out. */
-export function publishedPorts(name: string, ports: Ports, { complain, note }: Reading): Ports {
+/**
+ * Returns the ports to publish, without their host addresses. Ports bound to a loopback address are meant to be private, so
+ * they are dropped.
+ */
+export function publishedPorts(name: string, ports: Ports, { complain, note }: TranslationContext): Ports {
   const at = `services.${name}.ports`;
   const published = new Map<string, Ports[number]>();
   const inside = new Set<number>();
@@ -21,17 +24,20 @@ export function publishedPorts(name: string, ports: Ports, { complain, note }: R
     else if (!ALL_ADDRESSES.includes(host_ip))
       complain(
         `${at}[${i}]`,
-        "has an address, and a swarm publishes a port on all of them; remove the address, and let the firewall say who reaches the port",
+        "has a host address, but Swarm publishes a port on all addresses; remove the address, and restrict access with the firewall",
       );
     else if ((published.get(key)?.target ?? target) !== target)
-      complain(`${at}[${i}]`, "publishes a port that leads to another target already; take another one");
+      complain(
+        `${at}[${i}]`,
+        "publishes a port that is already mapped to another target; choose another published port",
+      );
     else published.set(key, port);
   });
   const [first, ...others] = inside;
   if (first !== undefined)
     note(
       at,
-      `what is on 127.0.0.1 is not published. Other services reach it as ${name}:${first}${others.length > 0 ? ` and ${others.length} more` : ""}. To reach it from outside, remove the address: the firewall says who may`,
+      `ports on 127.0.0.1 are not published. Other services reach this service as ${name}:${first}${others.length > 0 ? ` and ${others.length} more` : ""}. To reach it from outside, remove the address, and allow access in the firewall`,
     );
   return [...published.values()];
 }

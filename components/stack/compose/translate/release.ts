@@ -1,24 +1,33 @@
-/** The keys of a compose file that say how its services are released, and that no service in a swarm has. */
+/**
+ * Extracts the compose keys that control how services are deployed, such as `depends_on`, and that are not part of a Swarm
+ * service spec.
+ */
 import type { ComposeFile } from "../table";
 import { mapValues, own } from "../tree";
 import { type Awaited, hasRestartPolicy, type Lifecycle, lifecycleOf } from "./lifecycle";
 
-/** How a service is released, as scripts/deploy/model/request.py takes it. */
+/** The deployment settings of one service, in the format that scripts/deploy/model/request.py expects. */
 export interface Release {
-  /** The condition for each service that it waits for. */
+  /** Maps each service that this service depends on to the condition to wait for. */
   readonly depends_on: Readonly<Record<string, string>>;
-  /** Whether it gets no second try. Another one may help if a service that it needs has only started. */
+  /**
+   * Whether a failed task is not retried. Retries are allowed if a dependency has only started, because it may not be ready
+   * yet.
+   */
   readonly once: boolean;
-  /** Whether each deployment looks its tag up again. */
+  /** Whether every deployment resolves the image tag to a digest again (`pull_policy: always`). */
   readonly always_pull: boolean;
-  /** Missing if the file does not say. */
+  /** Whether the service is a server or a one-off. Undefined if the compose file does not determine it. */
   readonly lifecycle?: Lifecycle;
   readonly has_restart_policy: boolean;
-  /** It has become an alias on all networks, which is not meant for other stacks. */
+  /**
+   * The service's `container_name`. It becomes an alias on all of the service's networks, but is not meant for other stacks
+   * to use.
+   */
   readonly container_name?: string;
 }
 
-/** Returns how each service is released. */
+/** Returns the deployment settings of each service, indexed by service name. */
 export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, Release> {
   const services = file.services ?? {};
   return mapValues(services, (service, name) => {

@@ -1,34 +1,34 @@
-/** Turns `x-ports` into what the ingress reads: labels for Traefik, and its network. */
+/** Translates `x-ports` into Traefik labels, and attaches the service to the ingress's network. */
 import { INGRESS_NETWORK, isHostName, ROUTES_LABEL } from "../../../network/ingress";
 import type { Service } from "../table";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
 const LONGEST_PATH = 200;
-/** Traefik's default priority is the length of the rule. A wildcard stays below that of every exact host. */
+/** Traefik's default priority is the length of the rule. This negative base ranks wildcard routes below all exact hosts. */
 const WILDCARD_PRIORITY = -1000;
 
 interface Route {
   readonly host: string;
-  /** Empty, or with a slash at its start and none at its end. */
+  /** The URL path: either empty, or with a leading slash and no trailing slash. */
   readonly path: string;
   readonly port: string;
 }
 
-/** The routes of one stack. */
+/** Collects the `x-ports` routes of one stack, and detects duplicates. */
 export class Routes {
-  /** The service of each URL, which has no scheme. */
+  /** Maps each URL, without its scheme, to the service that serves it. */
   public readonly urls: Record<string, string> = {};
-  /** The URL of each router, in lower case. */
+  /** Maps each Traefik router name, in lower case, to its URL. */
   private readonly routers = new Map<string, string>();
 
-  public constructor(private readonly reading: Reading) {}
+  public constructor(private readonly translation: TranslationContext) {}
 
-  /** The networks that the file needs for its routes. */
+  /** The top-level networks to add to the compose file, so that Traefik can reach the routed services. */
   public get networks(): Record<string, object> {
     return this.routers.size > 0 ? { [INGRESS_NETWORK]: { external: true } } : {};
   }
 
-  /** Returns a service with labels in place of its `x-ports`. */
+  /** Returns the service with its `x-ports` replaced by Traefik labels. */
   public of(name: string, { "x-ports": written = [], ...service }: Service): Service {
     const routes = [...new Set(written)].flatMap(
       (text, i) => this.read(name, text, `services.${name}.x-ports[${i}]`) ?? [],
@@ -46,8 +46,9 @@ export class Routes {
   }
 
   /**
-   * On a swarm, Traefik reads only `deploy.labels`. Returns those of `labels` that are about the service's routes, and warns of the
-   * others: they may be meant for a Traefik on a laptop.
+   * On a swarm, Traefik reads only `deploy.labels`. Returns the Traefik labels under `labels` that apply to the service's
+   * routes, so that they can be copied there. The rest only cause a warning, because they may be meant for local
+   * development.
    */
   private misplacedLabels(name: string, service: Service, routes: readonly Route[]): Record<string, string> {
     const routers = routes.map(routerOf);
@@ -65,11 +66,14 @@ export class Routes {
     const [first, ...more] = written.filter(label => !used.includes(label)).map(([key]) => key);
     const at = `services.${name}.labels`;
     if (used.length > 0)
-      this.reading.note(at, "Traefik gets its routers' labels and the middlewares as `deploy.labels`");
-    if (first)
-      this.reading.warn(
+      this.translation.note(
         at,
-        `Traefik ignores ${first}${more.length > 0 ? ` and ${more.length} more` : ""} here. On a swarm it reads only \`deploy.labels\`: move them there if they are meant for it${routes.length > 0 ? `. The routers of \`x-ports\` are ${routers.join(", ")}` : ""}`,
+        "the Traefik labels for this service's routers and middlewares are copied to `deploy.labels`, where Traefik reads them",
+      );
+    if (first)
+      this.translation.warn(
+        at,
+        `Traefik ignores ${first}${more.length > 0 ? ` and ${more.length} more` : ""} here. On a swarm it reads only \`deploy.labels\`: move the labels there if they are meant for the swarm${routes.length > 0 ? `. The routers of \`x-ports\` are ${routers.join(", ")}` : ""}`,
       );
     return Object.fromEntries(used);
   }
@@ -77,15 +81,15 @@ export class Routes {
   private read(service: string, text: string, at: string): Route | undefined {
     const route = parse(text);
     if (typeof route === "string") {
-      this.reading.complain(at, route);
+      this.translation.complain(at, route);
       return undefined;
     }
     const [url, router] = [urlOf(route), routerOf(route).toLowerCase()];
     const other = this.routers.get(router);
     if (other !== undefined) {
-      const problem = other === url ? "a name that" : `a path too much like that of ${other}, which`;
-      const reason = `has ${problem} services.${this.urls[other]} has already; give each name to one service and one port`;
-      this.reading.complain(at, reason);
+      const problem = other === url ? "a host name that" : `a path too similar to ${other}, which`;
+      const reason = `has ${problem} services.${this.urls[other]} already uses; give each name to only one service and one port`;
+      this.translation.complain(at, reason);
       return undefined;
     }
     this.routers.set(router, url);
@@ -94,19 +98,19 @@ export class Routes {
   }
 }
 
-/** Returns the route, or why the text is none. */
+/** Parses one entry of `x-ports`. Returns an error message if the entry is invalid. */
 function parse(text: string): Route | string {
   const [, written = "", folder = "", port = "", protocol = "https"] =
     /^([^:/]*)(\/[^:]*)?:(\d{1,5})(?:\/(\w+))?$/.exec(text.trim()) ?? [];
   const [host, path] = [written.toLowerCase().replace(/\.$/, ""), folder.replace(/\/$/, "")];
   if (!(Number(port) >= 1 && Number(port) <= 65_535))
-    return "takes a name and the container's port, such as `shop.example.com:8000/https` or `shop.example.com/api:8000`";
+    return "must be a host name and the container's port, such as `shop.example.com:8000/https` or `shop.example.com/api:8000`";
   if (!isHostName(host.replace(/^\*\./, "")))
     return host.includes("*")
-      ? "a wildcard stands for the whole first part of a name, as in `*.example.com`"
-      : 'has no host name: one has a dot, and only letters from a to z, digits and "-"';
+      ? "a wildcard must be the whole first part of the host name, as in `*.example.com`"
+      : 'has no valid host name: a host name needs a dot, and may contain only letters from a to z, digits and "-"';
   if (path.length > LONGEST_PATH || !/^(\/(?!\.+(\/|$))[\w.~-]+)*$/.test(path))
-    return `a path has at most ${LONGEST_PATH} letters, digits, "-", "_", "." and "~", and includes all below it: \`/api\`. For another one, write a Traefik router in \`deploy.labels\``;
+    return `a path may have at most ${LONGEST_PATH} letters, digits, "-", "_", "." and "~", and matches everything below it, as in \`/api\`. For any other path, write a Traefik router in \`deploy.labels\``;
   if (protocol.toLowerCase() !== "https")
     return "the ingress serves only `/https`; publish other protocols in `ports`. A path goes before the port: `shop.example.com/api:8000`";
   return { host, path, port: String(Number(port)) };
@@ -114,7 +118,9 @@ function parse(text: string): Route | string {
 
 const urlOf = ({ host, path }: Route): string => `${host}${path}`;
 
-/** Returns the name of a route's router and service in Traefik. scripts/deploy/model/traefik.py must find the same. */
+/**
+ * Returns the name of a route's router and service in Traefik. scripts/deploy/model/traefik.py must compute the same name.
+ */
 const routerOf = (route: Route): string =>
   urlOf(route).replace("*", "").replaceAll(".", "_").replaceAll("/", "__");
 

@@ -1,10 +1,13 @@
-/** Keeps the names working by which a service is known under Compose. */
+/** Keeps the host names of Compose services resolvable on a swarm. */
 import type { ComposeFile, Service } from "../table";
 import { mapValues, own } from "../tree";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
-/** A swarm takes no dot in the name of a service. Such a service gets hyphens, and its name as an alias. */
-export function withoutDots(file: ComposeFile, reading: Reading): ComposeFile {
+/**
+ * Swarm does not allow dots in service names. This replaces them with hyphens, and adds the original name as a network
+ * alias.
+ */
+export function withoutDots(file: ComposeFile, translation: TranslationContext): ComposeFile {
   const { services = {} } = file;
   const renamed = (name: string) => name.replaceAll(".", "-");
   const rekeyed = <T>(values: Readonly<Record<string, T>>) =>
@@ -13,14 +16,14 @@ export function withoutDots(file: ComposeFile, reading: Reading): ComposeFile {
   if (dotted.length === 0) return file;
   for (const name of dotted)
     if (Object.keys(services).some(other => other !== name && renamed(other) === renamed(name)))
-      reading.complain(
+      translation.complain(
         `services.${name}`,
-        `would be deployed as ${renamed(name)}, as would another service; rename one of them`,
+        `would be deployed as ${renamed(name)}, which collides with another service; rename one of them`,
       );
-    else reading.note(`services.${name}`, `is deployed as ${renamed(name)}, with the alias ${name}`);
+    else translation.note(`services.${name}`, `is deployed as ${renamed(name)}, with the alias ${name}`);
   const withAlias = (name: string, { networks = {} }: Service) =>
     mapValues(Object.keys(networks).length > 0 ? networks : { default: {} }, (attachment, key) =>
-      // On a shared network, a second stack of this file would have the same alias.
+      // Add no alias on an external network, where a second stack from the same file would claim the same alias.
       own(file.networks, key)?.external
         ? attachment
         : { ...attachment, aliases: [...(attachment.aliases ?? []), name] },
@@ -35,23 +38,26 @@ export function withoutDots(file: ComposeFile, reading: Reading): ComposeFile {
 }
 
 /**
- * A swarm adds a task to its DNS only once it is healthy, so a health check that calls the service by name would never pass.
- * Inside the task, such a name leads to the task itself.
+ * Swarm adds a task to its DNS only once the task is healthy, so a health check that calls its own service by name would
+ * never pass. This maps such names to 127.0.0.1 in `extra_hosts`.
  */
-export function withOwnName(name: string, service: Service, reading: Reading): Service {
+export function withOwnName(name: string, service: Service, translation: TranslationContext): Service {
   const { healthcheck = {}, container_name = [], hostname, networks = {}, extra_hosts = [] } = service;
   const check = healthcheck.disable ? "" : [healthcheck.test ?? []].flat().join(" ");
   const aliases = Object.values(networks).flatMap(attachment => attachment.aliases ?? []);
-  const called = [...new Set([name, `${reading.stack}_${name}`, container_name, aliases].flat())].filter(
+  const called = [...new Set([name, `${translation.stack}_${name}`, container_name, aliases].flat())].filter(
     host => host !== hostname && !extra_hosts.some(line => line.startsWith(`${host}:`)) && calls(check, host),
   );
   if (called.length === 0) return service;
-  const text = `calls ${called.join(" and ")}, which leads to 127.0.0.1 in the service's own tasks`;
-  reading.note(`services.${name}.healthcheck`, text);
+  const text = `calls ${called.join(" and ")}, which is mapped to 127.0.0.1 in the service's own tasks`;
+  translation.note(`services.${name}.healthcheck`, text);
   return { ...service, extra_hosts: [...extra_hosts, ...called.map(host => `${host}:127.0.0.1`)] };
 }
 
-/** Returns whether a command has a name as a host. A service is often named like its user, its database or its client. */
+/**
+ * Returns whether a command uses `host` as a host name. A plain text search is not enough, because a service often has the
+ * same name as its user, its database or its client program.
+ */
 function calls(command: string, host: string): boolean {
   const name = `${host.replaceAll(/\W/g, "\\$&")}(?![\\w.-])`;
   const notALogin = String.raw`(?![^\s/]*@)`;

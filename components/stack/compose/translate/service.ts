@@ -1,22 +1,30 @@
-/** Translates a service of `docker compose` into one of a swarm. */
+/** Translates a Docker Compose service into a Swarm service. */
 import { existsSync } from "node:fs";
 
-import { gapsIn } from "../gaps";
+import { markedErrors } from "../error-markers";
 import { mergeService } from "../load/merge";
 import type { LookUp, Variables } from "../load/variables";
 import { bytes } from "../shapes";
 import { type Service, tmpfsMode } from "../table";
 import { type Complain, mapValues, own, type Tree } from "../tree";
 import { publishedPorts } from "./ports";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
-/** The names that nodes have for the architectures of `platform`. */
+/** Maps the architectures in `platform` to the names that nodes report. */
 const ARCHITECTURES: Variables = { amd64: "x86_64", x86_64: "x86_64", arm64: "aarch64" };
 
-/** Returns a service with only the keys that a swarm has. @param isAwaited - Whether another service waits for its end. */
-export function translate(name: string, service: Service, isAwaited: boolean, reading: Reading): Tree {
+/**
+ * Returns the service with only the keys that Swarm supports.
+ * @param isAwaited - Whether another service waits for this one with `service_completed_successfully`.
+ */
+export function translate(
+  name: string,
+  service: Service,
+  isAwaited: boolean,
+  translation: TranslationContext,
+): Tree {
   const at = `services.${name}`;
-  const complain: Complain = (key, reason) => reading.complain(`${at}.${key}`, reason);
+  const complain: Complain = (key, reason) => translation.complain(`${at}.${key}`, reason);
   const {
     container_name,
     cpus,
@@ -37,38 +45,38 @@ export function translate(name: string, service: Service, isAwaited: boolean, re
   for (const key of ["pull_policy", "depends_on", "links", "oom_score_adj", "build"] as const)
     Reflect.deleteProperty(kept, key);
   if (service.oom_score_adj)
-    reading.note(`${at}.oom_score_adj`, "is left out, as a stack does not pass it on");
-  if (kept.ports) kept.ports = publishedPorts(name, kept.ports, reading);
-  // A swarm takes an empty list for none, and runs the image's entrypoint.
+    translation.note(`${at}.oom_score_adj`, "is ignored, because Swarm stacks do not support it");
+  if (kept.ports) kept.ports = publishedPorts(name, kept.ports, translation);
+  // Swarm treats an empty entrypoint list as unset, and would run the image's entrypoint.
   if (kept.entrypoint?.length === 0) kept.entrypoint = [""];
   if (kept.healthcheck?.disable) kept.healthcheck = { disable: true };
   for (const mount of kept.volumes ?? []) delete mount.bind?.create_host_path;
 
   const withValues = (written: typeof environment = {}) =>
-    mapValues(written, (value, key) => value ?? reading.lookUp(key));
+    mapValues(written, (value, key) => value ?? translation.lookUp(key));
   const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
     const files = entries.flatMap(({ path, required = true, format }) =>
       path !== undefined && (required || existsSync(path))
         ? { path, format, report: (reason: string) => complain(key, reason) }
         : [],
     );
-    return Object.fromEntries(reading.disk.envFiles(files, lookUp));
+    return Object.fromEntries(translation.disk.envFiles(files, lookUp));
   };
-  const withoutGaps = (key: string, values: Tree): Tree => {
+  const reportMarkedErrors = (key: string, values: Tree): Tree => {
     for (const [variable, value] of Object.entries(values))
-      for (const reason of gapsIn(String(value))) complain(`${key}.${variable}`, reason);
+      for (const reason of markedErrors(String(value))) complain(`${key}.${variable}`, reason);
     return values;
   };
   const translated = {
-    environment: withoutGaps("environment", {
-      ...valuesOf("env_file", env_file, key => reading.lookUp(key) ?? own(environment, key) ?? undefined),
+    environment: reportMarkedErrors("environment", {
+      ...valuesOf("env_file", env_file, key => translation.lookUp(key) ?? own(environment, key) ?? undefined),
       ...withValues(environment),
     }),
     pre_start: pre_start.map(step => ({
       ...step,
-      environment: withoutGaps("pre_start", withValues(step.environment)),
+      environment: reportMarkedErrors("pre_start", withValues(step.environment)),
     })),
-    labels: withoutGaps("labels", valuesOf("label_file", label_file, reading.lookUp)),
+    labels: reportMarkedErrors("labels", valuesOf("label_file", label_file, translation.lookUp)),
     networks:
       container_name && container_name !== name
         ? mapValues(kept.networks ?? { default: {} }, () => ({ aliases: [container_name] }))
@@ -101,11 +109,11 @@ function tmpfsMount(short: string, complain: Complain): Tree {
   const valueOf = (key: string) =>
     options.findLast(option => option.startsWith(`${key}=`))?.slice(key.length + 1);
   const lastOf = (...words: readonly string[]) => options.findLast(option => words.includes(option));
-  // Docker mounts each tmpfs with `nosuid` and `nodev`.
+  // `nosuid` and `nodev` are accepted because Docker applies them to every tmpfs anyway.
   if (options.some(option => !/^((size|mode)=.*|r[ow]|(no)?exec|nosuid|nodev)$/.test(option)))
     complain(
       "tmpfs",
-      "a swarm's tmpfs takes only the options `size`, `mode`, `exec` and `ro`; remove the others",
+      "Swarm supports only the tmpfs options `size`, `mode`, `exec` and `ro`; remove the others",
     );
   const [size, mode] = [valueOf("size"), valueOf("mode")];
   const tmpfs = {
@@ -120,11 +128,11 @@ function constraintsFor(platform: string, complain: Complain): string[] {
   const [system, architecture] = platform.split("/");
   const known = architecture && own(ARCHITECTURES, architecture);
   if (system !== "linux" || (architecture && !known))
-    complain("platform", "nodes run linux/amd64 or linux/arm64; use an image for those");
+    complain("platform", "nodes run linux/amd64 or linux/arm64; use an image for one of these platforms");
   return known ? [`node.platform.arch == ${known}`] : [];
 }
 
-/** Returns a tree without its missing values, empty lists and empty trees. */
+/** Returns a copy of the tree without undefined values, empty lists and empty mappings. */
 function withoutEmpty(tree: Tree): Tree {
   const isEmpty = (value: unknown) => typeof value === "object" && Object.keys(value ?? {}).length === 0;
   return (JSON.parse(JSON.stringify(tree), (_, value: unknown) => (isEmpty(value) ? undefined : value)) ??

@@ -1,4 +1,4 @@
-/** Turns files of this machine into configs and secrets. */
+/** Turns mounted local files into Swarm configs and secrets. */
 import { createHash } from "node:crypto";
 import * as path from "node:path";
 
@@ -6,7 +6,7 @@ import type { Service } from "../table";
 import type { Tree } from "../tree";
 import { type Contents, type Kind, TOO_LARGE } from "./contents";
 import { statsOf } from "./folders";
-import type { Reading } from "./reading";
+import type { TranslationContext } from "./context";
 
 /** An entry of a service's `configs` or `secrets`. */
 export type Upload = NonNullable<Service["configs"]>[number] & { readonly kind: Kind };
@@ -17,26 +17,32 @@ const SECRET_TEXT =
 
 export const digest = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);
 
-/** The uploaded files of one stack. */
+/** Collects the local files that one stack uploads as configs or secrets. */
 export class Uploads {
-  /** The paths of the files that are named like keys, or contain a secret variable. */
+  /** The paths of uploaded files that are named like a key file, or contain the value of a secret variable. */
   public readonly secretFiles: string[] = [];
   private readonly byFile = new Map<string, Omit<Upload, "target">>();
 
-  /** @param contents - Gets the files. @param secrets - Values by which a file is known to be secret. */
+  /**
+   * @param contents - Receives the uploaded files.
+   * @param secrets - Secret values. A file that contains one of them is uploaded as a secret.
+   */
   public constructor(
     private readonly contents: Record<Kind, Contents>,
     private readonly secrets: readonly string[],
-    private readonly reading: Reading,
+    private readonly translation: TranslationContext,
   ) {}
 
-  /** Makes a config of a file, or a secret if it looks like a key or has a password. Reports a file that cannot be read. */
+  /**
+   * Adds a file as a config, or as a secret if it looks like a key or contains a password. Reports an error if it cannot be
+   * read.
+   */
   public add(file: string, at: string): Omit<Upload, "target"> | undefined {
     if (this.byFile.has(file)) return this.byFile.get(file);
-    const report = (reason: string) => this.reading.complain(at, reason);
-    const bytes = this.reading.disk.read(file, report, TOO_LARGE.configs);
+    const report = (reason: string) => this.translation.complain(at, reason);
+    const bytes = this.translation.disk.read(file, report, TOO_LARGE.configs);
     if (!bytes) return undefined;
-    const name = path.relative(this.reading.project, file);
+    const name = path.relative(this.translation.project, file);
     const text = bytes.toString();
     const isSurelySecret = KEY_NAME.test(`/${name}`) || this.secrets.some(secret => text.includes(secret));
     if (isSurelySecret) this.secretFiles.push(file);
@@ -44,12 +50,12 @@ export class Uploads {
     const kind = isSecret && bytes.length < TOO_LARGE.secrets.bytes ? "secrets" : "configs";
     const stem = path.basename(file).replaceAll(/[^\w.-]/g, "-");
     const source = `${stem.slice(0, 30)}-${digest(name)}`;
-    // A swarm refuses an empty config, but takes a template that comes to nothing.
+    // Swarm rejects an empty config, so an empty file is sent as a template that renders to nothing.
     const [declared, data]: [Tree, Buffer] =
       bytes.length > 0 ? [{}, bytes] : [{ template_driver: "golang" }, Buffer.from('{{""}}')];
     this.contents[kind].declared[source] = declared;
     this.contents[kind].data[source] = data.toString("base64");
-    // Who else may write depends on the umask of a checkout, and nobody can write to a config.
+    // Drop the group and other write bits: they depend on the umask of the checkout, and a config is read-only anyway.
     const upload = { kind, source, mode: (statsOf(file)?.mode ?? 0) & 0o755 } as const;
     this.byFile.set(file, upload);
     return upload;

@@ -2,17 +2,17 @@ import type { Disk } from "../load/disk";
 import type { LookUp } from "../load/variables";
 import type { Complain } from "../tree";
 
-/** What the steps share that turn the merged files into a stack. */
-export interface Reading {
+/** The context shared by the steps that translate merged compose files into a Swarm stack. */
+export interface TranslationContext {
   /** The stack's name in the swarm. */
   readonly stack: string;
-  /** The folder of the first file. */
+  /** The folder of the stack's first compose file. */
   readonly project: string;
   readonly lookUp: LookUp;
   readonly disk: Disk;
   readonly complain: Complain;
-  /** Says in a preview what has become of a key. */
+  /** Adds an informational message to the preview about how a key was translated. */
   readonly note: (at: string, text: string) => void;
-  /** Warns in a preview of a key that may not do what the user expects. */
+  /** Adds a warning to the preview about a key that may not do what the user expects. */
   readonly warn: (at: string, text: string) => void;
 }

@@ -1,0 +1,57 @@
+/** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
+import type { Fault } from "../../common/faults";
+import { type Complain, isTree, listOf, own, type Tree, treeOf } from "./tree";
+
+/** Errors beyond this number are dropped, to keep the output readable. */
+const MAX_ERRORS = 100;
+
+/** Collects the validation errors of one stack. */
+export class ErrorCollector {
+  public readonly all: Fault[] = [];
+  /** The contents of each compose file, in merge order. */
+  public readonly layers: { readonly file: string; readonly tree: Tree }[] = [];
+  /** The source file and original index of each item in a service's lists. Merging files changes the indexes. */
+  public readonly origins = new WeakMap<object, { readonly file: string; readonly index: number }>();
+  /** The services after all compose files have been merged. */
+  public services: Tree = {};
+
+  /** Records an error at a key path of the merged compose files, such as `services.web.image`. */
+  public readonly complain: Complain = (at, reason) => {
+    if (this.all.length >= MAX_ERRORS) return;
+    const [, service = "", key = "", index, rest] = /^services\.([^.]+)\.(\w+)\[(\d+)\](.*)$/.exec(at) ?? [];
+    const item = listOf(own(treeOf(own(this.services, service)), key))[Number(index)];
+    const origin = isTree(item) ? this.origins.get(item) : undefined;
+    if (origin) this.add(origin.file, `services.${service}.${key}[${origin.index}]${rest}`, reason);
+    else this.add(this.fileOf(at), at, reason);
+  };
+
+  /** Records an error at a key path or a line of the given file. */
+  public add(file: string, at: string, reason: string): void {
+    const path = [file, at].filter(Boolean).join(": ") || "compose";
+    // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables and
+    // missing files are the exception, because one key can have several.
+    const isIndependent = /variable|does not exist$/.test(reason);
+    const isKnown = this.all.some(
+      error => error.path === path && (error.reason === reason || !isIndependent),
+    );
+    if (!isKnown && this.all.length < MAX_ERRORS) this.all.push({ path, reason });
+  }
+
+  /** Returns the file that defines the longest prefix of a key path. If several files tie, the last one wins. */
+  private fileOf(at: string): string {
+    let best = { file: "", depth: 1 };
+    for (const { file, tree } of this.layers) {
+      const depth = depthOf(at, tree);
+      if (depth >= best.depth) best = { file, depth };
+    }
+    return best.file;
+  }
+}
+
+/** Returns how many leading keys of the path `at` exist in `value`. A key may itself contain a dot. */
+function depthOf(at: string, value: unknown): number {
+  const found = Object.entries(treeOf(value)).find(
+    ([key, child]) => child !== null && at.startsWith(key) && /^[.[]?$/.test(at.charAt(key.length)),
+  );
+  return found ? 1 + depthOf(at.slice(found[0].length + 1), found[1]) : 0;
+}
