@@ -9,7 +9,7 @@ import { refuseNewerState, STATE_FORMAT } from "./components/guards/state-format
 import { outputsOf } from "./components/outputs";
 
 export = async () => {
-  // A newer version may have keys that this one does not know.
+  // Check the state's format before reading the configuration, which may have keys that only a newer version knows.
   await refuseNewerState();
   const config = readConfig();
   await refuseOtherName(config.name);

@@ -1,4 +1,4 @@
-/** The public API of the package. `index.ts` adds what only earlier programs use. */
+/** The public API of the package. `index.ts` adds the deprecated names that programs written for earlier releases use. */
 import "./common/runner";
 
 export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";

@@ -1,4 +1,4 @@
-/** Makes the ingress and the stacks that a stack's configuration asks for. */
+/** Creates the ingress and the Docker stacks that the Pulumi stack's configuration declares. */
 import * as pulumi from "@pulumi/pulumi";
 
 import type { ClusterConfig } from "./config";
@@ -7,7 +7,10 @@ import { savedValues } from "./saved-config";
 import { SwarmStack } from "./stack/swarm-stack";
 import type { SwarmCluster } from "./swarm-cluster";
 
-/** Returns their outputs. */
+/**
+ * Creates the configured `SwarmIngress` and `SwarmStack`s on the cluster, and returns the stack outputs that describe
+ * them.
+ */
 export function applicationsOn(
   cluster: SwarmCluster,
   { ingress: wanted, stacks = {} }: Pick<ClusterConfig, "ingress" | "stacks">,
@@ -28,13 +31,14 @@ export function applicationsOn(
   });
   const urls = pulumi
     .all(made.map(([, services]) => services))
-    .apply(all => all.flat().flatMap(one => one.urls));
+    .apply(all => all.flat().flatMap(service => service.urls));
   return { services: Object.fromEntries(made), ...(ingress && { ingressAddress: ingress.address, urls }) };
 }
 
 /**
- * Returns a function that makes a secret of a value below `stacks`, unless the stack's file has it in plain text. Pulumi does not
- * tell a program which parts of a key are secret.
+ * Returns a function that marks a config value under `stacks` as secret, unless Pulumi.STACK.yaml has that value in
+ * plain text. The file must be read because Pulumi does not tell a program which parts of a structured config value are
+ * secret.
  */
 function secrecy(): (value: string, ...keys: string[]) => pulumi.Input<string> {
   const saved = savedValues();

@@ -7,25 +7,25 @@ import type { BackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import type { SwarmOptions, Timeouts } from "./swarm/options";
 
 /**
- * Settings of the managers' Docker API over TLS. `firewall.dockerApiFrom` turns it on.
+ * Settings of the managers' Docker API over TLS. Setting `firewall.dockerApiFrom` enables the API.
  * @change applied
  */
 export interface DockerApiOptions {
   /**
-   * Change this number to replace the certificate authority and all certificates. Clients with an old certificate are
-   * refused from then on, and the managers' engines restart, one after the other. Certificates are valid for a year. Any
-   * `up` in their last 30 days renews them. @default 0
+   * Change this number to replace the certificate authority and all certificates. The managers' Docker engines restart
+   * one at a time, and then refuse clients with an old certificate. Certificates are valid for a year, and any
+   * `pulumi up` in their last 30 days renews them. @default 0
    */
   readonly renewal?: number;
 }
 
 /**
- * How software changes roll through running nodes.
+ * How software updates are rolled out to running nodes.
  * @change applied
  */
 export interface RolloutOptions {
   /**
-   * How many workers of a pool are changed at the same time, 1 to 1000. Managers are always changed one by one.
+   * How many workers of a pool are updated at the same time, 1 to 1000. Managers are always updated one at a time.
    * @default one, or a twentieth of the pool if it has more than 20 workers
    */
   readonly parallel?: number;
@@ -37,8 +37,9 @@ export interface RolloutOptions {
  */
 export interface ImageCleanupOptions {
   /**
-   * A node removes an image that none of its containers has used for so many days, if its registry still has it. 1 to 3650, or
-   * 0 to keep all images. Running nodes get a change in place, without a restart. @default 14
+   * A node removes an image after none of its containers has used the image for this many days, provided that the
+   * registry still has the image. 1 to 3650, or 0 to keep all images. A change is applied to running nodes without a
+   * restart. @default 14
    */
   readonly days?: number;
 }
@@ -46,8 +47,8 @@ export interface ImageCleanupOptions {
 /**
  * Arguments of `SwarmCluster`.
  *
- * Arguments of a type with `Input` may be Outputs of other resources, which are checked as soon as they are known. Counts,
- * revisions, rotations, timeouts and all others must be plain values.
+ * An argument whose type contains `Input` accepts Outputs of other resources, which are validated as soon as they
+ * resolve. All other arguments, such as counts, revisions, rotations and timeouts, must be plain values.
  *
  * @example
  * new SwarmCluster("prod", {
@@ -66,45 +67,48 @@ export interface SwarmClusterArgs {
   /** The managers: their number and their settings. */
   readonly managers: ManagerPoolOptions;
   /**
-   * Worker pools by name. A name is part of hostnames: a letter, then lower case letters, digits and hyphens, at most 20.
+   * Worker pools by name. A pool's name becomes part of its hostnames, so it must start with a letter and have at most
+   * 20 lower case letters, digits and hyphens.
    * @default {}
    */
   readonly workers?: Record<string, WorkerPoolOptions>;
   /** The firewall: who may reach the nodes, and what the nodes may reach. */
   readonly firewall: FirewallOptions;
   /**
-   * A VPC for this cluster alone, or an existing one.
+   * Creates a dedicated VPC for the cluster, or selects an existing VPC.
    * @default the region's default VPC, in which the firewall keeps other droplets out
    */
   readonly vpc?: VpcOptions;
   /**
-   * The address of the control plane. `reservedIp` is a reserved IP that moves to the next first manager, so that every
-   * manager can be replaced. `firstManager` is the first manager's own address: it needs no reserved IP, but that manager
-   * cannot be replaced. @default "reservedIp"
+   * Which kind of address leads to the swarm's control plane. With `reservedIp`, a reserved IP points to the first
+   * manager and moves to its successor, so every manager can be replaced. With `firstManager`, the first manager's own
+   * address is used: no reserved IP is needed, but that manager cannot be replaced. @default "reservedIp"
    * @change refused
    */
   readonly controlEndpoint?: ControlEndpoint;
   /**
-   * A reserved IP that your account has in this region, as the control endpoint. The first manager takes it from the droplet that
-   * holds it, and `pulumi destroy` leaves it in the account. In a running cluster you can name only its present control endpoint.
-   * @default the cluster creates one
+   * An existing reserved IP of your account, in this region, to use as the control endpoint. The IP is reassigned from
+   * its current droplet to the first manager, and `pulumi destroy` does not delete it. On a running cluster, the only
+   * accepted value is the cluster's current control endpoint.
+   * @default the cluster creates a reserved IP
    * @change refused
    */
   readonly reservedIp?: pulumi.Input<string>;
-  /** Certificates of the Docker API over TLS, which `firewall.dockerApiFrom` turns on. */
+  /** Certificates of the Docker API over TLS. Setting `firewall.dockerApiFrom` enables the API. */
   readonly dockerApi?: DockerApiOptions;
   /** Keys, port and user for SSH, and a bastion. */
   readonly ssh?: SshOptions;
-  /** Addresses, ports, certificates and rotations of the swarm, and ways to repair it. */
+  /** The swarm's addresses, ports, certificates and credential rotation, and options for repairing the swarm. */
   readonly swarm?: SwarmOptions;
   /** Backups of the swarm's state. @default none */
   readonly backup?: BackupOptions;
   /** Snapshots of all `volumes` on a schedule. @default none */
   readonly volumeSnapshots?: VolumeSnapshotOptions;
   /**
-   * Names of data that may be lost: Docker volumes (`shop_rows`), paths on nodes (`/srv/files`) and block volumes
-   * (`db-0-data`). `pulumi up` refuses an edit that would lose any other data, and its error has the name. A name deletes
-   * nothing by itself. Take it out afterwards, as it also covers the next data of that name. @default []
+   * Names of data that you allow an edit to delete: Docker volumes (`shop_rows`), paths on nodes (`/srv/files`) and
+   * block volumes (`db-0-data`). `pulumi up` refuses an edit that would lose any other data, and its error shows the
+   * name to add here. Listing a name deletes nothing; it only permits the deletion. Remove the name afterwards, or it
+   * will also permit deleting future data with the same name. @default []
    *
    * @example
    * deleteData: ["shop_rows", "db-0-data"]
@@ -114,39 +118,42 @@ export interface SwarmClusterArgs {
   /** Removal of old images from the nodes. @default after 14 days */
   readonly imageCleanup?: ImageCleanupOptions;
   /**
-   * Version of the Docker engine: `any` (the engine that the image has, or else Docker's newest), `distribution` (the
-   * package docker.io of Debian or Ubuntu), or a version such as `28.5.1`. With the last two, a new node replaces any
-   * other engine that its image has, even if that is newer or held. The engine's storage stays. If Docker's repository
-   * does not have the version for the image's release, `up` fails and lists the versions that it has.
+   * Version of the Docker engine: `any` (the engine in the droplet's image, or else Docker's newest release),
+   * `distribution` (the docker.io package of Debian or Ubuntu), or a version such as `28.5.1`. With `distribution` or a
+   * version, a new node replaces any other engine in its image, even a newer one or one held by apt, and keeps the
+   * engine's data. If Docker's repository lacks the version for the image's OS release, `pulumi up` fails and lists the
+   * available versions.
    *
-   * Another version is also installed on running nodes, one after the other (`rollout`): each node is drained, and has
-   * its tasks back before the next one is drained. A version that is older than a node's is refused. A change to `any` or
-   * `distribution` takes effect with the next `revision`. @default "any"
+   * Changing to another version also upgrades the running nodes in turn (see `rollout`): each node is drained and
+   * upgraded, and gets its tasks back before the next node is drained. Downgrades are refused. A change to `any` or
+   * `distribution` only affects new nodes; change `revision` to replace existing nodes. @default "any"
    * @change applied
    */
   readonly dockerVersion?: pulumi.Input<string>;
   /**
-   * Change this word to install all available security updates on all running nodes, including those of containerd and
-   * runc. The nodes are drained, one after the other (`rollout`). Their engines restart, and nodes that need a reboot get
-   * one. The word may have letters, digits, ".", "_", ":" and "-", at most 64. @default none
+   * Change this string to install all available security updates on all running nodes, including updates of containerd
+   * and runc. The nodes are drained in turn (see `rollout`), their Docker engines restart, and they reboot if an update
+   * requires it. Use at most 64 letters, digits, ".", "_", ":" and "-". @default none
    * @change applied
    */
   readonly maintenance?: string;
   /** How many nodes are updated at a time. */
   readonly rollout?: RolloutOptions;
   /**
-   * Address from which nodes get Docker's packages: a mirror of https://download.docker.com, or a proxy in front of it, with
-   * the same paths (`/linux/debian/gpg` ...). It takes http or https, and no credentials, as they would be readable on every
-   * node. The key that verifies the packages comes from there, too. So whoever controls the mirror, or with http the network
-   * path, chooses what runs on the nodes. If an image already has a source of the same packages, this one replaces it. A
-   * change takes effect with the next `dockerVersion`, `maintenance` or `revision`. @default "https://download.docker.com"
+   * URL from which nodes download Docker's packages: a mirror of https://download.docker.com, or a proxy for it, with
+   * the same paths (`/linux/debian/gpg` ...). The URL may use http or https. It must not contain credentials, which
+   * would be readable on every node. The packages' signing key is downloaded from the same URL, so whoever controls the
+   * mirror (or, with http, the network path) controls what runs on the nodes. The mirror replaces any apt source for
+   * Docker's packages in the droplet's image. Running nodes switch to a new mirror when you next change
+   * `dockerVersion`, `maintenance` or `revision`. @default "https://download.docker.com"
    * @change for new nodes
    */
   readonly dockerMirror?: pulumi.Input<string>;
   /**
-   * Whether new nodes install the operating system's security updates by themselves, every day (unattended-upgrades). If
-   * containerd and runc come from Docker's package repository, only `maintenance` updates them. `image` keeps the image's
-   * own setting, which is on for Ubuntu. A change takes effect with the next `revision`. @default "image"
+   * Whether new nodes automatically install the operating system's security updates every day (unattended-upgrades). If
+   * containerd and runc come from Docker's package repository, only `maintenance` updates them. The value `image` keeps
+   * the setting of the droplet's image, which is on for Ubuntu. To apply a change to existing nodes, replace them by
+   * changing `revision`. @default "image"
    * @change for new nodes
    */
   readonly securityUpdates?: pulumi.Input<SecurityUpdates>;
@@ -156,26 +163,29 @@ export interface SwarmClusterArgs {
    */
   readonly daemon?: DaemonOptions;
   /**
-   * Your own steps for the first boot of new nodes: cloud-config, whose first line is `#cloud-config`, or a script, which
-   * starts with `#!`.
+   * Your own steps for the first boot of new nodes: either cloud-config (the first line is `#cloud-config`) or a script
+   * (starting with `#!`).
    *
-   * Your `bootcmd` and `write_files` come after the program's own. Your `runcmd` or script runs as root before the Docker
-   * engine is installed. The node joins the swarm after that. If one of the commands fails, `up` fails and says
-   * so. Keys that conflict with the program (SSH, the hostname, `power_state` ...) are refused. cloud-init handles all others.
+   * Your `bootcmd` and `write_files` entries are appended to this package's entries. Your `runcmd` or script runs as
+   * root before the Docker engine is installed and the node joins the swarm. If one of your commands fails, `pulumi up`
+   * fails and reports the failure. Keys that conflict with this package (SSH, the hostname, `power_state` ...) are
+   * refused; all other keys are passed to cloud-init.
    *
-   * The value may be secret: it is encrypted in the state. On the node, processes of the host and containers in its network can
-   * read it, but other containers cannot. At most 40 KiB. A change takes effect with the next `revision`. @default none
+   * The value may be a secret, and is encrypted in the Pulumi state. On the node, host processes and containers on the
+   * host network can read the value, but other containers cannot. The limit is 40 KiB. To apply a change to existing
+   * nodes, replace them by changing `revision`. @default none
    * @change for new nodes
    */
   readonly cloudInit?: pulumi.Input<string>;
   /**
-   * Further tags of the droplets. @default []
+   * Additional tags for the droplets. @default []
    * @change applied
    */
   readonly tags?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Id of the DigitalOcean project for the droplets and their volumes. The reserved IP follows the droplet that holds it.
-   * A change moves them. If you remove the argument, they stay where they are.
+   * ID of the DigitalOcean project for the droplets and their volumes. A reserved IP is always in the project of its
+   * droplet. Changing the ID moves these resources to the new project; removing the argument leaves them in their
+   * current project.
    * @default the account's default project, for new droplets
    * @change applied
    */

@@ -8,32 +8,35 @@ import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { SwarmCluster } from "./swarm-cluster";
 
 /**
- * The outputs of a cluster's stack, with the names that they have in `SwarmCluster`. Each output is looked up when it is
- * used, so one that the stack does not have is an error only for programs that use it.
+ * The outputs of a cluster in another Pulumi stack, under the same names as in `SwarmCluster`. Each output is looked up
+ * on first use, so a missing output is an error only in programs that use it.
  */
 export interface ClusterOutputs extends Omit<
   SwarmCluster,
   keyof pulumi.ComponentResource | "dockerApi" | "sshProxy" | "unlockKey"
 > {
-  /** Unlocks a manager after its engine was restarted. Secret. `undefined` without `swarm.autolock`. */
+  /** Key that unlocks a manager after its Docker engine restarts. Secret. `undefined` unless `swarm.autolock` is set. */
   readonly unlockKey: pulumi.Output<string | undefined>;
-  /** The bastion that SSH goes through. Secret as a whole. `undefined` without `ssh.proxy`. */
+  /** The bastion that SSH connections go through. The whole object is secret. `undefined` unless `ssh.proxy` is set. */
   readonly sshProxy: pulumi.Output<pulumi.UnwrappedObject<SshProxyOutput> | undefined>;
   /**
-   * Address and client certificate of the Docker API over TLS. Secret as a whole. `undefined` without
-   * `firewall.dockerApiFrom`.
+   * Address and client certificate of the Docker API over TLS. The whole object is secret. `undefined` unless
+   * `firewall.dockerApiFrom` is set.
    */
   readonly dockerApi: pulumi.Output<pulumi.UnwrappedObject<DockerApiOutput> | undefined>;
 }
 
-/** The outputs of every cluster. Its type makes sure that none of {@link ClusterOutputs} is missing. */
+/**
+ * The names of a cluster's outputs. The type annotation makes compilation fail if a key of {@link ClusterOutputs} is
+ * missing.
+ */
 const EVERY: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>> = OUTPUTS;
 
 /**
  * Returns the outputs of a cluster in another stack, with their types. Secrets stay secret.
  *
- * The stack may be one of this package's own program, or of any program that exports the outputs of its `SwarmCluster`
- * under the same names.
+ * The referenced stack may be deployed by this package's own program, or by any program that exports the outputs of its
+ * `SwarmCluster` under the same names.
  *
  * @example
  * const cluster = clusterFromStack(new pulumi.StackReference("organization/digitalocean-swarm/prod"));
@@ -43,8 +46,11 @@ const EVERY: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>>
  */
 export function clusterFromStack(reference: pulumi.StackReference): ClusterOutputs {
   const outputs = {};
-  for (const [name, there] of Object.entries(EVERY))
-    Object.defineProperty(outputs, name, { enumerable: true, get: () => look(reference, name, there) });
+  for (const [name, presence] of Object.entries(EVERY))
+    Object.defineProperty(outputs, name, {
+      enumerable: true,
+      get: () => outputOf(reference, name, presence),
+    });
   const get = () => {
     const access = accessOf(reference);
     openPortsElsewhere.set(access, reference.getOutput("openPorts"));
@@ -53,7 +59,10 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
   return Object.defineProperty(outputs, "access", { get }) as ClusterOutputs;
 }
 
-/** Derives `access`. Earlier templates exported neither user nor port, which are in `dockerHost`, too. */
+/**
+ * Builds `access` from the referenced stack's outputs. Earlier templates exported no SSH user or port, so `dockerHost`
+ * is the fallback.
+ */
 function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
   return pulumi.secret({ stack: reference.name, outputs: reference.outputs }).apply(({ stack, outputs }) => {
     const all = outputs as Readonly<Record<string, unknown>>;
@@ -78,9 +87,13 @@ function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
   });
 }
 
-function look(reference: pulumi.StackReference, name: string, there: Presence): pulumi.Output<unknown> {
+function outputOf(
+  reference: pulumi.StackReference,
+  name: string,
+  presence: Presence,
+): pulumi.Output<unknown> {
   const output: pulumi.Output<unknown> = reference.getOutput(name);
-  if (there === "sometimes") return output;
+  if (presence === "sometimes") return output;
   return output.apply(value => {
     if (value !== undefined) return value;
     return reference.name.apply((stack): never => {

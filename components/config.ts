@@ -12,9 +12,12 @@ import { CLUSTER } from "./table";
 const onTheCluster = (table: Table): Table =>
   Object.fromEntries(Object.entries(table).filter(([key]) => key !== "cluster"));
 
-/** Keys of the stack's configuration: the arguments of a cluster, with its name and what runs on it. */
+/**
+ * The valid keys of the stack's configuration: the cluster's arguments, plus its name, its ingress and its Docker
+ * stacks.
+ */
 const KEYS: Table = {
-  name: { takes: "text", isLate: false },
+  name: { kind: "string", isLate: false },
   ...CLUSTER,
   swarm: { ...CLUSTER.swarm, keys: { ...CLUSTER.swarm.keys, ...FORMER_SWARM } },
   ingress: keys(onTheCluster(INGRESS)),
@@ -39,7 +42,7 @@ type StackConfig = Omit<SwarmStackArgs, "cluster" | "compose" | "variables"> & {
 
 /**
  * Reads the stack's configuration.
- * @throws InvalidArgsError that lists every key that is missing, unknown or of the wrong kind.
+ * @throws InvalidArgsError that lists every key that is missing, unknown or of the wrong type.
  */
 export function readConfig(): ClusterConfig {
   const config = new pulumi.Config();
@@ -57,15 +60,19 @@ export function readConfig(): ClusterConfig {
     reader,
     Object.fromEntries(values) as object,
     KEYS,
-    (path, known) => reader.fault(path, `is not a key of this program; it takes ${known.join(", ")}`),
+    (path, known) =>
+      reader.fault(path, `is not a key of this program; the valid keys are ${known.join(", ")}`),
   );
   if (ingress && stacks?.ingress)
-    reader.fault("stacks.ingress", "is the name of the ingress's own stack; take another one");
+    reader.fault("stacks.ingress", "is the name of the ingress's own stack; choose another name");
   reader.raise();
   return { name, args: args as SwarmClusterArgs, ingress, stacks };
 }
 
-/** Says of what is missing how to set it, and knows how the stack's file spells its values. */
+/**
+ * A `Reader` for the stack's configuration. It adds the `pulumi config set` command to errors about missing keys, and
+ * looks up the source text of values in Pulumi.STACK.yaml.
+ */
 class ConfigReader extends Reader {
   private readonly saved = savedValues();
 
@@ -75,16 +82,16 @@ class ConfigReader extends Reader {
   }
 
   public override fault(path: string, reason: string): void {
-    const how = reason.startsWith("is missing")
+    const advice = reason.startsWith("is missing")
       ? `: \`pulumi config set --path '${path}' VALUE\`, or in Pulumi.STACK.yaml`
       : "";
-    super.fault(path, `${reason}${how}`);
+    super.fault(path, `${reason}${advice}`);
   }
 }
 
-/** Parses a value of the configuration. Pulumi hands structured values over as JSON, and plain ones as they are. */
+/** Parses a config value. Pulumi passes structured values as JSON, and scalar values as plain strings. */
 function parse(value: string, argument?: Argument): unknown {
-  if (argument?.takes === "text") return value;
+  if (argument?.kind === "string") return value;
   try {
     return JSON.parse(value);
   } catch {

@@ -1,5 +1,5 @@
 export * from "./api";
-// These replace the exports of the same names in `api.ts`, and also accept what earlier programs pass.
+// These exports override those of the same names in `api.ts`, and also accept the arguments of earlier releases.
 export {
   type DockerApiArgs,
   type FirewallArgs,

@@ -1,4 +1,4 @@
-/** Whether every cluster has an output, or only some do. */
+/** Whether an output exists for every cluster, or only with certain settings. */
 export type Presence = "always" | "sometimes";
 
 /** The outputs of a cluster. */
@@ -24,7 +24,10 @@ export const OUTPUTS = {
   vpcRange: "always",
 } as const satisfies Readonly<Record<string, Presence>>;
 
-/** Returns the outputs that a cluster has, for its stack to export. */
+/**
+ * Returns a cluster's outputs as an object, ready to be exported from your Pulumi program. Outputs that are not set are
+ * omitted.
+ */
 export function outputsOf(
   cluster: Readonly<Partial<Record<keyof typeof OUTPUTS, unknown>>>,
 ): Readonly<Record<string, unknown>> {

@@ -1,15 +1,17 @@
 /**
- * Makes the plugin report a refusal once. Pulumi's SDK has three listeners for an uncaught error: two log it, one of them with its
- * trace, and the last one fails the engine's pending calls with it, which the CLI prints as well.
+ * Makes the plugin print a `UserError` only once. Pulumi's SDK has three listeners for uncaught errors: two log the
+ * error, one of them with a stack trace, and the third fails the engine's pending gRPC calls with the error, which the
+ * CLI prints as well.
  */
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "./common/faults";
 
-/** The refusals that the engine has got. */
+/** The errors that have already been sent to Pulumi's engine. */
 const reported = new WeakSet<UserError>();
 
-// gRPC reads this property of an error when it fails a call with it.
+// gRPC reads an error's `metadata` when it fails a call with that error, so this getter detects that the error was
+// sent.
 Object.defineProperty(UserError.prototype, "metadata", {
   get(this: UserError) {
     reported.add(this);
@@ -17,7 +19,10 @@ Object.defineProperty(UserError.prototype, "metadata", {
   },
 });
 
-/** Replaces the SDK's listeners. Call it after the plugin's server has added its own. */
+/**
+ * Wraps the SDK's listeners for uncaught errors. Call this function after the plugin's gRPC server has added its
+ * listener.
+ */
 export function reportRefusalsOnce(): void {
   const emitter: NodeJS.EventEmitter = process;
   for (const event of ["uncaughtException", "unhandledRejection"]) {
@@ -28,7 +33,7 @@ export function reportRefusalsOnce(): void {
         return;
       }
       listeners.at(-1)?.(error);
-      // No call was pending.
+      // If no gRPC call was pending, the engine has not received the error yet, so log it.
       if (!reported.has(error)) void pulumi.log.error(error.message);
       reported.add(error);
     });

@@ -1,7 +1,7 @@
 /**
- * Exports the components that other languages can use. `PulumiPlugin.yaml` makes a component provider of this folder, which loads the `main`
- * of `package.json`. Users of Node.js get the compiled package by its `exports`. `Swarm` is for programs in TypeScript only:
- * its arguments are resources.
+ * Exports the components for programs in other languages. `PulumiPlugin.yaml` turns the package into a component
+ * provider, which loads this file through `main` in `package.json`. Node.js programs get the compiled package through
+ * `exports` instead. `Swarm` is not exported here: its arguments are resources, so only TypeScript programs can use it.
  */
 import "./stack-traces";
 import "./common/runner";

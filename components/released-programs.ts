@@ -1,6 +1,6 @@
 /**
- * Keeps programs and configurations for the released commits 6a7ebbe and 05cfbd2 working without a change. Names that
- * 6a7ebbe had for something are translated to today's names here, so that other code need not handle them.
+ * Keeps programs and configurations written for the releases 6a7ebbe and 05cfbd2 working unchanged. This file
+ * translates the deprecated names to the current ones, so that no other code has to handle them.
  */
 import * as pulumi from "@pulumi/pulumi";
 
@@ -26,7 +26,7 @@ export type {
 export type { NodeSpec as SwarmRole } from "./nodes/node";
 export type { SshOptions as SshArgs } from "./ssh/args";
 
-/** Arguments whose lists may be read-only. */
+/** A version of the argument type `T` that also accepts read-only arrays. */
 type Lenient<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown> | pulumi.Resource
   ? T
   : T extends readonly (infer Item)[]
@@ -35,15 +35,15 @@ type Lenient<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown> | 
       ? { readonly [Key in keyof T]: Lenient<T[Key]> }
       : T;
 
-/** Keys of `swarm` that exist no more, or have another name now. */
+/** Keys of `swarm` that were removed or renamed. */
 export interface FormerSwarmOptions {
   /** The former name of `reconcile`. */
   readonly rejoin?: string | number;
-  /** Leave it out: encrypted overlay networks do not pass a cloud firewall, so `true` is refused. */
+  /** Omit this key. Traffic of encrypted overlay networks cannot pass a DigitalOcean firewall, so `true` is refused. */
   readonly encryptedOverlays?: boolean;
 }
 
-/** Keys of `swarm` that only the released commits had. */
+/** Keys of `swarm` that only earlier releases had. */
 export const FORMER_SWARM = {
   rejoin: now(text),
   encryptedOverlays: now(truth),
@@ -54,7 +54,7 @@ export interface SwarmClusterArgs extends Omit<Args, "swarm"> {
   readonly swarm?: SwarmOptions & FormerSwarmOptions;
 }
 
-/** Returns every fault in the arguments of a `SwarmCluster` named `name`; none if they are sound. */
+/** Returns all validation errors in the arguments of a `SwarmCluster` named `name`. The list is empty if they are valid. */
 export function validate(name: string, args: Lenient<SwarmClusterArgs>): Fault[] {
   try {
     resolve(name, clusterArgs(name, args));
@@ -65,19 +65,19 @@ export function validate(name: string, args: Lenient<SwarmClusterArgs>): Fault[]
   }
 }
 
-/** A Docker Swarm on DigitalOcean. The stacks of this package's own program have the same outputs. */
+/** A Docker Swarm on DigitalOcean. A stack that you deploy from a clone of this repository exports the same outputs. */
 export class SwarmCluster extends TodaysCluster {
   declare public readonly dockerApi?: DockerApiOutput & Pick<pulumi.Output<DockerApiValues>, "apply">;
 
   /**
    * @param name - Prefix of every resource's name and every hostname: lower case letters, digits and hyphens.
-   * @throws InvalidArgsError that lists every fault, before any resource is created.
+   * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(name: string, args: Lenient<SwarmClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
     super(name, clusterArgs(name, args), opts);
     const api = this.dockerApi;
-    // In 6a7ebbe `dockerApi` was a single Output, whose `apply` programs may call. As the property is not enumerable, it
-    // does not become part of the stack's outputs.
+    // In release 6a7ebbe, `dockerApi` was a single Output, so existing programs may call `dockerApi.apply`. The added
+    // property is not enumerable, which keeps it out of the stack's outputs.
     if (api) Object.defineProperty(api, "apply", { value: applyOf(pulumi.output({ ...api })) });
   }
 }
@@ -105,23 +105,23 @@ function swarmOptions(
       {
         path: `${path}.encryptedOverlays`,
         reason:
-          "cannot be: encrypted overlay networks use ESP (IP protocol 50), which a DigitalOcean firewall cannot allow, so nothing would pass between nodes. Encrypt in the application (TLS) what must not be readable in the VPC",
+          "is not supported: encrypted overlay networks use ESP (IP protocol 50), which a DigitalOcean firewall cannot allow, so no traffic would pass between nodes. Use TLS in the application for traffic that must not be readable in the VPC",
       },
     ]);
   return { ...options, ...(rejoin === undefined ? {} : { reconcile: String(rejoin) }) } as SwarmOptions;
 }
 
-/** A host that is a node or becomes one. You can leave out its `role` and `pool` in a {@link SwarmPool}. */
+/** A host that is, or will become, a swarm node. Within a {@link SwarmPool}, `role` and `pool` are optional. */
 export type SwarmNode = Omit<TodaysSwarmNode, "role" | "pool"> &
   Partial<Pick<TodaysSwarmNode, "role" | "pool">>;
 
-/** Nodes that get their labels and availability together. */
+/** A group of nodes whose labels and availability are applied in one step. */
 export interface SwarmPool {
   readonly name: string;
   readonly nodes: readonly SwarmNode[];
 }
 
-/** `deletedWith`, under this name or its former one. */
+/** The argument `deletedWith`, or its former name `lifetime`. */
 type DeletedWith = Pick<TodaysSwarmArgs, "deletedWith"> | { readonly lifetime: pulumi.Resource };
 type CommonSwarmArgs = Omit<TodaysSwarmArgs, "nodes" | "options" | "controlAddress" | "deletedWith"> &
   DeletedWith & {
@@ -130,7 +130,7 @@ type CommonSwarmArgs = Omit<TodaysSwarmArgs, "nodes" | "options" | "controlAddre
 type NodesInPools = CommonSwarmArgs & {
   readonly managers: SwarmPool;
   readonly workers: readonly SwarmPool[];
-  /** @default the first manager's public address; that manager cannot be replaced then */
+  /** @default the first manager's public address; in that case the first manager cannot be replaced */
   readonly controlAddress?: pulumi.Input<string>;
 };
 
@@ -139,11 +139,11 @@ export type SwarmArgs =
   | (CommonSwarmArgs & Pick<TodaysSwarmArgs, "controlAddress"> & { readonly nodes: readonly SwarmNode[] })
   | NodesInPools;
 
-/** Turns hosts that answer SSH into a Docker Swarm, wherever they come from. */
+/** Forms a Docker Swarm from any hosts that are reachable over SSH, whether or not they are droplets. */
 export class Swarm extends TodaysSwarm {
   /**
    * @param name - Prefix of every resource's name.
-   * @throws InvalidArgsError that lists every fault, before any resource is created.
+   * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
@@ -158,7 +158,7 @@ export class Swarm extends TodaysSwarm {
   }
 }
 
-/** Returns the arguments with all nodes in one list. */
+/** Converts arguments with `managers` and `workers` pools to arguments with a single `nodes` list. */
 function flat({
   managers,
   workers,

@@ -20,22 +20,25 @@ import { CLUSTER } from "./table";
 const PROJECT = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const TAG = /^[a-zA-Z0-9_:-]{1,255}$/;
 
-/** The settings of a cluster, with defaults for what was left out. Plain values are checked. */
+/**
+ * A cluster's settings, with defaults applied. Plain values have been validated; Outputs are validated when they
+ * resolve.
+ */
 export interface ClusterSettings extends Wanted {
-  /** The arguments, in the form that `readArguments` gives them. */
+  /** The arguments, as normalized by `readArguments`. */
   readonly args: SwarmClusterArgs;
-  /** Paths of keys that are not arguments. */
+  /** Paths of the unknown keys that were ignored. */
   readonly ignored: readonly string[];
   /** The software of each pool's hosts, by the pool's name. The managers come first. */
   readonly software: Readonly<Record<string, HostSoftware>>;
   readonly imageCleanup: CleanupSettings;
-  /** `undefined` without snapshots of volumes. */
+  /** `undefined` if volume snapshots are not configured. */
   readonly snapshots?: SnapshotSettings;
-  /** The part of the software settings that is changed on running nodes, too. */
+  /** The software settings that are also rolled out to running nodes. */
   readonly rollout: RolloutSettings;
-  /** Further tags of the droplets, beside the cluster's own. */
+  /** Droplet tags in addition to the cluster's own tag. */
   readonly tags: pulumi.Input<readonly string[]>;
-  /** `undefined` if no project is named. */
+  /** ID of the DigitalOcean project; `undefined` if none is configured. */
   readonly project?: pulumi.Input<string>;
   /** `undefined` without backups. */
   readonly backup?: BackupSettings;
@@ -44,10 +47,10 @@ export interface ClusterSettings extends Wanted {
 }
 
 /**
- * Reads the arguments of a `SwarmCluster`. Only this function, and those that it calls, know the defaults and which
- * values are valid.
+ * Validates the arguments of a `SwarmCluster` and applies the defaults. All defaults and validation rules of a cluster
+ * live in this function and the functions that it calls.
  *
- * @throws InvalidArgsError that lists every fault of the plain values.
+ * @throws InvalidArgsError that lists every validation error in the plain values.
  */
 export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings {
   const subject = `SwarmCluster "${name}"`;
@@ -136,7 +139,7 @@ function checkPrivatePools(reader: Reader, { workers = {}, ssh, swarm = {} }: Sw
     if (pool.publicAddress !== false) continue;
     const report = reader.at(`workers.${name}.publicAddress`);
     if (!ssh?.proxy)
-      report("is false, so this program cannot reach the nodes: name a bastion in their VPC in `ssh.proxy`");
+      report("is false, so this program cannot reach the nodes: set `ssh.proxy` to a bastion in their VPC");
     const conflicts = {
       reservedIps: pool.reservedIps,
       ipv6: [pool, ...Object.values(pool.nodes ?? {})].some(({ ipv6 }) => ipv6 === true),
@@ -157,7 +160,8 @@ function parseProject(id: string, report: Report): string {
 
 function parseTags(tags: readonly string[], report: Report): readonly string[] {
   tags.forEach((tag, i) => {
-    if (!TAG.test(tag)) report(`"${tag}" is not a tag: letters, digits, _, : and -, at most 255`, `[${i}]`);
+    if (!TAG.test(tag))
+      report(`"${tag}" is not a tag: use at most 255 letters, digits, _, : and -`, `[${i}]`);
   });
   return tags;
 }

@@ -5,24 +5,24 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { parseDocument, visit } from "yaml";
 
-/** A value that the file has in plain text. */
+/** A config value that Pulumi.STACK.yaml contains in plain text, not encrypted. */
 export class SavedValue {
-  /** @param isString - Whether YAML reads it as a string, and not as a number, a boolean or a date. */
+  /** @param isString - Whether YAML reads the value as a string, and not as a number, a boolean or a date. */
   public constructor(
     public readonly text: string,
     public readonly isString: boolean,
   ) {}
 }
 
-/** Returns the values of this program's keys by their paths: `stacks.shop.variables.TAG`. */
+/** Returns this project's plain-text values in Pulumi.STACK.yaml, keyed by property path: `stacks.shop.variables.TAG`. */
 export function savedValues(): ReadonlyMap<string, SavedValue> {
   const file = path.join(pulumi.getRootDirectory() || ".", `Pulumi.${pulumi.getStack()}.yaml`);
-  // Like Pulumi, YAML 1.1 reads `012` as an octal number.
+  // Parse as YAML 1.1 to match Pulumi, which reads `012` as an octal number.
   const document = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "", { version: "1.1" });
   visit(document, {
     Scalar(role, scalar) {
       const { source = "", type, value } = scalar;
-      // Go also reads `089`, `1e3` and `0o17` as numbers.
+      // Pulumi's YAML parser, written in Go, also reads `089`, `1e3` and `0o17` as numbers.
       const isString =
         typeof value === "string" && !(type === "PLAIN" && /^[-+]?\.?\d[\w.+-]*$/.test(source));
       if (role === "key" && source !== "<<") scalar.value = source;

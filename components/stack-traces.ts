@@ -1,10 +1,11 @@
 /**
- * Leaves out stack traces that nobody sees. Pulumi's SDK takes one for each of its promises, and shows them only if
- * `PULUMI_DEBUG_PROMISE_LEAKS` is set. Looking up their lines in source maps would take most of a large cluster's time. All other
- * errors keep their traces. This changes the whole process, so only this package's own program and its plugin import it.
+ * Speeds up large clusters by skipping unused stack traces. Pulumi's SDK captures a trace for each of its promises, but
+ * shows the traces only if `PULUMI_DEBUG_PROMISE_LEAKS` is set. Resolving them through source maps would take most of
+ * the run time. All other errors keep their traces. The change affects the whole process, so only this package's own
+ * program and its plugin import this file.
  */
 
-/** Index of the frame that creates a resource, after those of the SDK and of the constructors. */
+/** Index of the stack frame that creates a resource. The frames before it belong to the SDK and to the constructors. */
 const CREATOR = 5;
 const { prepareStackTrace: mapped } = Error as {
   readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;
@@ -14,7 +15,10 @@ if (mapped && !process.env.PULUMI_DEBUG_PROMISE_LEAKS) {
     frames[0]?.getFunctionName() === "debuggablePromise" ? "" : mapped(error, toKeep(frames));
 }
 
-/** Cuts the trace of this package's resources after the line that creates them. Pulumi would keep all of it in the state. */
+/**
+ * For this package's resources, drops the stack frames after the one that creates the resource. Pulumi would otherwise
+ * store the whole trace in the state.
+ */
 function toKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
   const isOurs =
     frames[0]?.getFunctionName() === "callsites" && frames[CREATOR]?.getFileName()?.startsWith(__dirname);

@@ -4,8 +4,8 @@ import type { SwarmClusterArgs } from "./args";
 import { warnOfUnknownKeys } from "./common/arguments";
 import { later } from "./common/run";
 import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
-import { type Clearance, lookFirst } from "./guards/guards";
-import { handOver, refuseUnseenLoss } from "./guards/lost-volumes";
+import { type PreflightResult, runPreflightChecks } from "./guards/guards";
+import { releaseVolumes, refuseUncheckedDataLoss } from "./guards/lost-volumes";
 import { STATE_FORMAT } from "./guards/state-format";
 import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
@@ -19,81 +19,89 @@ import type { NodeOutput, SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
 import type { HostSoftware } from "./nodes/user-data";
-import { hasLastingVolumes } from "./nodes/volumes";
+import { hasPersistentDockerVolumes } from "./nodes/volumes";
 import { outputsOf } from "./outputs";
 import { type ClusterSettings, resolve } from "./resolve";
-import { type AccessOutput, noteCluster } from "./ssh/access";
+import { type AccessOutput, recordCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import { loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import { Swarm } from "./swarm/swarm";
 
-/** A Docker Swarm on DigitalOcean. The stacks of this package's own program have the same outputs. */
+/** A Docker Swarm on DigitalOcean. A stack that you deploy from a clone of this repository exports the same outputs. */
 export class SwarmCluster extends pulumi.ComponentResource {
   /** The swarm's own ID. */
   public readonly clusterId: pulumi.Output<string>;
-  /** The managers. The first one initialised the swarm, or replaced the manager that did. */
+  /** The manager nodes. The first entry is the manager that initialised the swarm, or its replacement. */
   public readonly managers: pulumi.Output<NodeOutput[]>;
-  /** The workers, pool by pool. */
+  /** The worker nodes, ordered by pool. */
   public readonly workers: pulumi.Output<NodeOutput[]>;
   /**
-   * Address of the control plane: a reserved IP that moves to the next first manager, or the first manager's own address,
-   * as the argument `controlEndpoint` says. It is known once the swarm answers there.
+   * Address of the control plane. Depending on the argument `controlEndpoint`, this is a reserved IP that always points
+   * to the first manager, or the first manager's own address. The output resolves once the swarm responds at that
+   * address.
    */
   public readonly controlEndpoint: pulumi.Output<string>;
-  /** Lets workers join. Secret. */
+  /** Token with which workers join the swarm. Secret. */
   public readonly workerToken: pulumi.Output<string>;
-  /** Lets managers join. Secret. */
+  /** Token with which managers join the swarm. Secret. */
   public readonly managerToken: pulumi.Output<string>;
-  /** Unlocks a manager after its engine was restarted. Secret. Only with `swarm.autolock`. */
+  /** Key that unlocks a manager after its Docker engine restarts. Secret. Only set with `swarm.autolock`. */
   public readonly unlockKey?: pulumi.Output<string>;
   /** User for SSH: root, or `ssh.user`. */
   public readonly sshUser: pulumi.Output<string>;
   /** Port for SSH: 22, or `ssh.port`. */
   public readonly sshPort: pulumi.Output<number>;
-  /** Private key for SSH, in OpenSSH's or PEM form. Secret. */
+  /** Private key for SSH, in OpenSSH or PEM format. Secret. */
   public readonly sshPrivateKey: pulumi.Output<string>;
-  /** OpenSSH public key by which the control endpoint is verified: a line of `known_hosts` without its address. */
+  /** SSH host key of the control endpoint, in OpenSSH format: a line of `known_hosts` without the address. */
   public readonly sshHostKey: pulumi.Output<string>;
   /** The bastion that SSH goes through. Only with `ssh.proxy`. */
   public readonly sshProxy?: SshProxyOutput;
   /**
-   * Address and login for a `SwarmStack`, known once all nodes have joined and have their labels. Secret. A stack need not
-   * export it: `clusterFromStack` derives it from the other outputs.
+   * Address and SSH credentials of the cluster, to pass to a `SwarmStack`. Secret. The output resolves once all nodes
+   * have joined and have their labels. You need not export it from your Pulumi stack: `clusterFromStack` derives it
+   * from the other outputs.
    */
   public readonly access: pulumi.Output<AccessOutput>;
   /**
-   * Address of the swarm for `DOCKER_HOST` and `docker context create --docker host=...`, over SSH. It is known once the
-   * swarm answers there.
+   * The swarm's `ssh://` URL, for `DOCKER_HOST` and `docker context create --docker host=...`. The output resolves once
+   * the swarm responds at that address.
    */
   public readonly dockerHost: pulumi.Output<string>;
   /** Address and client certificate of the Docker API over TLS. Only with `firewall.dockerApiFrom`. */
   public readonly dockerApi?: DockerApiOutput;
-  /** The tag that all droplets of the cluster have: for load balancers, databases' trusted sources, further firewalls. */
+  /**
+   * The tag on all droplets of the cluster. Use it in load balancers, databases' trusted sources and additional
+   * firewalls.
+   */
   public readonly tag: pulumi.Output<string>;
   /** Id of the cluster's firewall. */
   public readonly firewallId: pulumi.Output<string>;
-  /** The ports that the firewall opens for services. `status` and `SwarmStack` tell by them that a published port is closed. */
+  /**
+   * The ports that the firewall opens for services. `status` and `SwarmStack` use this list to detect that a published
+   * port is blocked.
+   */
   public readonly openPorts: pulumi.Output<OpenPortsOutput>;
   /** Id of the VPC that the droplets are in. */
   public readonly vpcId: pulumi.Output<string>;
-  /** CIDR range of that VPC. */
+  /** CIDR range of the VPC that the droplets are in. */
   public readonly vpcRange: pulumi.Output<string>;
 
   /**
    * @param name - Prefix of every resource's name and every hostname: lower case letters, digits and hyphens.
-   * @throws InvalidArgsError that lists every fault, before any resource is created.
+   * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolve(name, args);
     args = settings.args;
     // Nothing is registered before the guards have passed: all resources of the cluster wait for their parent.
-    const [cleared, clear] = later<Clearance>();
+    const [cleared, clear] = later<PreflightResult>();
     const guarded = pulumi.mergeOptions(opts, { dependsOn: cleared.then<never[]>(() => []) });
     super("digitalocean-swarm:index:SwarmCluster", name, {}, guarded);
     const child = { parent: this };
-    clear(lookFirst(name, settings, child));
+    clear(runPreflightChecks(name, settings, child));
     const found = cleared.then(all => all.found);
     const last = found.then(all => all.last);
     const { subject, region, software, swarm: swarmSettings } = settings;
@@ -115,7 +123,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     );
     void warnOfFirewall(network.firewall, last);
     const tags = pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
-      refuseUnseenLoss(settings, await found, own);
+      refuseUncheckedDataLoss(settings, await found, own);
       return [own, ...others];
     });
     const sshKeys = pulumi
@@ -139,12 +147,12 @@ export class SwarmCluster extends pulumi.ComponentResource {
           firewall: network.firewall,
           last,
           missing,
-          permitted,
+          deletionPermitted: permitted,
         },
         child,
       );
     const [managers, ...workers] = Object.entries(software).map(pool) as [NodePool, ...NodePool[]];
-    handOver(cleared, managers);
+    releaseVolumes(cleared, managers);
     if (settings.project !== undefined)
       assignToProject(name, settings.project, [managers, ...workers], child);
     // `resolve` refuses a cluster without managers.
@@ -170,7 +178,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           isNew: network.isNew,
           sshFrom: settings.network.firewall.sshFrom,
           unmatched: cleared.then(all => all.unmatched),
-          withLastingVolumes: settings.nodes.filter(hasLastingVolumes).map(node => node.name),
+          withLastingVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
           onPermitted: ({ urn }) => void urn.apply(permit),
           onAssigned: assignment => void warnOfAddress(assignment, last),
         },
@@ -216,7 +224,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const vpc = network.vpc ?? vpcOf(managers.vpcId, found);
     this.vpcId = vpc.id;
     this.vpcRange = vpc.range;
-    noteCluster(this.access, this.sshHostKey, {
+    recordCluster(this.access, this.sshHostKey, {
       resource: this,
       privateKey: ssh.privateKey,
       ports: swarmSettings.ports,
@@ -238,13 +246,16 @@ export class SwarmCluster extends pulumi.ComponentResource {
   }
 }
 
-/** Warns of arguments that are valid, and probably not meant. */
+/** Warns about arguments that are valid but probably a mistake. */
 function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: pulumi.Resource): void {
   warnOfSameNames(cluster);
   warnOfUnknownKeys(ignored, cluster);
   pulumi.output(args.firewall.sshFrom).apply(ranges => {
     if (ranges.some(isWorld))
-      void pulumi.log.warn("firewall.sshFrom opens SSH to the world; your own address is enough", cluster);
+      void pulumi.log.warn(
+        "firewall.sshFrom opens SSH to the world; allowing only your own address is enough",
+        cluster,
+      );
   });
   pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
     const warning = daemons.map(warningOf).find(Boolean);

@@ -1,6 +1,7 @@
 /**
- * Lists every argument: the kind of its value, and whether it must be a plain value. Those of nodes, SSH and the swarm
- * are in the table.ts of their folders. The code that uses an argument checks which values are valid.
+ * Declares every argument of a cluster: its type, and whether it must be a plain value. The arguments of nodes, SSH and
+ * the swarm are in the table.ts of their own folders. The ranges of valid values are checked by the code that uses each
+ * argument.
  */
 import type { ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 import {
@@ -25,7 +26,7 @@ import { SSH } from "./ssh/table";
 import type { VolumeSnapshotOptions } from "./swarm/backup/args";
 import { SWARM } from "./swarm/table";
 
-/** A CIDR range. A single address becomes a range of one. */
+/** A CIDR range. A single address is normalized to a /32 or /128 range. */
 const range: Argument = {
   ...text,
   form: written =>
@@ -47,19 +48,22 @@ export const CLUSTER = {
   region: needed(slug, "name a region such as `fra1`"),
   managers: {
     ...keys({ ...POOL, allowEvenCount: now(truth) } satisfies Keys<ManagerPoolOptions>),
-    needed: "say how many, as in `{ count: 3 }`",
-    hint: "say how many by `{ count: 3 }`",
+    needed: "set the number of managers, as in `{ count: 3 }`",
+    hint: "set the number of managers with `{ count: 3 }`",
   },
   workers: { ...names(keys(WORKERS)), hint: "name the pool: `workers: { web: { count: 2 } }`" },
   firewall: needed(
     keys({
-      sshFrom: needed(list(range), "name your own address, as in `[203.0.113.7/32]`"),
+      sshFrom: needed(
+        list(range),
+        "list the addresses that may use SSH, such as your own: `[203.0.113.7/32]`",
+      ),
       dockerApiFrom: now(list(range)),
       allowWorldDockerApi: now(truth),
       publish: list(ports),
       ...all(now(list(keys(RULE))), "inbound", "outbound"),
     } satisfies Keys<FirewallOptions>),
-    "name your own address, as in `{ sshFrom: [203.0.113.7/32] }`",
+    "list the addresses that may use SSH, such as your own: `{ sshFrom: [203.0.113.7/32] }`",
   ),
   vpc: keys(all(text, "id", "range") satisfies Keys<VpcOptions>),
   controlEndpoint: now(word(ControlEndpoint)),
@@ -76,7 +80,7 @@ export const CLUSTER = {
   } satisfies Keys<VolumeSnapshotOptions>),
   imageCleanup: {
     ...keys({ days: now(number) } satisfies Keys<ImageCleanupOptions>),
-    hint: "say after how many days by `{ days: 14 }`, or turn it off by `{ days: 0 }`",
+    hint: "set the number of days with `{ days: 14 }`, or turn image cleanup off with `{ days: 0 }`",
   },
   ...SOFTWARE,
   dockerMirror: { ...text, form: written => written.replace(/\/+$/, "") },

@@ -12,36 +12,36 @@ export interface Limits {
 }
 
 /**
- * Asks DigitalOcean about the account of a cluster, by the cluster's provider. A token need not have the right to ask: the answer
- * is `undefined` then, after a warning.
+ * Queries the DigitalOcean account through the cluster's provider. The API token may lack the scope for a query; the
+ * optional queries then log a warning and return `undefined`.
  */
 export class Account {
-  /** @param opts - Its `parent` is the cluster. */
+  /** @param opts - Invoke options whose `parent` is the cluster, which selects the cluster's provider. */
   public constructor(private readonly opts: pulumi.InvokeOptions) {}
 
   public droplets(): Promise<AccountDroplet[] | undefined> {
-    return tried("the account's droplets", "droplet:read", async () =>
-      (await digitalocean.getDroplets({}, this.opts)).droplets.map(one => ({
-        ...one,
-        id: String(one.id),
-        vpcId: one.vpcUuid,
+    return optionalQuery("the account's droplets", "droplet:read", async () =>
+      (await digitalocean.getDroplets({}, this.opts)).droplets.map(droplet => ({
+        ...droplet,
+        id: String(droplet.id),
+        vpcId: droplet.vpcUuid,
       })),
     );
   }
 
   public sizes(): Promise<Size[] | undefined> {
-    return tried("the sizes", "sizes:read", async () => [
+    return optionalQuery("the sizes", "sizes:read", async () => [
       ...(await digitalocean.getSizes({}, this.opts)).sizes,
     ]);
   }
 
   public limits(): Promise<Limits | undefined> {
-    return tried("the account's limits", "account:read", () => digitalocean.getAccount(this.opts));
+    return optionalQuery("the account's limits", "account:read", () => digitalocean.getAccount(this.opts));
   }
 
-  /** Returns the ids and fingerprints of its SSH keys. */
+  /** Returns the IDs and fingerprints of the account's SSH keys. */
   public keys(): Promise<string[] | undefined> {
-    return tried("the account's SSH keys", "ssh_key:read", async () =>
+    return optionalQuery("the account's SSH keys", "ssh_key:read", async () =>
       (await digitalocean.getSshKeys({}, this.opts)).sshKeys.flatMap(key => [
         String(key.id),
         key.fingerprint,
@@ -49,10 +49,10 @@ export class Account {
     );
   }
 
-  /** Looks up an image by its slug or id. The list is empty if there is none. */
+  /** Looks up an image by its slug or ID. Returns an empty list if the image does not exist. */
   public image(name: string): Promise<Image[] | undefined> {
     const which = /^\d+$/.test(name) ? { id: Number(name) } : { slug: name };
-    return tried(`the image ${name}`, "image:read", async () =>
+    return optionalQuery(`the image ${name}`, "image:read", async () =>
       (await orNone(digitalocean.getImage(which, this.opts), /image (ID \d+ )?not found/)).map(
         ({ regions, minDiskSize }) => ({ regions: [...regions], minDiskSize }),
       ),
@@ -67,14 +67,14 @@ export class Account {
     readonly id: string;
     readonly name: string;
   }): Promise<boolean | undefined> {
-    return tried(`the volume ${name}`, "block_storage:read", async () =>
+    return optionalQuery(`the volume ${name}`, "block_storage:read", async () =>
       (await orNone(digitalocean.getVolume({ name }, this.opts), /no volumes found/)).some(
-        one => one.id === id,
+        volume => volume.id === id,
       ),
     );
   }
 
-  /** Returns the region of a reserved IP, or `undefined` if the account does not have it. @throws UserError */
+  /** Returns the region of a reserved IP, or `undefined` if the account does not own the IP. @throws UserError */
   public async regionOf(ipAddress: string): Promise<string | undefined> {
     return (await needed(digitalocean.getReservedIp({ ipAddress }, this.opts))).region || undefined;
   }
@@ -92,33 +92,33 @@ export class Account {
   }
 }
 
-/** Returns an answer that the program cannot do without. @throws UserError with DigitalOcean's reason. */
-export async function needed<Answer>(answer: Promise<Answer>): Promise<Answer> {
+/** Awaits an API request that must succeed. @throws UserError with DigitalOcean's error message if the request fails. */
+export async function needed<Result>(response: Promise<Result>): Promise<Result> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     throw new UserError(reasonOf(error));
   }
 }
 
-async function tried<Answer>(
+async function optionalQuery<Result>(
   what: string,
   scope: string,
-  ask: () => Promise<Answer>,
-): Promise<Answer | undefined> {
+  query: () => Promise<Result>,
+): Promise<Result | undefined> {
   try {
-    return await ask();
+    return await query();
   } catch (error) {
     void pulumi.log.warn(
-      `DigitalOcean does not tell ${what}, so that is not checked before droplets are made or deleted. The token needs the scope \`${scope}\` for it (${reasonOf(error)})`,
+      `could not read ${what} from DigitalOcean, so the checks that need this information are skipped before droplets are created or deleted. The token needs the scope \`${scope}\` (${reasonOf(error)})`,
     );
     return undefined;
   }
 }
 
-async function orNone<Answer>(answer: Promise<Answer>, none: RegExp): Promise<Answer[]> {
+async function orNone<Result>(response: Promise<Result>, none: RegExp): Promise<Result[]> {
   try {
-    return [await answer];
+    return [await response];
   } catch (error) {
     if (none.test(String(error))) return [];
     throw error;

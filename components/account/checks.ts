@@ -1,16 +1,19 @@
-/** Checks whether an account can make droplets. `pulumi up` and the command `doctor` both use these checks. */
+/**
+ * Checks whether an account can create the droplets of a cluster. Both `pulumi up` and the `doctor` command use these
+ * checks.
+ */
 
 /** The result of one check. */
 export interface Check {
-  /** The finding, as a part of a sentence. */
+  /** What the check found, as a clause without a full stop. */
   readonly what: string;
-  /** The remedy, as a sentence. Missing if all is well. */
+  /** How to fix the problem, as a sentence. Absent if the check passed. */
   readonly todo?: string;
-  /** Whether the finding may be as it is meant to be. */
+  /** Whether the finding is only a warning, because the situation may be intended. */
   readonly isWarning?: boolean;
 }
 
-/** A size of DigitalOcean's catalogue. `disk` is in GiB. */
+/** A droplet size that DigitalOcean offers. `disk` is in GiB. */
 export interface Size {
   readonly slug: string;
   readonly regions: readonly string[];
@@ -18,7 +21,7 @@ export interface Size {
   readonly disk: number;
 }
 
-/** An image of the catalogue or of the account. `minDiskSize` is in GiB. */
+/** A public image or a private image of the account. `minDiskSize` is in GiB. */
 export interface Image {
   readonly regions: readonly string[];
   readonly minDiskSize: number;
@@ -33,7 +36,7 @@ export interface AccountDroplet {
   readonly volumeIds: readonly string[];
 }
 
-/** Checks that a region has droplets of these sizes. Without a region, it checks that the sizes exist. */
+/** Checks that a region offers these droplet sizes. Without a region, only checks that the sizes exist. */
 export function checkSizes(
   all: readonly Size[],
   region: string | undefined,
@@ -44,12 +47,15 @@ export function checkSizes(
   if (region === undefined)
     return sizes
       .filter(size => regionsOf(size).length === 0)
-      .map(size => ({ what: `there is no size "${size}"`, todo: "`doctl compute size list` shows them" }));
+      .map(size => ({
+        what: `there is no size "${size}"`,
+        todo: "`doctl compute size list` lists the valid sizes",
+      }));
   if (!all.some(({ regions }) => regions.includes(region)))
     return [
       {
-        what: `there is no region "${region}" that takes droplets`,
-        todo: "`doctl compute region list` shows them",
+        what: `there is no region "${region}" that offers droplets`,
+        todo: "`doctl compute region list` lists the valid regions",
       },
     ];
   return sizes.map(size => {
@@ -59,8 +65,8 @@ export function checkSizes(
       what: `${region} has no droplets of the size ${size}`,
       todo:
         regions.length > 0
-          ? `Choose another size. This one is in ${regions.join(", ")}`
-          : "`doctl compute size list` shows which sizes there are",
+          ? `Choose another size. This size is available in ${regions.join(", ")}`
+          : "`doctl compute size list` lists the valid sizes",
     };
   });
 }
@@ -68,18 +74,18 @@ export function checkSizes(
 /**
  * Checks that an image exists in a region, and fits the disk of a size.
  *
- * @param image - `undefined` if the account does not have it.
+ * @param image - `undefined` if the image is not available to the account.
  */
 export function checkImage(name: string, image: Image | undefined, region?: string, size?: Size): Check {
   if (!image)
     return {
       what: `there is no image "${name}"`,
-      todo: "`doctl compute image list --public` shows which there are",
+      todo: "`doctl compute image list --public` lists the public images",
     };
   if (region !== undefined && !image.regions.includes(region))
     return {
       what: `the image ${name} is not in ${region}`,
-      todo: `Choose another one, or copy it there: \`doctl compute image-action transfer ${name} --region ${region}\``,
+      todo: `Choose another image, or copy the image to the region: \`doctl compute image-action transfer ${name} --region ${region}\``,
     };
   if (size && size.disk < image.minDiskSize)
     return {
@@ -89,7 +95,7 @@ export function checkImage(name: string, image: Image | undefined, region?: stri
   return { what: `the image ${name} exists` };
 }
 
-/** Checks that a limit of the account leaves room for more droplets or reserved IPs. */
+/** Checks that the account's limit on droplets or reserved IPs allows `wanted` more of them. */
 export function checkRoom(what: string, wanted: number, used: number, limit: number): Check {
   const state = `${used} of ${limit} ${what} are in use, and the cluster needs ${wanted}`;
   return used + wanted <= limit
@@ -97,7 +103,7 @@ export function checkRoom(what: string, wanted: number, used: number, limit: num
     : { what: state, todo: "Ask for a higher limit in the control panel" };
 }
 
-/** Checks that a new cluster fits the account's limit of droplets. If it does not, this suggests counts that do. */
+/** Checks that a new cluster fits within the account's droplet limit, and otherwise suggests node counts that would fit. */
 export function checkFirstDroplets(
   wanted: { readonly managers: number; readonly droplets: number },
   used: number,
@@ -106,35 +112,40 @@ export function checkFirstDroplets(
   const check = checkRoom("droplets", wanted.droplets, used, limit);
   const free = limit - used;
   if (check.todo === undefined || free < 1) return check;
-  // A node is replaced by creating its successor first.
+  // Keep one droplet spare, because replacing a node creates the new droplet before it deletes the old one.
   const nodes = Math.max(free - 1, 1);
   const managers = Math.max(1, Math.min(wanted.managers, nodes % 2 === 0 ? nodes - 1 : nodes));
   const workers = Math.min(nodes - managers, wanted.droplets - wanted.managers);
   const spare = free > 1 ? "leaves room" : "leaves no room";
   return {
     ...check,
-    todo: `${check.todo}, or begin smaller: a \`count\` of ${managers} for the managers and ${workers} for all workers fits, and ${spare} to replace a node`,
+    todo: `${check.todo}, or start with a smaller cluster: a \`count\` of ${managers} for the managers and ${workers} for all workers fits, and ${spare} to replace a node`,
   };
 }
 
-/** Checks that DigitalOcean has not locked the account, or warned of that. */
+/** Checks that the account is active, meaning that DigitalOcean has neither locked it nor issued a warning. */
 export function checkStatus(status: string, message: string): Check[] {
   return status === "active"
     ? []
-    : [{ what: `the account is "${status}": ${message}`, todo: "Look at it in the control panel" }];
+    : [
+        {
+          what: `the account is "${status}": ${message}`,
+          todo: "Check the account's status in DigitalOcean's control panel",
+        },
+      ];
 }
 
 /**
- * Checks a cluster that has no droplet yet for droplets of another cluster of its name.
+ * For a cluster without droplets, warns if the account has droplets of another cluster with the same name.
  *
- * @param ownTag - The cluster's tag, if an interrupted `up` has made it.
+ * @param ownTag - The cluster's tag, if an interrupted `pulumi up` has already created it.
  */
 export function checkNamesakes(
   cluster: string,
   droplets: readonly AccountDroplet[],
   ownTag?: string,
 ): Check[] {
-  // Pulumi adds seven characters to the names of the tag and the droplets.
+  // Pulumi appends a hyphen and seven random hex digits to the names of the tag and the droplets.
   const isOfName = (tag: string) => tag !== ownTag && tag.replace(/-[\da-f]{7}$/, " ") === `${cluster} `;
   const found = droplets.filter(({ name, tags }) => name.startsWith(`${cluster}-`) && tags.some(isOfName));
   if (found.length === 0) return [];
@@ -142,19 +153,19 @@ export function checkNamesakes(
   const some = [...names.slice(0, 5), ...(names.length > 5 ? [`${names.length - 5} more`] : [])].join(", ");
   return [
     {
-      what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${some}. \`pulumi up\` makes a second cluster beside them`,
-      todo: 'If they are another stack\'s, give this cluster another name to tell them apart. If this stack has lost its state, see "The state is lost" in docs/troubleshooting.md',
+      what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${some}. \`pulumi up\` will create a second cluster next to them`,
+      todo: 'If the droplets belong to another stack, give this cluster another name to tell them apart. If this stack has lost its state, see "The state is lost" in docs/troubleshooting.md',
       isWarning: true,
     },
   ];
 }
 
-/** Says that droplets have lost the cluster's tag. */
+/** Returns the message for droplets from which the cluster's tag was removed. */
 export function withoutTag(tag: string, names: readonly string[]): string {
   return `the tag ${tag} was removed from ${names.join(", ")}, and the firewall protects only droplets that have it`;
 }
 
-/** Says that a node is in another VPC than the managers, and what to do. */
+/** Returns the problem and the fix for a node that is in a different VPC from the managers. */
 export function inOtherVpc(name: string): { readonly what: string; readonly todo: string } {
   return {
     what: `${name} is in another VPC than the managers, so its containers do not reach those of other nodes`,

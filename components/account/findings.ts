@@ -2,9 +2,9 @@ import type { LastCluster } from "../last-state/cluster";
 import type { Account } from "./account";
 import type { AccountDroplet } from "./checks";
 
-/** What a cluster knows about itself before it registers a resource. */
+/** A cluster's last Pulumi state and its account's droplets, both read before the cluster registers any resource. */
 export class Findings {
-  /** @param all - All droplets of the account. `undefined` if DigitalOcean does not list them. */
+  /** @param all - All droplets of the account; `undefined` if they could not be listed. */
   public constructor(
     public readonly cluster: string,
     public readonly account: Account,
@@ -13,29 +13,30 @@ export class Findings {
   ) {}
 
   /**
-   * Returns the cluster's droplets that exist: the managers first, each kind by age. The first one shows where the cluster runs.
+   * Returns the cluster's existing droplets: managers before workers, and oldest first within each role. Callers use
+   * the first droplet to determine which VPC the cluster runs in.
    *
-   * @param tag - The cluster's tag. It also finds droplets that the state lacks.
+   * @param tag - The cluster's tag, which also identifies droplets that are missing from the Pulumi state.
    */
   public droplets(tag = this.last.tag): AccountDroplet[] {
-    const noted = [...this.last.droplets.values()].map(
+    const recorded = [...this.last.droplets.values()].map(
       ({ id = "", name = "", vpcUuid = "", tags = [], volumeIds = [] }) =>
         ({ id, name, vpcId: vpcUuid, tags, volumeIds }) satisfies AccountDroplet,
     );
-    const ids = new Set(noted.map(({ id }) => id));
+    const ids = new Set(recorded.map(({ id }) => id));
     const isManager = ({ name }: AccountDroplet) => Number(name.startsWith(`${this.cluster}-manager-`));
-    return (this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? noted).sort(
-      (one, other) => isManager(other) - isManager(one) || Number(one.id) - Number(other.id),
+    return (this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? recorded).sort(
+      (a, b) => isManager(b) - isManager(a) || Number(a.id) - Number(b.id),
     );
   }
 
-  /** Whether {@link droplets} has all droplets of the cluster. */
+  /** Whether {@link droplets} is known to return all droplets of the cluster. */
   public get isComplete(): boolean {
     return this.all !== undefined || this.last.isKnown;
   }
 
-  /** Returns whether a droplet is known to be gone. One that is off, renamed or without its tag is not. */
+  /** Returns whether a droplet is known to be deleted. A droplet that is powered off, renamed or untagged still exists. */
   public isGone(id: string): boolean {
-    return this.all?.every(one => one.id !== id) ?? false;
+    return this.all?.every(droplet => droplet.id !== id) ?? false;
   }
 }

@@ -6,13 +6,15 @@ import { Reader } from "./reader";
 import { isNearly } from "./slips";
 
 /**
- * Returns the arguments with each value in the one form that the program uses: trimmed text, a number for `"3"`, a list
- * for a single value.
+ * Returns the arguments with every value normalized: strings are trimmed, `"3"` becomes a number, and a single value
+ * becomes a list where a list is expected.
  *
- * Reports missing arguments, values of the wrong kind, and misspelt keys: nobody would read `wrokers`, and `up` would
- * delete the workers. Other unknown keys are passed to `ignore`, as the arguments may be part of a larger object.
+ * Reports missing arguments, values of the wrong type, and misspelt keys. A typo must be an error: if `wrokers` were
+ * ignored, `pulumi up` would delete the workers. Other unknown keys are passed to `ignore`, because the arguments may
+ * be part of a larger object.
  *
- * @throws InvalidArgsError if an argument is missing or of the wrong kind, as nothing else can be checked then.
+ * @throws InvalidArgsError if an argument is missing or has the wrong type, because no further validation is possible
+ * then.
  */
 export function readArguments<Args extends object>(
   reader: Reader,
@@ -22,24 +24,23 @@ export function readArguments<Args extends object>(
 ): Args {
   const reading = new Reading(reader, ignore);
   const read = reading.keys(given, table, "");
-  if (!reading.isWhole) reader.raise();
+  if (!reading.isValid) reader.raise();
   return read as Args;
 }
 
 /** Warns of the keys that {@link readArguments} has passed to `ignore`. */
 export function warnOfUnknownKeys(paths: readonly string[], component: pulumi.Resource): void {
-  for (const path of paths)
-    void pulumi.log.warn(`${path} is not an argument, and nothing reads it`, component);
+  for (const path of paths) void pulumi.log.warn(`${path} is not an argument, so it is ignored`, component);
 }
 
 const isMissing = (value: unknown): value is undefined | null => value === undefined || value === null;
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
-const isLate = (value: unknown): value is pulumi.Output<unknown> | Promise<unknown> =>
+const isUnresolved = (value: unknown): value is pulumi.Output<unknown> | Promise<unknown> =>
   pulumi.Output.isInstance(value) || value instanceof Promise;
 const below = (path: string, key: string): string => (path === "" ? key : `${path}.${key}`);
 
-const TRUTHS: Readonly<Record<string, boolean>> = {
+const BOOLEANS: Readonly<Record<string, boolean>> = {
   true: true,
   yes: true,
   on: true,
@@ -47,13 +48,13 @@ const TRUTHS: Readonly<Record<string, boolean>> = {
   no: false,
   off: false,
 };
-/** A date without quotes, which YAML reads as a time. */
+/** Matches an unquoted date after YAML has converted it to a timestamp at midnight. */
 const MIDNIGHT = /^(\d{4}-\d\d-\d\d)(T00:00:00Z| 00:00:00 \+0000 UTC)$/;
 
-/** Reads values, each with its path. */
+/** One pass over the arguments, which normalizes each value and reports errors with the value's property path. */
 class Reading {
-  /** Whether no required argument is missing, and every value is of the right kind. */
-  public isWhole = true;
+  /** Whether all required arguments are present and every value has the right type. */
+  public isValid = true;
 
   public constructor(
     private readonly reader: Reader,
@@ -62,12 +63,12 @@ class Reading {
 
   public keys(given: object, table: Table, path: string): object {
     const entries = Object.entries(given).filter(([, value]) => !isMissing(value));
-    const absent = Object.keys(table).filter(key => !entries.some(([one]) => one === key));
+    const absent = Object.keys(table).filter(key => !entries.some(([name]) => name === key));
     const misspelt = new Set<string>();
     const read = entries.flatMap(([key, value]) => {
       const argument = table[key];
       if (argument) return [[key, this.value(value, argument, below(path, key))] as const];
-      const meant = absent.find(one => isNearly(key, one));
+      const meant = absent.find(candidate => isNearly(key, candidate));
       if (meant === undefined) this.ignore(below(path, key), Object.keys(table));
       else {
         this.reader.fault(below(path, key), `is not an argument; did you mean ${meant}?`);
@@ -78,19 +79,19 @@ class Reading {
     for (const key of absent) {
       const hint = table[key]?.needed;
       if (hint === undefined) continue;
-      this.isWhole = false;
+      this.isValid = false;
       if (!misspelt.has(key)) this.reader.fault(below(path, key), `is missing; ${hint}`);
     }
     return Object.fromEntries(read);
   }
 
-  /** Reads a value. If it is an Output, its faults are thrown when it is known. */
+  /** Normalizes one value. For an Output, validation errors are thrown later, when the Output resolves. */
   private value(given: unknown, argument: Argument, path: string): unknown {
     if (isMissing(given)) {
-      this.fault(path, "has no value; remove it from the list");
+      this.addError(path, "has no value; remove it from the list");
       return undefined;
     }
-    if (!isLate(given)) return this.plain(given, argument, path);
+    if (!isUnresolved(given)) return this.plain(given, argument, path);
     if (argument.isLate)
       return (pulumi.output(given) as pulumi.Output<unknown>).apply(known => {
         const reader = new Reader(this.reader.subject);
@@ -102,39 +103,39 @@ class Reading {
         reader.raise();
         return read;
       });
-    this.fault(
+    this.addError(
       path,
-      "is the output of another resource: it decides which resources there are, so it must be a plain value",
+      "is the output of another resource, but this argument decides which resources are created, so it must be a plain value",
     );
     return undefined;
   }
 
   private plain(given: unknown, argument: Argument, path: string): unknown {
-    const { takes, each = argument, keys = {}, words = [], hint } = argument;
+    const { kind, each = argument, keys = {}, values = [], hint } = argument;
     const or = (value: unknown, what: string): unknown => {
-      const is = isObject(given) ? "" : `is ${shown(given)}; `;
-      if (value === undefined) this.fault(path, `${is}${hint ?? `it takes ${what}`}`);
+      const is = isObject(given) ? "" : `is ${describeValue(given)}; `;
+      if (value === undefined) this.addError(path, `${is}${hint ?? `expected ${what}`}`);
       return value;
     };
     const written = isObject(given) ? undefined : String(given).trim();
-    switch (takes) {
+    switch (kind) {
       case "anything":
         return given;
-      case "text":
-        return this.text(given, argument, path);
+      case "string":
+        return this.string(given, argument, path);
       case "number":
         return or(
           written !== undefined && /^-?\d+(\.\d+)?$/.test(written) ? Number(written) : undefined,
           "a number",
         );
-      case "truth":
-        return or(TRUTHS[written?.toLowerCase() ?? ""], "`true` or `false`");
-      case "word": {
-        // YAML may have turned the word, such as `on`, into a truth value.
-        const said = typeof given === "boolean" ? (given ? "on" : "off") : written?.toLowerCase();
+      case "boolean":
+        return or(BOOLEANS[written?.toLowerCase() ?? ""], "`true` or `false`");
+      case "enum": {
+        // YAML may have converted an enum value such as `on` to a boolean.
+        const spelled = typeof given === "boolean" ? (given ? "on" : "off") : written?.toLowerCase();
         return or(
-          words.find(one => one.toLowerCase() === said),
-          `one of ${words.map(one => `\`${one}\``).join(", ")}`,
+          values.find(allowed => allowed.toLowerCase() === spelled),
+          `one of ${values.map(allowed => `\`${allowed}\``).join(", ")}`,
         );
       }
       case "list": {
@@ -142,18 +143,21 @@ class Reading {
           ? undefined
           : Array.isArray(given)
             ? (given as unknown[])
-            : written?.split(",").filter(one => one !== "");
+            : written?.split(",").filter(item => item !== "");
         return or(
           items?.map((item, i) => this.value(item, needed(each, "remove it from the list"), `${path}[${i}]`)),
           "a list",
         );
       }
       case "names": {
-        const isNamed = isObject(given) && (each.takes !== "keys" || Object.values(given).every(isObject));
-        return or(isNamed ? this.named(given, each, path) : undefined, "a name for each");
+        const isNamed = isObject(given) && (each.kind !== "keys" || Object.values(given).every(isObject));
+        return or(isNamed ? this.named(given, each, path) : undefined, "a map from names to values");
       }
       case "keys":
-        return or(isObject(given) ? this.keys(given, keys, path) : undefined, "keys with their values");
+        return or(
+          isObject(given) ? this.keys(given, keys, path) : undefined,
+          "an object with keys and values",
+        );
     }
   }
 
@@ -164,30 +168,36 @@ class Reading {
     );
   }
 
-  private text(given: unknown, { form, isExact }: Argument, path: string): string {
+  private string(given: unknown, { form, isExact }: Argument, path: string): string {
     const written = String(given);
-    // Keys and scripts have several lines, and need the line break at the end.
-    const tidy = written.includes("\n") || isExact ? written : written.trim().replace(MIDNIGHT, "$1");
+    // Multi-line values, such as SSH keys and scripts, are not trimmed: they need their final line break.
+    const trimmed = written.includes("\n") || isExact ? written : written.trim().replace(MIDNIGHT, "$1");
     const spelling = this.reader.spellingOf?.(path);
-    if (typeof given === "object") this.fault(path, "has several values; it takes text");
-    else if (spelling !== undefined && isChangedByYaml(spelling, given, tidy))
-      this.fault(
+    if (typeof given === "object") this.addError(path, "has several values; expected a single string");
+    else if (spelling !== undefined && isChangedByYaml(spelling, given, trimmed))
+      this.addError(
         path,
-        `is written as ${spelling}, which YAML reads as ${tidy}. Put it in quotes: "${spelling}" for what you wrote, or "${tidy}" to keep what earlier deployments have used`,
+        `is written as ${spelling}, which YAML reads as ${trimmed}. Put it in quotes: "${spelling}" for what you wrote, or "${trimmed}" to keep what earlier deployments have used`,
       );
     // YAML may have rounded a large number, and turned 1.10 into 1.1.
     else if (typeof given === "number" && !Number.isSafeInteger(given) && spelling !== written)
-      this.fault(path, `is ${given}, which may not be what was written: put it in quotes`);
-    return form ? form(tidy) : tidy;
+      this.addError(
+        path,
+        `is ${given}, which may not be what was written, because YAML converts unquoted numbers: put it in quotes`,
+      );
+    return form ? form(trimmed) : trimmed;
   }
 
-  private fault(path: string, reason: string): void {
-    this.isWhole = false;
+  private addError(path: string, reason: string): void {
+    this.isValid = false;
     this.reader.fault(path, reason);
   }
 }
 
-/** A spelling that YAML keeps differs from the value only if that comes from elsewhere, such as `--config-file`. */
+/**
+ * Returns whether YAML's type conversion changed a value from its spelling in the file, as in `012` to 10. A spelling
+ * that YAML preserves, such as `12`, can differ from the value only if the value came from elsewhere (`--config-file`).
+ */
 function isChangedByYaml(spelling: string, given: unknown, read: string): boolean {
   const isKept = String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";
   const isConverted =
@@ -195,8 +205,8 @@ function isChangedByYaml(spelling: string, given: unknown, read: string): boolea
   return spelling !== read && !isKept && isConverted;
 }
 
-/** Describes a value of the wrong kind. It does not show what is in a list, which may be secret. */
-function shown(value: unknown): string {
+/** Formats a value of the wrong type for an error message. The items of a list are not shown, as they may be secret. */
+function describeValue(value: unknown): string {
   if (Array.isArray(value)) return "a list";
   return typeof value === "string" ? `"${value}"` : String(value);
 }

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** One thing that is wrong with an argument. */
+/** A validation error in one argument. */
 export interface Fault {
   /** Property path of the argument: `workers.web.count`. */
   readonly path: string;
@@ -12,8 +12,8 @@ export interface Fault {
 export class UserError extends pulumi.RunError {
   public constructor(message: string) {
     super(message);
-    // If it is thrown in an `apply`, it passes through every resource that waits for the value, and each would put its
-    // own name in front of the message.
+    // Make the message read-only. An error thrown in an `apply` passes through every resource that waits for the value,
+    // and Pulumi would prefix the message with the name of each resource.
     Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
     // Once the program's own code has returned, Pulumi's runner prints `stack` in place of the message.
     this.stack = message;
@@ -21,17 +21,17 @@ export class UserError extends pulumi.RunError {
 }
 
 /**
- * All faults of a program's arguments in one error. Plain values are checked before any resource is created, an Output as
- * soon as it is known.
+ * Lists all validation errors in a program's arguments. Plain values are validated before any resource is created, and
+ * Outputs as soon as they resolve.
  */
 export class InvalidArgsError extends UserError {
   public constructor(
-    /** Whose arguments they are: a component's, by its name, or the stack's configuration. */
+    /** The owner of the arguments, for the error message: a named component, or the stack's configuration. */
     subject: string,
     public readonly faults: readonly Fault[],
   ) {
     const lines = [
-      `${subject}: ${faults.length === 1 ? "one fault" : `${faults.length} faults`} in the arguments`,
+      `${subject}: ${faults.length === 1 ? "1 error" : `${faults.length} errors`} in the arguments`,
       ...faults.map(fault => `  - ${fault.path}: ${fault.reason}`),
     ];
     super(lines.join("\n"));
@@ -39,12 +39,12 @@ export class InvalidArgsError extends UserError {
   }
 }
 
-/** Throws an {@link InvalidArgsError} when there is any fault. */
+/** Throws an {@link InvalidArgsError} unless the list of validation errors is empty. */
 export function raise(subject: string, faults: readonly Fault[]): void {
   if (faults.length > 0) throw new InvalidArgsError(subject, faults);
 }
 
-/** Returns the message of an error of Pulumi's engine, a provider or a program, on one line. */
+/** Returns an error's message as a single line. The error may come from Pulumi's engine, a provider or a subprocess. */
 export function reasonOf(error: unknown): string {
   const { stderr = "", message = String(error) } = error as { stderr?: string; message?: string };
   return (stderr || message)

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 /**
- * The last types in a resource's URN in a state of 6a7ebbe. There the resource was beside the component that is its
- * parent now.
+ * The type suffixes of the URNs that release 6a7ebbe gave these resources. In that release, each resource was a sibling
+ * of the component that is now its parent.
  */
 const FORMER_TYPES = {
   reservedIp: "ControlEndpoint$digitalocean:index/reservedIp:ReservedIp",
@@ -10,7 +10,7 @@ const FORMER_TYPES = {
   dockerApi: "DockerApi",
 } as const;
 
-/** Returns the URN that a resource has in a state of 6a7ebbe, for its `aliases`. */
+/** Returns the URN that a resource had in release 6a7ebbe, for use in the resource's `aliases`. */
 export function formerly(
   kind: keyof typeof FORMER_TYPES,
   name: string,

@@ -1,49 +1,49 @@
-/** The kinds of value that arguments take, for the tables that list the arguments. */
+/** Building blocks for the tables (table.ts) that declare the type of every argument. */
 
-/** The kind of value that an argument takes. */
+/** Declares the type of one argument, and how the argument is normalized. */
 export interface Argument {
-  readonly takes: "text" | "number" | "truth" | "word" | "list" | "names" | "keys" | "anything";
-  /** For `word`: the valid words. */
-  readonly words?: readonly string[];
-  /** For `list` and `names`: what each of their values takes. */
+  readonly kind: "string" | "number" | "boolean" | "enum" | "list" | "names" | "keys" | "anything";
+  /** For an `enum`: the allowed values. */
+  readonly values?: readonly string[];
+  /** For a `list` or a map (`names`): the type of each element. */
   readonly each?: Argument;
-  /** For `keys`: the arguments below it. */
+  /** For an object (`keys`): its nested arguments. */
   readonly keys?: Table;
-  /** Turns text that people write in several ways into the form that the program uses. */
-  readonly form?: (text: string) => string;
-  /** For `text`: whether spaces at its ends count, as in a password. */
+  /** Normalizes a string that can be written in several ways, for example by converting it to lower case. */
+  readonly form?: (value: string) => string;
+  /** For a `string`: whether leading and trailing whitespace is preserved, as a password requires. */
   readonly isExact?: boolean;
-  /** Whether it may be an Output. If not, it decides which resources exist, and must be a plain value. */
+  /** Whether the argument accepts an Output. Arguments that decide which resources exist must be plain values. */
   readonly isLate: boolean;
-  /** Advice for the error if it is missing. `undefined` if it may be left out. */
+  /** For a required argument, the advice to show when it is missing. `undefined` for an optional argument. */
   readonly needed?: string;
-  /** Advice for the error if its value is of the wrong kind. @default "it takes ..." */
+  /** The advice to show when the value has the wrong type. @default "expected ..." */
   readonly hint?: string;
 }
 /** Arguments by their names. */
 export type Table = Readonly<Record<string, Argument>>;
-/** A table that must have every key of an interface. */
+/** A table of arguments with one entry for every property of the interface `Args`, which the compiler enforces. */
 export type Keys<Args> = Readonly<Record<keyof Args, Argument>>;
 
-export const text: Argument = { takes: "text", isLate: true };
-export const number: Argument = { takes: "number", isLate: true };
-export const truth: Argument = { takes: "truth", isLate: true };
-export const anything: Argument = { takes: "anything", isLate: true };
-export const word = (words: object): Argument => ({
-  takes: "word",
-  words: Object.values(words),
+export const text: Argument = { kind: "string", isLate: true };
+export const number: Argument = { kind: "number", isLate: true };
+export const truth: Argument = { kind: "boolean", isLate: true };
+export const anything: Argument = { kind: "anything", isLate: true };
+export const word = (values: object): Argument => ({
+  kind: "enum",
+  values: Object.values(values),
   isLate: true,
 });
-export const list = (each: Argument): Argument => ({ takes: "list", each, isLate: true });
-/** Returns the kind of a value that has a name of the user's choice for each of its parts. */
-export const names = (each: Argument): Argument => ({ takes: "names", each, isLate: each.isLate });
-export const keys = (table: Table): Argument => ({ takes: "keys", keys: table, isLate: false });
-/** Returns the kind without Outputs. */
+export const list = (each: Argument): Argument => ({ kind: "list", each, isLate: true });
+/** Declares a map whose keys the user chooses and whose values all have the type `each`. */
+export const names = (each: Argument): Argument => ({ kind: "names", each, isLate: each.isLate });
+export const keys = (table: Table): Argument => ({ kind: "keys", keys: table, isLate: false });
+/** Declares that an argument must be a plain value, not an Output. */
 export const now = (argument: Argument): Argument => ({ ...argument, isLate: false });
 export const needed = (argument: Argument, hint: string): Argument => ({ ...argument, needed: hint });
-/** Returns a table of arguments that all take the same. */
+/** Returns a table in which all the named arguments have the same type. */
 export const all = <Key extends string>(argument: Argument, ...which: readonly Key[]) =>
   Object.fromEntries(which.map(key => [key, argument])) as Record<Key, Argument>;
 
-/** Text that DigitalOcean writes in lower case: regions, sizes, images. */
+/** A DigitalOcean slug (region, size or image), which is normalized to lower case. */
 export const slug: Argument = { ...text, form: written => written.toLowerCase() };

@@ -1,20 +1,26 @@
-/** Keeps values for the length of one run of a program. */
+/** Helpers for the current run of the Pulumi program: how it was started, per-run values, and waiting for Outputs. */
 import * as pulumi from "@pulumi/pulumi";
 
 let plugin = false;
 
-/** Declares that this process is the plugin for other languages. Pulumi starts one for each run, and calls it for each component. */
+/**
+ * Marks this process as the component provider plugin that serves other languages. Pulumi starts one plugin process per
+ * run, and calls it for each component.
+ */
 export function serveAsPlugin(): void {
   plugin = true;
 }
 
-/** Returns whether this process is the plugin. */
+/** Returns whether this process is the component provider plugin that serves other languages. */
 export const isPlugin = (): boolean => plugin;
 
-/** Returns whether Pulumi runs the program. A program's tests have mocks in place of an engine, and must not reach the network. */
+/** Returns whether a real Pulumi engine runs this program. Unit tests use mocks instead, and must not reach the network. */
 export const hasEngine = (): boolean => pulumi.runtime.getEngine() !== undefined;
 
-/** Returns a function that makes a value once in each run. One process may see several runs, as in tests. */
+/**
+ * Returns a getter that calls `make` once per Pulumi run and caches the result. In tests, one process executes several
+ * runs.
+ */
 export function ofThisRun<Value>(make: () => Value): () => Value {
   const made = new WeakMap<object, Value>();
   return () => {
@@ -24,15 +30,18 @@ export function ofThisRun<Value>(make: () => Value): () => Value {
   };
 }
 
-/** Waits for a value. Unlike `apply`, it also ends if a preview does not know the value, and then returns `undefined`. */
+/**
+ * Awaits an input. If the value is unknown during a preview, returns `undefined`, whereas an `apply` callback would
+ * never run.
+ */
 export async function known<T>(input: pulumi.Input<T>): Promise<pulumi.Unwrap<T> | undefined> {
   let value: pulumi.Unwrap<T> | undefined;
-  // Whether an Output is secret is decided after its function has run, or was skipped.
+  // `isSecret` serves as a completion signal: it resolves after the `apply` callback has run or has been skipped.
   await pulumi.isSecret(pulumi.output(input).apply(it => void (value = it)));
   return value;
 }
 
-/** Returns a promise and the function that fulfils it. */
+/** Returns a pending promise and the function that resolves it. */
 export function later<Value>(): [Promise<Value>, (value: Value | Promise<Value>) => void] {
   let fulfil: (value: Value | Promise<Value>) => void = () => undefined;
   const promise = new Promise<Value>(resolve => (fulfil = resolve));

@@ -1,6 +1,7 @@
 /**
- * Makes sure that a program that fails prints its error and exits. Three defects of Node.js and of Pulumi's runner prevent that, for
- * any error, whoever throws it. So they are repaired for the whole process, but only if the Pulumi CLI has started it.
+ * Makes sure that a failing program prints its error and exits. Three bugs in Node.js and in Pulumi's runner (the SDK
+ * module that starts the program) can prevent that for any error. The workarounds therefore apply to the whole process,
+ * but only if the Pulumi CLI started the process.
  */
 import { writeSync } from "node:fs";
 import type { Session } from "node:inspector";
@@ -10,7 +11,10 @@ import * as pulumi from "@pulumi/pulumi";
 
 /** The module of Pulumi's SDK that runs a program or a plugin. */
 const RUNNER = /[/\\]@pulumi[/\\]pulumi[/\\]cmd[/\\]run(-plugin)?[/\\]run\.js$/;
-/** A position in a file that lies directly in `node_modules` or in the folder of a scope. */
+/**
+ * Matches a stack frame whose file is directly in `node_modules` or `node_modules/@scope`, and so belongs to no
+ * package.
+ */
 const IN_NO_PACKAGE = /([/\\])(node_modules\1(?:@[^/\\]+\1)?)(?=[^/\\\s]+:\d+:\d+)/g;
 
 const runner = Object.keys(require.cache).find(file => RUNNER.test(file));
@@ -21,8 +25,9 @@ if (runner) {
 }
 
 /**
- * The runner enables V8's debugger. At each `throw` in an async function, Node.js 20 then looks for a handler along every path through
- * the promises that wait for that function. A cluster's Outputs have so many paths that the search fills any memory.
+ * Disables V8's debugger, which Pulumi's runner enables. With the debugger on, each `throw` in an async function makes
+ * Node.js 20 search for a handler along every chain of promises that waits for the function. A cluster's Outputs form
+ * so many chains that the search runs out of memory.
  *
  * The SDK needs the debugger only to name the file of a function that it cannot serialize.
  */
@@ -34,8 +39,9 @@ async function disableDebugger(runnerFile: string): Promise<void> {
 }
 
 /**
- * The SDK's source maps name files that are in no package, such as `node_modules/@pulumi/output.ts`. When the runner colours a trace
- * with such a file, Node.js 20 and 22 loop until the heap is full: https://github.com/nodejs/node/issues/64011. So it gets a folder.
+ * Inserts a dummy folder into stack frames such as `node_modules/@pulumi/output.ts`, which come from the SDK's source
+ * maps and belong to no package. When Node.js 20 or 22 colours a stack trace with such a frame, it loops until the heap
+ * is full: https://github.com/nodejs/node/issues/64011
  */
 function keepTracesInPackages(): void {
   const { prepareStackTrace: mapped } = Error as {
@@ -49,13 +55,14 @@ function keepTracesInPackages(): void {
 }
 
 /**
- * The SDK sends log messages in order, and one about a resource waits for its URN. If an error keeps that resource from being
- * registered, the error waits behind the message until the process exits. It is printed then.
+ * Prints, when the process exits, any error that the SDK could not send to the engine. The SDK sends log messages in
+ * order, and a message about a resource waits for that resource's URN. If an error prevents the resource from being
+ * registered, the error is stuck in the queue behind that message.
  */
 function printUndeliveredErrors(): void {
   const undelivered = new Set<unknown>();
   const seen = new Set<unknown>();
-  // The runner's own listeners come first. They have logged the error, and they set the exit code.
+  // The listeners of Pulumi's runner run before this one: they queue the error for logging and set the exit code.
   const watch = (error: unknown) => {
     if (seen.has(error)) return;
     seen.add(error);

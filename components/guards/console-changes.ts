@@ -1,4 +1,4 @@
-/** Names what somebody has changed in DigitalOcean's console, or by its API. */
+/** Detects and reports changes made outside of Pulumi, in DigitalOcean's control panel or through its API. */
 import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -19,7 +19,7 @@ export function warnOfDroplets(found: Findings): void {
   const { tag } = found.last;
   const untagged = droplets.filter(({ tags }) => tag && !tags.includes(tag)).map(({ name }) => name);
   if (untagged.length > 0)
-    void pulumi.log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` puts it back`);
+    void pulumi.log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
   for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId)) {
     const { what, todo } = inOtherVpc(name);
     void pulumi.log.warn(`${what}. ${todo}`);
@@ -27,20 +27,21 @@ export function warnOfDroplets(found: Findings): void {
 }
 
 /**
- * Returns the block volumes that their nodes have lost. DigitalOcean is asked only about those that their droplet lacks.
+ * Returns the block volumes that were detached from their nodes or deleted. The API is queried only for volumes that
+ * are no longer attached to their droplet.
  *
- * @throws UserError if one was deleted, and the program does not say what is to take its place.
+ * @throws UserError if a volume was deleted, and neither `snapshot` nor `deleteData` says how to recreate it.
  */
 export async function missingVolumes({ nodes, args }: Wanted, found: Findings): Promise<MissingVolume[]> {
   const keys = nodes.flatMap(node => Object.keys(node.volumes ?? {}).map(key => ({ node, key })));
   const missing = (await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, found)))).flat();
-  const unanswered = missing.filter(
+  const unhandled = missing.filter(
     ({ node, key, isDeleted, names }) =>
       isDeleted &&
       node.volumes?.[key]?.snapshot === undefined &&
-      !args.deleteData?.some(one => names.includes(one)),
+      !args.deleteData?.some(entry => names.includes(entry)),
   );
-  if (unanswered.length > 0) throw new UserError(unanswered.map(deletedVolume).join("\n"));
+  if (unhandled.length > 0) throw new UserError(unhandled.map(deletedVolume).join("\n"));
   return missing;
 }
 
@@ -58,7 +59,7 @@ async function missingVolume(node: WantedNode, key: string, found: Findings): Pr
   return isDeleted || droplet ? [{ node, key, id: volume.id, names, dropletId, isDeleted }] : [];
 }
 
-/** Warns if a refresh has found that the firewall is gone. */
+/** Warns if `pulumi refresh` has found that the cluster's firewall was deleted. */
 export async function warnOfFirewall(
   firewall: digitalocean.Firewall,
   last: Promise<LastCluster>,
@@ -66,12 +67,12 @@ export async function warnOfFirewall(
   const [{ firewallId }, id] = await Promise.all([last, known(firewall.id)]);
   if (firewallId !== undefined && id !== firewallId)
     void pulumi.log.warn(
-      `the firewall ${firewallId} was deleted outside of Pulumi, and all ports of the nodes have been open since. This \`up\` makes a new one`,
+      `the firewall ${firewallId} was deleted outside of Pulumi, and all ports of the nodes have been open since. This \`up\` creates a new firewall`,
       firewall,
     );
 }
 
-/** Warns if a refresh has found that a node's reserved IP is gone, or leads elsewhere. */
+/** Warns if `pulumi refresh` has found that a node's reserved IP was deleted or assigned to another droplet. */
 export async function warnOfAddress(
   assignment: digitalocean.ReservedIpAssignment,
   last: Promise<LastCluster>,
@@ -82,12 +83,12 @@ export async function warnOfAddress(
     known(assignment.dropletId),
     known(assignment.id),
   ]);
-  const was = addresses.find(one => one.dropletId === String(dropletId));
+  const was = addresses.find(address => address.dropletId === String(dropletId));
   if (!was || (id !== undefined && id === was.assignmentId)) return;
   void pulumi.log.warn(
     ip === was.ip
-      ? `the reserved IP ${ip} was taken from ${was.node} outside of Pulumi. This \`up\` gives it back`
-      : `the reserved IP ${was.ip} of ${was.node} was deleted outside of Pulumi, and the node gets another one. Point your DNS records to that, and run \`pulumi up\` in the stacks that use this cluster`,
+      ? `the reserved IP ${ip} was unassigned from ${was.node} outside of Pulumi. This \`up\` assigns it to the node again`
+      : `the reserved IP ${was.ip} of ${was.node} was deleted outside of Pulumi, and the node gets a new one. Point your DNS records to the new IP, and run \`pulumi up\` in the stacks that use this cluster`,
     assignment,
   );
 }

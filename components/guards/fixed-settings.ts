@@ -7,10 +7,10 @@ import type { RunningSettings } from "../last-state/settings";
 import type { Wanted } from "./wanted";
 
 const NEW_CLUSTER =
-  'To get another one, make a cluster in a new stack and move there: see "What cannot change" in docs/operate.md';
+  'To use a different value, create a cluster in a new stack and migrate to it: see "What cannot change" in docs/operate.md';
 const TAKE_BACK = "`digitalocean-swarm take-back`";
 
-/** @throws UserError if the stack's configuration gives its cluster another name, which would delete it with its data. */
+/** @throws UserError if the stack's configuration renames the cluster, which would delete the cluster and its data. */
 export async function refuseOtherName(name: string): Promise<void> {
   const names = await lastClusterNames();
   if (names[0] !== undefined && !names.includes(name))
@@ -22,34 +22,40 @@ export async function refuseOtherName(name: string): Promise<void> {
     ]);
 }
 
-/** @throws InvalidArgsError that lists every such edit, with the value that the cluster has. */
+/** @throws InvalidArgsError that lists every edit of a setting that cannot change, with the running cluster's value. */
 export async function refuseFixedSettings(wanted: Wanted, found: Findings): Promise<void> {
   const { swarm, ssh, network, args } = wanted;
   const { last } = found;
   const running: RunningSettings = { ...last.settings, region: last.region ? [last.region] : [] };
-  const compare = (path: string, value: string | number | undefined, way = NEW_CLUSTER): Fault[] => {
+  const compare = (path: string, value: string | number | undefined, advice = NEW_CLUSTER): Fault[] => {
     const had = running[path] ?? [];
     return value === undefined || had[0] === undefined || had.includes(String(value))
       ? []
       : [
           {
             path,
-            reason: `is ${value}, and the running cluster has ${had[0]}. Set it back to ${had[0]}. ${way}`,
+            reason: `is ${value}, and the running cluster has ${had[0]}. Set it back to ${had[0]}. ${advice}`,
           },
         ];
   };
-  const byHand = (key: "port" | "user", former: string, value?: string | number, said?: string | number) => {
+  const byHand = (
+    key: "port" | "user",
+    former: string,
+    value?: string | number,
+    declaredFormer?: string | number,
+  ) => {
     const had = last.settings[`ssh.${key}`] ?? [];
-    const way = `To change it, give every node the new ${key} by hand, then set \`ssh.${former}\` to ${had[0]}: see "Another SSH port or user" in docs/networking.md`;
-    return had.includes(String(said)) ? [] : compare(`ssh.${key}`, value, way);
+    const advice = `To change it, give every node the new ${key} by hand, then set \`ssh.${former}\` to ${had[0]}: see "Another SSH port or user" in docs/networking.md`;
+    return had.includes(String(declaredFormer)) ? [] : compare(`ssh.${key}`, value, advice);
   };
   raise(wanted.subject, [
     ...compare("region", await known(wanted.region)),
-    ...(await vpcFaults(wanted, found)),
+    ...(await vpcErrors(wanted, found)),
     ...compare("controlEndpoint", network.controlEndpoint),
     ...compare("swarm.advertise", swarm.advertise),
     ...compare("swarm.listen", swarm.listen),
-    // If it is left out, it follows `advertise`, whose fault says all.
+    // `dataPath` defaults to `advertise`. If it is omitted, a changed `advertise` is reported above and needs no second
+    // error.
     ...compare("swarm.dataPath", swarm.dataPath ?? last.settings["swarm.advertise"]?.[0]),
     ...compare("swarm.listenPort", swarm.ports.listen),
     ...compare("swarm.dataPathPort", swarm.ports.dataPath),
@@ -66,52 +72,59 @@ export async function refuseFixedSettings(wanted: Wanted, found: Findings): Prom
   await refuseOtherAddress(wanted, found);
 }
 
-async function vpcFaults({ network: { vpc } }: Wanted, found: Findings): Promise<Fault[]> {
-  const { ownVpc, askedVpc } = found.last;
-  const home = found.droplets()[0]?.vpcId;
-  if (!home) return [];
-  const isOwn = ownVpc?.id === home;
-  const fault = (path: string, is: string, back: string): Fault[] => [
+async function vpcErrors({ network: { vpc } }: Wanted, found: Findings): Promise<Fault[]> {
+  const { ownVpc, configuredVpc } = found.last;
+  const currentVpc = found.droplets()[0]?.vpcId;
+  if (!currentVpc) return [];
+  const isOwn = ownVpc?.id === currentVpc;
+  const error = (path: string, is: string, back: string): Fault[] => [
     {
       path,
-      reason: `${is}, and the cluster runs in the VPC ${home}, which its droplets cannot leave. ${back}. ${NEW_CLUSTER}`,
+      reason: `${is}, and the cluster runs in the VPC ${currentVpc}, which its droplets cannot leave. ${back}. ${NEW_CLUSTER}`,
     },
   ];
-  const back = `Set \`vpc\` to \`${isOwn ? `{ range: ${ownVpc.ipRange} }` : `{ id: ${home} }`}\``;
+  const back = `Set \`vpc\` to \`${isOwn ? `{ range: ${ownVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
   if (!vpc) {
-    const isLeft = askedVpc === home && (isOwn || !(await found.account.vpc(home)).default);
-    return isLeft ? fault("vpc", "is left out", back) : [];
+    const isLeft = configuredVpc === currentVpc && (isOwn || !(await found.account.vpc(currentVpc)).default);
+    return isLeft ? error("vpc", "is not set", back) : [];
   }
   if (vpc.id !== undefined) {
-    const id = (await known(vpc.id)) ?? home;
-    return id.toLowerCase() === home ? [] : fault("vpc.id", `is ${id}`, back);
+    const id = (await known(vpc.id)) ?? currentVpc;
+    return id.toLowerCase() === currentVpc ? [] : error("vpc.id", `is ${id}`, back);
   }
   if (!isOwn) {
     const begun = ownVpc
-      ? `. If an earlier version has let you change \`vpc.range\`, run ${TAKE_BACK} instead`
+      ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK} instead`
       : "";
-    return fault("vpc", "asks for a new VPC", `Remove \`vpc\`, or set it to \`{ id: ${home} }\`${begun}`);
+    return error(
+      "vpc",
+      "asks for a new VPC",
+      `Remove \`vpc\`, or set it to \`{ id: ${currentVpc} }\`${begun}`,
+    );
   }
   const range = (await known(vpc.range)) ?? ownVpc.ipRange;
-  return range === ownVpc.ipRange ? [] : fault("vpc.range", `is ${range}`, back);
+  return range === ownVpc.ipRange ? [] : error("vpc.range", `is ${range}`, back);
 }
 
-/** Refuses an `up` that would give the control endpoint up. One that was deleted in the console may be replaced. */
+/**
+ * Refuses an update that would replace or release the control endpoint's reserved IP, unless the IP was already deleted
+ * outside of Pulumi.
+ */
 async function refuseOtherAddress({ subject, network }: Wanted, { last, account }: Findings): Promise<void> {
   const { reserved, assigned, named: former } = last.control;
   if (assigned === undefined) return;
   const isLeftOut = former !== undefined && network.reservedIp === undefined;
-  const named = isLeftOut ? "left out" : ((await known(network.reservedIp)) ?? assigned);
+  const named = isLeftOut ? "not set" : ((await known(network.reservedIp)) ?? assigned);
   const isReplaced = (reserved ?? assigned) !== assigned;
   if ((!isReplaced && named === assigned) || (await account.regionOf(assigned)) === undefined) return;
   if (isReplaced)
     throw new UserError(
-      `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this one would delete it. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
+      `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this update would delete that address. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
     );
   raise(subject, [
     {
       path: "reservedIp",
-      reason: `is ${named}, and a running cluster keeps its control endpoint: set it to ${assigned}`,
+      reason: `is ${named}, but a running cluster cannot change its control endpoint: set it to ${assigned}`,
     },
   ]);
 }

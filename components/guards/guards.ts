@@ -1,4 +1,7 @@
-/** Compares a cluster's arguments with its last state and with the account, before the cluster registers a resource. */
+/**
+ * Preflight checks (guards) that compare a cluster's arguments with its last Pulumi state and with the DigitalOcean
+ * account, before the cluster registers any resource.
+ */
 import * as pulumi from "@pulumi/pulumi";
 
 import { Account } from "../account/account";
@@ -13,22 +16,23 @@ import { checkNewDroplets } from "./new-droplets";
 import { refuseNewerState } from "./state-format";
 import type { Wanted } from "./wanted";
 
-/** What the guards have found about an `up` that may go on. */
-export interface Clearance extends CheckedVolumes {
+/** What the preflight checks found, for an update that passed them. */
+export interface PreflightResult extends CheckedVolumes {
   readonly found: Findings;
   readonly missing: readonly MissingVolume[];
 }
 
 /**
- * Runs all guards. If nothing has changed, they send one request: for the account's droplets.
+ * Runs all preflight checks. If nothing has changed, they send a single API request, which lists the account's
+ * droplets.
  *
- * @throws UserError if the `up` must not begin.
+ * @throws UserError if a check refuses the update.
  */
-export async function lookFirst(
+export async function runPreflightChecks(
   name: string,
   wanted: Wanted,
   opts: pulumi.InvokeOptions,
-): Promise<Clearance> {
+): Promise<PreflightResult> {
   const account = new Account(opts);
   const [last, droplets] = await Promise.all([lastCluster(name), account.droplets(), refuseNewerState()]);
   const found = new Findings(name, account, last, droplets);

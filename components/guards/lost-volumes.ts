@@ -14,13 +14,16 @@ import type { Wanted } from "./wanted";
 
 /** The outcome of {@link checkVolumes}. */
 export interface CheckedVolumes {
-  /** The names in `deleteData` that are no block volumes of the last state. */
+  /** The names in `deleteData` that match no block volume in the last state. */
   readonly unmatched: string[];
-  /** The cluster's own volumes that the program now names by `existing`, in another place. */
-  readonly handedOver: { readonly name: string; readonly id: string }[];
+  /**
+   * Volumes that the cluster created, and that the arguments now reference through `existing` under another pool or
+   * volume name.
+   */
+  readonly released: { readonly name: string; readonly id: string }[];
 }
 
-/** Compares the program with the last state. @throws UserError if a volume would be lost. */
+/** Compares the configured block volumes with those in the last state. @throws UserError if a volume would be lost. */
 export async function checkVolumes(
   wanted: Wanted,
   found: Findings,
@@ -33,12 +36,16 @@ export async function checkVolumes(
   for (const node of wanted.nodes)
     for (const [key, volume] of Object.entries(node.volumes ?? {})) {
       refuseAttached(node, key, await known(volume.existing), found);
-      // Pulumi takes the first name that the state has. It follows no alias of a resource that it only reads.
+      // Pulumi uses the first of a volume's current and former names that is in the state. It ignores the aliases of a
+      // resource that it only reads, so an `existing` volume has just its current name.
       const names = volumeNames(cluster, node, key).slice(0, volume.existing === undefined ? undefined : 1);
-      const name = names.find(one => last.volumes.has(one));
+      const name = names.find(candidate => last.volumes.has(candidate));
       kept.add(name);
-      // If a snapshot is for a deleted volume, the pool's other nodes keep theirs.
-      const isRestored = missing.some(one => one.isDeleted && one.node.pool === node.pool && one.key === key);
+      // `snapshot` may be set to restore one deleted volume. That replaces no volume on the pool's other nodes, so
+      // allow it.
+      const isRestored = missing.some(
+        gone => gone.isDeleted && gone.node.pool === node.pool && gone.key === key,
+      );
       if (!isRestored) await refuseReplacement(node, key, last.volumes.get(name ?? ""));
     }
   const own = [...last.volumes]
@@ -49,65 +56,70 @@ export async function checkVolumes(
         name,
         id: volume.id ?? "",
         short: names[0],
-        mayGo: deleteData.filter(one => names.includes(one)),
+        mayGo: deleteData.filter(entry => names.includes(entry)),
       };
     });
   const dropped = own.filter(({ name }) => !kept.has(name));
   const lost = dropped.filter(({ id, mayGo }) => !existing.includes(id) && mayGo.length === 0);
-  // An id that a preview does not know may be that of a dropped volume. An update must not count on that.
+  // During a preview, an unknown `existing` ID may turn out to be a dropped volume, so only a real update can refuse
+  // the edit.
   const isUndecided = pulumi.runtime.isDryRun() && existing.includes(undefined);
   if (lost.length > 0 && !isUndecided) refuseLoss(lost.map(({ short }) => short));
   return {
     unmatched: deleteData.filter(name => !own.some(({ mayGo }) => mayGo.includes(name))),
-    handedOver: dropped.filter(({ id }) => existing.includes(id)).map(({ name, id }) => ({ name, id })),
+    released: dropped.filter(({ id }) => existing.includes(id)).map(({ name, id }) => ({ name, id })),
   };
 }
 
 /**
- * Stands in for the guards of data if the last state is not known.
+ * A conservative replacement for the data-loss checks, used when the last Pulumi state cannot be read.
  *
- * @throws UserError if the cluster has a block volume, or a droplet that is to go.
+ * @throws UserError if the cluster has a block volume, or a droplet that this update would delete.
  */
-export function refuseUnseenLoss({ nodes }: Wanted, found: Findings, tag: string): void {
+export function refuseUncheckedDataLoss({ nodes }: Wanted, found: Findings, tag: string): void {
   if (found.last.isKnown) return;
   if (!found.all) throw withoutState("whether it would delete data");
-  // Pulumi adds seven characters to a droplet's name.
+  // Pulumi appends a hyphen and seven random characters to a droplet's name.
   const wanted = new Set(nodes.map(({ name }) => `${found.cluster}-${name}`));
   const risky = found
     .droplets(tag)
-    .filter(one => one.volumeIds.length > 0 || !wanted.has(one.name.slice(0, -8)));
+    .filter(droplet => droplet.volumeIds.length > 0 || !wanted.has(droplet.name.slice(0, -8)));
   if (risky.length > 0)
     throw withoutState(`whether it would delete data of ${risky.map(({ name }) => name).join(", ")}`);
 }
 
 /**
- * Reads volumes under the names that they had as the cluster's own. Pulumi then gives them up, and does not delete them.
+ * Makes Pulumi stop managing volumes that the cluster created and now references through `existing`. Reading each
+ * volume under its old resource name turns it into an external resource, which Pulumi does not delete.
  *
- * @param pool - Any pool: a URN has only the type of a resource's parent.
+ * @param pool - Any of the cluster's pools. A URN contains only the parent's type, not its name.
  */
-export function handOver(checked: Promise<CheckedVolumes>, pool: pulumi.Resource): void {
-  pulumi.output(checked.then(({ handedOver }) => handedOver)).apply(handedOver => {
-    for (const { name, id } of handedOver) digitalocean.Volume.get(name, id, {}, { parent: pool });
+export function releaseVolumes(checked: Promise<CheckedVolumes>, pool: pulumi.Resource): void {
+  pulumi.output(checked.then(({ released }) => released)).apply(released => {
+    for (const { name, id } of released) digitalocean.Volume.get(name, id, {}, { parent: pool });
   });
 }
 
-/** Returns whether the cluster has created a volume, and would delete it. */
+/** Returns whether the cluster created the volume, and would therefore delete it when it is removed from the arguments. */
 function isOwn({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
   return [initialFilesystemType, snapshotId].some(Boolean);
 }
 
-/** Refuses a `snapshot` or another `existing` volume in the place of one that has data. */
+/** Refuses an edit of `snapshot` or `existing` that would replace an existing volume and lose its data. */
 async function refuseReplacement(node: WantedNode, key: string, had?: Partial<VolumeOutputs>): Promise<void> {
   if (!had) return;
   const { snapshot, existing } = node.volumes?.[key] ?? {};
   const isCopied = ((await known(snapshot)) ?? had.snapshotId) !== had.snapshotId;
   if (isCopied || (isOwn(had) && ((await known(existing)) ?? had.id) !== had.id))
     throw new UserError(
-      `workers.${node.pool}.volumes.${key}.${isCopied ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name for it: see docs/backups.md`,
+      `workers.${node.pool}.volumes.${key}.${isCopied ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
     );
 }
 
-/** Refuses an `existing` volume that another node has: the new droplet would be created while the old one holds it. */
+/**
+ * Refuses an `existing` volume that is attached to another node. The new droplet would be created while the old droplet
+ * still holds the volume.
+ */
 function refuseAttached(
   node: WantedNode,
   key: string,
@@ -126,8 +138,8 @@ function refuseLoss(names: readonly string[]): never {
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,
       "  - If you renamed a pool or a volume, give it its old name as `formerName`: it keeps the data.",
-      "  - If you lowered `count`, name the node that is to go in `skip`, or take the edit back.",
-      `  - If the data may go, say so: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
+      "  - If you lowered `count`, list the number of the node to remove in `skip`, or revert the edit.",
+      `  - If the data may be deleted, allow that with: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
     ].join("\n"),
   );
 }

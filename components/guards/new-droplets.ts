@@ -1,4 +1,4 @@
-/** Asks the account whether it can make the droplets of this `up`, before any is made or deleted. */
+/** Checks that the account can create this update's new droplets, before any droplet is created or deleted. */
 import {
   type Check,
   checkFirstDroplets,
@@ -14,28 +14,28 @@ import { ofNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
 import { volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
-/** A droplet that this `up` may make. A preview may know neither size nor image. */
+/** A droplet that this update may create. During a preview, its size and image may be unknown. */
 interface NewDroplet {
   readonly node: WantedNode;
   readonly size?: string;
   readonly image?: string;
-  /** The id of the droplet that it replaces. */
+  /** The ID of the existing droplet that the new droplet replaces. */
   readonly replaces?: string;
 }
 
-/** A check, and the droplets that it is about. */
+/** The result of a check, and the new droplets that the result applies to. */
 type Finding = Check & { readonly of?: readonly NewDroplet[] };
 
-/** @throws UserError that lists all that DigitalOcean would refuse. */
+/** @throws UserError that lists every reason why DigitalOcean would refuse to create the new droplets. */
 export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise<void> {
   if (!found.last.isKnown) return;
   const droplets = (await Promise.all(wanted.nodes.map(node => newDroplet(node, found)))).flat();
   if (droplets.length === 0) return;
   const findings = await Promise.all([
-    ofCatalogue(droplets, await known(wanted.region), found),
-    ofLimits(droplets, wanted.nodes.length, found),
-    ofKeys(wanted, found),
-    ...droplets.map(droplet => ofVolumes(droplet, found)),
+    checkSizesAndImages(droplets, await known(wanted.region), found),
+    checkLimits(droplets, wanted.nodes.length, found),
+    checkAdditionalKeys(wanted, found),
+    ...droplets.map(droplet => checkAttachedVolumes(droplet, found)),
   ]);
   const lines = findings.flat().flatMap(({ what, todo, of = [] }) => {
     const nodes = of.map(({ node }) => node.name).join(", ");
@@ -49,7 +49,11 @@ export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise
     );
 }
 
-/** Returns the droplet that a node may get. A program cannot see `--replace`, so an edit of a node that leaves first counts. */
+/**
+ * Returns the droplet that this update may create for a node, or an empty list. A program cannot see the targets of
+ * `pulumi up --replace`, so any edit to a node with volumes, whose old droplet is deleted first, is treated as a
+ * replacement.
+ */
 async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promise<NewDroplet[]> {
   const had = ofNode(last.droplets, cluster, node);
   const isNamed = process.env[REPLACED_DROPLETS]?.split(" ").includes(had?.id ?? "none");
@@ -60,24 +64,24 @@ async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promis
   return isSame ? [] : [{ node, size, image, replaces: had?.id }];
 }
 
-async function ofCatalogue(
+async function checkSizesAndImages(
   droplets: readonly NewDroplet[],
   region: string | undefined,
   { account }: Findings,
 ): Promise<Finding[]> {
   const names = [...new Set(droplets.flatMap(({ image }) => image ?? []))];
-  const [sizes, answers] = await Promise.all([
+  const [sizes, images] = await Promise.all([
     account.sizes(),
-    Promise.all(names.map(one => account.image(one))),
+    Promise.all(names.map(name => account.image(name))),
   ]);
   const findings = new Map<string, Check & { of: NewDroplet[] }>();
   for (const droplet of droplets) {
     const { size, image } = droplet;
-    const answer = image === undefined ? undefined : answers[names.indexOf(image)];
+    const matches = image === undefined ? undefined : images[names.indexOf(image)];
     const disk = sizes?.find(({ slug }) => slug === size);
     const checks = [
       ...(sizes && size ? checkSizes(sizes, region, [size]) : []),
-      ...(answer && image ? [checkImage(image, answer[0], region, disk)] : []),
+      ...(matches && image ? [checkImage(image, matches[0], region, disk)] : []),
     ];
     for (const check of checks) {
       if (!findings.has(check.what)) findings.set(check.what, { ...check, of: [] });
@@ -87,15 +91,15 @@ async function ofCatalogue(
   return [...findings.values()];
 }
 
-/** @param nodes - The number of nodes that the cluster is to have. */
-async function ofLimits(
+/** @param nodes - The number of nodes that the cluster will have after the update. */
+async function checkLimits(
   droplets: readonly NewDroplet[],
   nodes: number,
   { account, all, last }: Findings,
 ): Promise<Finding[]> {
   const limits = await account.limits();
   if (!limits) return [];
-  // Old droplets are deleted at the end, unless their node leaves first.
+  // A replacement needs a spare droplet, except for a node with volumes, whose old droplet is deleted first.
   const more = droplets.filter(({ node, replaces }) => !(node.volumes && replaces)).length;
   const status = limits.status === "locked" ? checkStatus(limits.status, limits.statusMessage) : [];
   if (!all || more === 0 || !limits.dropletLimit) return status;
@@ -106,25 +110,28 @@ async function ofLimits(
   const { what, todo } = checkRoom("droplets", more, all.length, limits.dropletLimit);
   if (todo === undefined) return status;
   const batches =
-    "New droplets are made before old ones are deleted: `digitalocean-swarm replace` takes one at a time";
+    "New droplets are created before old ones are deleted, so use `digitalocean-swarm replace`, which replaces one node at a time";
   const free = limits.dropletLimit - all.length;
   const fewer = free > 0 ? `, or add only ${free}` : "";
   const isReplacing = last.droplets.size + more > nodes || droplets.some(({ replaces }) => replaces);
   return [...status, { what: `${what} more`, todo: isReplacing ? `${todo}. ${batches}` : todo + fewer }];
 }
 
-async function ofKeys({ args }: Wanted, { account }: Findings): Promise<Finding[]> {
+async function checkAdditionalKeys({ args }: Wanted, { account }: Findings): Promise<Finding[]> {
   const named = (await known(args.ssh?.additionalKeys)) ?? [];
   const keys = named.length > 0 ? await account.keys() : undefined;
   return named
     .filter(key => keys?.includes(key.toLowerCase()) === false)
     .map(key => ({
       what: `the account has no key ${key}, which \`ssh.additionalKeys\` names`,
-      todo: "`doctl compute ssh-key list` shows its keys",
+      todo: "`doctl compute ssh-key list` lists the account's keys",
     }));
 }
 
-async function ofVolumes(droplet: NewDroplet, { cluster, last, all = [] }: Findings): Promise<Finding[]> {
+async function checkAttachedVolumes(
+  droplet: NewDroplet,
+  { cluster, last, all = [] }: Findings,
+): Promise<Finding[]> {
   const { node, replaces } = droplet;
   const findings = Object.entries(node.volumes ?? {}).map(async ([key, { existing }]) => {
     const own = volumeNames(cluster, node, key).map(name => last.volumes.get(name)?.id);
@@ -134,7 +141,7 @@ async function ofVolumes(droplet: NewDroplet, { cluster, last, all = [] }: Findi
       .map(holder => ({
         of: [droplet],
         what: `its volume \`${key}\` is attached to the droplet ${holder.name}`,
-        todo: `Unmount it there, then detach it: \`doctl compute volume-action detach ${id} ${holder.id}\`. If a killed \`pulumi up\` has left that droplet, \`digitalocean-swarm orphans\` names it`,
+        todo: `Unmount the volume on that droplet, then detach it: \`doctl compute volume-action detach ${id} ${holder.id}\`. If a killed \`pulumi up\` left that droplet behind, \`digitalocean-swarm orphans\` lists it`,
       }));
   });
   return (await Promise.all(findings)).flat();

@@ -4,8 +4,8 @@ import { UserError } from "../common/faults";
 import { lastFormat } from "../last-state/cluster";
 
 /**
- * The format of the stack's state that this version leaves: 1 in 6a7ebbe, 2 in 05cfbd2, 3 in 730d06d, 4 in fc6bd78. Raise it
- * with a change that an older version would undo or damage.
+ * The version of the state format that this package writes. Increase it with any change that an older version of the
+ * package would undo or damage. The releases 6a7ebbe, 05cfbd2, 730d06d and fc6bd78 write the formats 1 to 4.
  */
 export const STATE_FORMAT = 4;
 

@@ -6,15 +6,15 @@ import type { SshOptions } from "../ssh/args";
 import type { SshSettings } from "../ssh/resolve";
 import type { SwarmSettings } from "../swarm/resolve";
 
-/** The settings of a cluster that the guards compare with what runs. */
+/** The desired settings of a cluster, which the preflight checks compare with the running cluster. */
 export interface Wanted {
-  /** Whose arguments they are, for faults that are found late. */
+  /** The owner of the arguments, for error messages: `SwarmCluster "prod"`. */
   readonly subject: string;
   readonly args: { readonly ssh?: SshOptions; readonly deleteData?: readonly string[] };
   readonly region: pulumi.Input<string>;
   /** The nodes of all pools, the managers first. */
   readonly nodes: readonly WantedNode[];
-  /** The ids in `existing` of all pools, also of those without nodes. */
+  /** The volume IDs given as `existing` in all pools, including pools without nodes. */
   readonly existingVolumes: readonly pulumi.Input<string>[];
   readonly network: NetworkSettings;
   readonly swarm: SwarmSettings;

@@ -1,11 +1,11 @@
-/** What the last state says about the clusters of a stack. */
+/** Extracts facts about a stack's clusters from the Pulumi state that the last update left. */
 import { type LastResource, type LastState, lastState } from "./read";
 import { type RunningSettings, runningSettings } from "./settings";
 
 /** A droplet, as the provider describes it. */
 export interface DropletOutputs {
   readonly id: string;
-  /** Its hostname. */
+  /** The droplet's name, which is also its hostname. */
   readonly name: string;
   readonly region: string;
   readonly vpcUuid: string;
@@ -18,7 +18,7 @@ export interface DropletOutputs {
 /** A block volume. */
 export interface VolumeOutputs {
   readonly id: string;
-  /** Its name in the account. */
+  /** The volume's name in DigitalOcean. */
   readonly name: string;
   readonly region: string;
   readonly size: number;
@@ -26,43 +26,49 @@ export interface VolumeOutputs {
   readonly initialFilesystemType: string;
 }
 
-/** What a pool notes about a node with volumes. A refresh leaves the note alone, while it drops what is gone from the state. */
-export interface NodeNote {
+/**
+ * The record that a pool stores in its outputs for each node with volumes. The record survives `pulumi refresh`, which
+ * removes deleted droplets and volumes from the state.
+ */
+export interface NodeRecord {
   readonly dropletId: string;
-  /** Missing in the states of the released commits. */
+  /** The node's `revision`. Absent in states written by earlier releases. */
   readonly revision?: string;
-  /** The volumes that its droplet has had. `resource` is Pulumi's name for one. */
+  /** The volumes that were attached to the droplet. `resource` is the volume's Pulumi resource name. */
   readonly volumes: readonly { readonly resource: string; readonly id: string; readonly name: string }[];
 }
 
-/** A reserved IP that has led to a node. */
+/** A reserved IP that was assigned to a node in the last update. */
 export interface LastAddress {
   readonly ip: string;
   readonly node: string;
   readonly dropletId?: string;
-  /** Missing if a refresh has found that the address leads elsewhere. */
+  /** ID of the `ReservedIpAssignment`. Absent if a refresh has found that the IP is no longer assigned to the node. */
   readonly assignmentId?: string;
 }
 
-/** A cluster as the last `up` left it. Droplets, volumes and notes go by Pulumi's names: `swarm-db-0`. */
+/** A cluster as the last `pulumi up` left it. The maps are keyed by Pulumi resource name, such as `swarm-db-0`. */
 export interface LastCluster {
-  /** Whether the state could be read. If not, all else is empty. */
+  /** Whether the state could be read. If not, all other properties are empty. */
   readonly isKnown: boolean;
-  /** The region of what cannot move: its droplets, its volumes or the reserved IPs of its nodes. */
+  /** The region of the cluster's resources that cannot move: its droplets, its volumes or its nodes' reserved IPs. */
   readonly region?: string;
   readonly tag?: string;
   readonly firewallId?: string;
   readonly droplets: ReadonlyMap<string, Partial<DropletOutputs>>;
   /** The droplets of all clusters of the stack. */
   readonly allDroplets: ReadonlyMap<string, Partial<DropletOutputs>>;
-  /** Its volumes, also those that it only reads. */
+  /** The cluster's block volumes, including `existing` volumes that Pulumi only reads. */
   readonly volumes: ReadonlyMap<string, Partial<VolumeOutputs>>;
-  readonly notes: ReadonlyMap<string, NodeNote>;
-  /** The VPC that it has created. */
+  readonly notes: ReadonlyMap<string, NodeRecord>;
+  /** The VPC that the cluster created, if any. */
   readonly ownVpc?: { readonly id?: string; readonly ipRange?: string };
-  /** The id of the VPC that `vpc` has asked for. */
-  readonly askedVpc?: string;
-  /** The control endpoint that the stack has reserved or read, the one that it has assigned, and the one in `reservedIp`. */
+  /** The ID of the VPC that the `vpc` argument selected or created. */
+  readonly configuredVpc?: string;
+  /**
+   * The control endpoint's IP according to three sources: the `ReservedIp` resource (`reserved`), the
+   * `ReservedIpAssignment` resource (`assigned`), and the `reservedIp` argument (`named`).
+   */
   readonly control: { readonly reserved?: string; readonly assigned?: string; readonly named?: string };
   readonly addresses: readonly LastAddress[];
   readonly settings: RunningSettings;
@@ -75,7 +81,7 @@ interface NodeOutputs {
   readonly reservedIp?: string;
 }
 
-/** The outputs of a `SwarmCluster`. It has none until an `up` has made all of it. */
+/** The outputs of a `SwarmCluster`. The state has none of them until a `pulumi up` has created the whole cluster. */
 interface ClusterOutputs {
   readonly clusterId: string;
   readonly controlEndpoint: string;
@@ -91,20 +97,20 @@ interface Assignment {
   readonly ipAddress: string;
 }
 
-/** Returns the highest format that a version of this package has given the state; 0 if none has noted one. */
+/** Returns the highest `stateFormat` recorded in the last state, or 0 if none is recorded. */
 export async function lastFormat(): Promise<number> {
   const state = await lastState();
   const all = [state.outputs, ...state.byName<ClusterOutputs>("SwarmCluster").values()];
   return Math.max(0, ...all.map(({ stateFormat }) => (typeof stateFormat === "number" ? stateFormat : 0)));
 }
 
-/** Returns the names of the clusters that an `up` has completed. */
+/** Returns the names of the clusters in the last state that were created completely. */
 export async function lastClusterNames(): Promise<string[]> {
   const clusters = (await lastState()).all<ClusterOutputs>("SwarmCluster");
   return clusters.filter(({ outputs }) => outputs.clusterId).map(({ name }) => name);
 }
 
-/** Returns the facts about the cluster of this name. */
+/** Returns what the last state records about the named cluster. */
 export async function lastCluster(name: string): Promise<LastCluster> {
   return clusterIn(await lastState(), name);
 }
@@ -116,23 +122,23 @@ export function clusterIn(state: LastState, name: string): LastCluster {
   const { droplets, volumes } = machinesOf(state, name, tag);
   const assignments = state.byName<Assignment>("ReservedIpAssignment");
   const managers = [...droplets.keys()]
-    .map(one => one.slice(name.length + 1))
-    .filter(one => /^manager-\d/.test(one));
+    .map(resource => resource.slice(name.length + 1))
+    .filter(node => /^manager-\d/.test(node));
   const network = state.byName<{ vpc: { id: string }; reservedIp: string }>("Network").get(name);
   const ofNodes = state
     .all<{ region: string }>("ReservedIp")
-    .filter(one => one.urn.includes(":NodePool$") && one.name.startsWith(`${name}-`));
+    .filter(ip => ip.urn.includes(":NodePool$") && ip.name.startsWith(`${name}-`));
   return {
-    region: [...droplets.values(), ...volumes.values(), ...ofNodes.map(one => one.outputs)][0]?.region,
-    isKnown: state.refusal === undefined,
+    region: [...droplets.values(), ...volumes.values(), ...ofNodes.map(ip => ip.outputs)][0]?.region,
+    isKnown: state.readError === undefined,
     tag,
     firewallId: outputs.firewallId,
     droplets,
     allDroplets: state.byName("Droplet"),
     volumes,
-    notes: notesOf(state, droplets, volumes),
+    notes: nodeRecordsOf(state, droplets, volumes),
     ownVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
-    askedVpc: network?.vpc?.id,
+    configuredVpc: network?.vpc?.id,
     control: {
       named: network?.reservedIp,
       reserved: state.byName<Assignment>("ReservedIp").get(`${name}-control`)?.ipAddress,
@@ -143,7 +149,10 @@ export function clusterIn(state: LastState, name: string): LastCluster {
   };
 }
 
-/** Returns the droplets and volumes of a cluster. The name of another cluster may begin with this one's, or the other way round. */
+/**
+ * Returns the droplets and volumes of a cluster. A name prefix alone cannot identify them, because one cluster's name
+ * may be a prefix of another's (`prod` and `prod-eu`).
+ */
 function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastCluster, "droplets" | "volumes"> {
   const clusters = state.all("SwarmCluster").map(({ name }) => name);
   const droplets = state.all<DropletOutputs>("Droplet");
@@ -154,27 +163,34 @@ function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastClust
     return holder?.outputs.tags?.includes(tag) ?? rivals.every(other => other.length < cluster.length);
   };
   const holderOf = (id = "") => droplets.find(({ outputs }) => outputs.volumeIds?.includes(id));
-  const volumes = state.all<VolumeOutputs>("Volume").filter(one => isOwn(one, holderOf(one.outputs.id)));
+  const volumes = state
+    .all<VolumeOutputs>("Volume")
+    .filter(volume => isOwn(volume, holderOf(volume.outputs.id)));
   return {
-    droplets: new Map(droplets.filter(one => isOwn(one, one)).map(({ name, outputs }) => [name, outputs])),
+    droplets: new Map(
+      droplets.filter(droplet => isOwn(droplet, droplet)).map(({ name, outputs }) => [name, outputs]),
+    ),
     volumes: new Map(volumes.map(({ name, outputs }) => [name, outputs])),
   };
 }
 
-/** Returns the pools' notes. A droplet without one, as of a released commit, has what the state says about its volumes. */
-function notesOf(
+/**
+ * Returns the pools' records of their nodes with volumes. Earlier releases wrote no records, so a missing record is
+ * derived from the droplet's `volumeIds` in the state.
+ */
+function nodeRecordsOf(
   state: LastState,
   droplets: LastCluster["droplets"],
   volumes: LastCluster["volumes"],
-): Map<string, NodeNote> {
-  const pools = state.all<{ notes: Record<string, NodeNote> }>("NodePool");
-  const notes = new Map(pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {})));
+): Map<string, NodeRecord> {
+  const pools = state.all<{ notes: Record<string, NodeRecord> }>("NodePool");
+  const records = new Map(pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {})));
   for (const [name, { id: dropletId = "", volumeIds = [] }] of droplets)
-    if (notes.get(name)?.dropletId !== dropletId && volumeIds.length > 0) {
+    if (records.get(name)?.dropletId !== dropletId && volumeIds.length > 0) {
       const all = [...volumes].map(([resource, { id = "", name = "" }]) => ({ resource, id, name }));
-      notes.set(name, { dropletId, volumes: all.filter(({ id }) => volumeIds.includes(id)) });
+      records.set(name, { dropletId, volumes: all.filter(({ id }) => volumeIds.includes(id)) });
     }
-  return notes;
+  return records;
 }
 
 function addressesOf(
@@ -185,7 +201,12 @@ function addressesOf(
   return [...first.map(node => ({ ...node, reservedIp: controlEndpoint })), ...workers].flatMap(
     ({ name, dropletId, reservedIp: ip }) =>
       ip
-        ? { ip, node: name, dropletId, assignmentId: assignments.find(one => one.ipAddress === ip)?.id }
+        ? {
+            ip,
+            node: name,
+            dropletId,
+            assignmentId: assignments.find(assignment => assignment.ipAddress === ip)?.id,
+          }
         : [],
   );
 }

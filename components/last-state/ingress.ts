@@ -1,11 +1,11 @@
-/** What the last state says about an ingress. */
+/** Extracts facts about an ingress from the Pulumi state that the last update left. */
 import { lastState } from "./read";
 
-/** Returns the zone of each record, by the name of its resource; `undefined` if the state cannot be read. */
+/** Returns the zone of each DNS record, keyed by Pulumi resource name; `undefined` if the state cannot be read. */
 export async function zonesOfRecords(): Promise<ReadonlyMap<string, string | undefined> | undefined> {
   const state = await lastState();
   const records = [...state.byName<{ domain: string }>("DnsRecord")];
-  return state.refusal === undefined
+  return state.readError === undefined
     ? new Map(records.map(([name, { domain }]) => [name, domain]))
     : undefined;
 }
@@ -21,7 +21,7 @@ export async function lastCertificate(ingress: string): Promise<Partial<LastCert
   return (await lastState()).byName<LastCertificate>("Certificate").get(ingress);
 }
 
-/** Returns the address of the ingress's load balancer, if an earlier version has made it without the PROXY protocol. */
+/** Returns the IP of the ingress's load balancer if an earlier version created the balancer without the PROXY protocol. */
 export async function balancerWithoutProxyProtocol(ingress: string): Promise<string | undefined> {
   const balancers = (await lastState()).byName<{ ip: string; enableProxyProtocol: boolean }>("LoadBalancer");
   const { ip, enableProxyProtocol } = balancers.get(ingress) ?? {};

@@ -1,4 +1,7 @@
-/** Reads what the last `up` left in this stack's state. Only this folder sees the state: its other files make typed facts of it. */
+/**
+ * Reads the Pulumi state that the last update left. Only this folder handles the raw state; its other files turn the
+ * state into typed facts for the rest of the package.
+ */
 import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -8,7 +11,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { reasonOf, UserError } from "../common/faults";
 import { hasEngine, ofThisRun } from "../common/run";
 
-const MOST_TRIES = 100;
+const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
 const EXPORT_MS = 120_000;
 
@@ -21,21 +24,24 @@ interface Exported {
   readonly outputs?: object;
 }
 
-/** A resource of the last state. A state of another version may lack any output. */
+/**
+ * A resource in the last state. Any output may be missing, because another version of the package may have written the
+ * state.
+ */
 export interface LastResource<Outputs> {
   readonly urn: string;
   readonly name: string;
   readonly outputs: Partial<Outputs>;
 }
 
-/** The resources of the last state. Those that were replaced and are still to be deleted are not among them. */
+/** The resources in the last state, excluding replaced resources that are pending deletion. */
 export class LastState {
   private readonly byType = new Map<string, LastResource<object>[]>();
 
-  /** @param refusal - Why the state could not be read. It is empty then. */
+  /** @param readError - Why the state could not be read. If this is set, `resources` is empty. */
   public constructor(
     resources: OutputsByUrn,
-    public readonly refusal?: string,
+    public readonly readError?: string,
   ) {
     for (const [urn, { outputs = {} }] of Object.entries(resources)) {
       const [, , types = "", ...name] = urn.split("::");
@@ -55,7 +61,7 @@ export class LastState {
     return (this.byType.get(type) ?? []).filter(({ urn }) => urn.includes("digitalocean-swarm:index:"));
   }
 
-  /** Returns the outputs of those resources by their names. */
+  /** Returns the outputs of this package's resources of one type, keyed by resource name. */
   public byName<Outputs>(type: string): ReadonlyMap<string, Partial<Outputs>> {
     return new Map(this.all<Outputs>(type).map(({ name, outputs }) => [name, outputs]));
   }
@@ -68,7 +74,10 @@ export class LastState {
   }
 }
 
-/** Returns the last state. It is read once, before the first component is registered, as the running `up` rewrites it. */
+/**
+ * Returns the last state. It is read once, before the first component is registered, because the running update
+ * rewrites it.
+ */
 export const lastState = ofThisRun(async (): Promise<LastState> => {
   try {
     return new LastState(await read(fromEngine));
@@ -79,20 +88,23 @@ export const lastState = ofThisRun(async (): Promise<LastState> => {
     } catch (error) {
       const reasons = [...new Set([refused, error].map(reasonOf))].join("; ");
       void pulumi.log.warn(
-        `Pulumi does not tell the stack's last state (${reasons}). So all nodes must be up, running nodes get no change of \`imageCleanup\`, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${WAY_ON}`,
+        `could not read the stack's last state (${reasons}). As a result, all nodes must be up, changes of \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
       );
       return new LastState({}, reasons);
     }
   }
 });
 
-const WAY_ON =
-  "Make `pulumi stack export --show-secrets` work without a question, for example by PULUMI_CONFIG_PASSPHRASE";
+const STATE_ADVICE =
+  "Make `pulumi stack export --show-secrets` work without a prompt, for example by setting PULUMI_CONFIG_PASSPHRASE";
 
-/** Returns the error of a guard that cannot do without the last state. @param risk - What it cannot tell. */
+/**
+ * Returns the error for a preflight check that needs the last state when the state cannot be read.
+ * @param risk - What the check cannot determine, such as "whether it would delete data".
+ */
 export function withoutState(risk: string): UserError {
   return new UserError(
-    `Pulumi does not tell the stack's last state, so this \`up\` cannot tell ${risk}. No data was deleted. ${WAY_ON}, then run \`pulumi up\` again`,
+    `could not read the stack's last state, so this \`up\` cannot tell ${risk}. No data was deleted. ${STATE_ADVICE}, then run \`pulumi up\` again`,
   );
 }
 
@@ -101,23 +113,27 @@ async function read(from: (stack: string) => Promise<OutputsByUrn>): Promise<Out
   const byFullName = async () => from(`${pulumi.getOrganization()}/${pulumi.getProject()}/${stack}`);
   for (let tries = 1; ; tries++)
     try {
-      // Before Pulumi 3.61 a state file knows only the stack's name, and a program's tests have no organization.
+      // Fall back to the short stack name: file backends before Pulumi 3.61 accept no other, and unit tests have no
+      // organization.
       return await byFullName().catch(() => from(stack));
     } catch (error) {
-      // The engine empties the state file before it writes it, so that a read in between fails.
-      if (tries === MOST_TRIES || !String(error).includes("failed to load checkpoint")) throw error;
+      // The engine truncates the state file before rewriting it, so a read at that moment fails and is retried.
+      if (tries === MAX_ATTEMPTS || !String(error).includes("failed to load checkpoint")) throw error;
       await sleep(PAUSE_MS);
     }
 }
 
-/** Asks by a function that Pulumi's own SDKs no longer call, and that an engine may drop. */
+/**
+ * Reads the state through a built-in function of Pulumi's engine. Pulumi's SDKs no longer use it, so a future engine
+ * may drop it.
+ */
 async function fromEngine(stackName: string): Promise<OutputsByUrn> {
-  const answer: unknown = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
+  const response: unknown = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
     stackName,
   });
   const resources =
-    (answer as { outputs?: Record<string, { outputs?: Record<string, unknown> }> }).outputs ?? {};
-  // The SDK leaves a secret wrapped if there is another one in it, as the key in a connection.
+    (response as { outputs?: Record<string, { outputs?: Record<string, unknown> }> }).outputs ?? {};
+  // The SDK leaves a secret wrapped if it contains another secret, such as the private key in a `connection`.
   for (const { outputs = {} } of Object.values(resources))
     for (const key of Object.keys(outputs))
       while (pulumi.runtime.isRpcSecret(outputs[key]))
@@ -125,24 +141,26 @@ async function fromEngine(stackName: string): Promise<OutputsByUrn> {
   return resources;
 }
 
-/** Asks by the CLI's public command, which takes longer. */
+/** Reads the state with `pulumi stack export`, which is a stable interface but slower than querying the engine. */
 async function fromExport(stack: string): Promise<OutputsByUrn> {
   const args = ["stack", "export", "--show-secrets", "--non-interactive", "--stack", stack];
   const { stdout } = await promisify(execFile)("pulumi", args, { maxBuffer: Infinity, timeout: EXPORT_MS });
-  const { deployment } = JSON.parse(stdout, inClear) as {
+  const { deployment } = JSON.parse(stdout, revealSecrets) as {
     deployment?: { resources?: Exported[] };
   };
   return byUrn(deployment?.resources ?? []);
 }
 
-/** Returns the resources of an exported state by their URNs, without those that were replaced and are still to be deleted. */
+/** Indexes the resources of an exported state by URN, excluding replaced resources that are pending deletion. */
 export function byUrn(resources: readonly Exported[]): OutputsByUrn {
-  return Object.fromEntries(resources.filter(one => !one.delete).map(one => [one.urn, one]));
+  return Object.fromEntries(
+    resources.filter(resource => !resource.delete).map(resource => [resource.urn, resource]),
+  );
 }
 
-/** Turns a secret of an exported state into its value. */
-function inClear(_key: string, value: unknown): unknown {
+/** A `JSON.parse` reviver that replaces each secret in an exported state with its plaintext value. */
+function revealSecrets(_key: string, value: unknown): unknown {
   return pulumi.runtime.isRpcSecret(value)
-    ? JSON.parse((value as { plaintext: string }).plaintext, inClear)
+    ? JSON.parse((value as { plaintext: string }).plaintext, revealSecrets)
     : value;
 }

@@ -1,11 +1,17 @@
-/** The settings that a running cluster was made with. They come from what has run on its nodes, and not from what was asked last. */
+/**
+ * Determines the settings that a running cluster was created with. They are taken from the Commands that ran on its
+ * nodes, because the most recent arguments may never have been applied.
+ */
 import type { LastState } from "./read";
 import { type CommandOutputs, valuesIn } from "./swarm";
 
-/** A value for each argument's path. There are several if an earlier version has let an edit through, in part or in whole. */
+/**
+ * The running cluster's values, keyed by argument path. An argument has several values if an earlier version of the
+ * package applied an edit of it, partly or completely.
+ */
 export type RunningSettings = Readonly<Record<string, readonly string[] | undefined>>;
 
-/** The outputs of a cluster that tell its control endpoint. */
+/** The cluster outputs from which the kind of control endpoint is determined. */
 interface Endpoint {
   readonly controlEndpoint?: string;
   readonly managers?: readonly { readonly name: string; readonly publicAddress: string }[];
@@ -16,7 +22,7 @@ type Commands = ReadonlyMap<string, Partial<CommandOutputs>>;
 /**
  * Returns the settings of a cluster's swarm, its SSH and its control endpoint.
  *
- * @param managers - The names of its managers.
+ * @param managers - The node names of the cluster's managers.
  */
 export function runningSettings(
   state: LastState,
@@ -25,7 +31,8 @@ export function runningSettings(
   outputs: Endpoint,
 ): RunningSettings {
   const commands: Commands = state.byName("Command");
-  // The Command for the Docker API logs in whenever its connection changes, and keeps the last one that has worked.
+  // Prefer the `docker-api` Command: it reruns whenever its connection changes, so it holds the last connection that
+  // worked.
   const logins = managers.flatMap(
     name =>
       (commands.get(`${cluster}-${name}-docker-api`) ?? commands.get(`${cluster}-${name}-join`))
@@ -51,7 +58,8 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
   const kindOf = (address?: string | number) =>
     address === bootstrap?.connection?.host ? "public" : "private";
   const [listening] = String(began.listen).split(":");
-  // A restored swarm has the ports of its backup. Reconciling compares them with those that are asked for.
+  // A restored swarm uses the ports from its backup, not those passed to the bootstrap. The reconcile Command checks
+  // the real ports against the configured ones, so its values take precedence.
   const own = began.restore ? {} : { listenPort, dataPathPort: began.data_path_port };
   const compared = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
   return {
@@ -66,7 +74,10 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
   };
 }
 
-/** Returns the kind of the control endpoint now, and when the first manager joined: the last of its peers was that address. */
+/**
+ * Returns the kind of control endpoint (`reservedIp` or `firstManager`) twice: now, and when the first manager joined.
+ * The endpoint at that time is the last peer address in the input of the manager's join Command.
+ */
 function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
   const [first] = managers ?? [];
   if (!first || controlEndpoint === undefined) return [];

@@ -1,7 +1,7 @@
-/** What the last state says about the Commands of a swarm. */
+/** Extracts facts about a swarm's Command resources from the Pulumi state that the last update left. */
 import { type LastState, lastState } from "./read";
 
-/** The outputs of a Command, or of a copy of files. */
+/** The outputs of a `Command` or `CopyToRemote` resource. */
 export interface CommandOutputs {
   readonly create: string;
   readonly update: string;
@@ -12,34 +12,40 @@ export interface CommandOutputs {
   readonly remotePath: string;
 }
 
-/** What has run on a node. */
+/** What the last state records about the Commands that ran on one node. */
 export interface LastNode {
-  /** `asked` is `generation` and `reconcile`. The joins of the released commits have no `imageDays`. */
+  /**
+   * The node's join Command. `asked` holds the values of `generation` and `reconcile`. Earlier releases recorded no
+   * `imageDays`.
+   */
   readonly join?: { readonly identity?: string; readonly asked: string; readonly imageDays?: number };
-  /** The last change of `imageCleanup` after the join. */
+  /** The Command that applied the last change of `imageCleanup` after the node joined. */
   readonly cleanup?: { readonly identity?: string; readonly imageDays?: number };
-  /** The path of its copy of the scripts. */
+  /** The path on the node to which the scripts were uploaded. */
   readonly copiedTo?: string;
-  /** The triggers of its last software update. */
+  /** The triggers of the node's last software update. */
   readonly updatedFor: readonly string[];
 }
 
-/** The Command that takes a node out of a swarm. */
+/** The Command that removes a node from the swarm when the Command is deleted. */
 export interface LastLeave {
   readonly name: string;
   readonly identity: string;
   readonly nodeId: string;
-  /** Whether it has its script in the state, as those of 6a7ebbe and 05cfbd2 have. Such a script knows nothing of data. */
+  /**
+   * Whether the Command stores its script in the state, as in releases 6a7ebbe and 05cfbd2. Those scripts do not check
+   * for data loss.
+   */
   readonly isUnguarded: boolean;
-  /** Whether it belongs to a swarm that was given up, and whose records of data are lost. */
+  /** Whether the Command belongs to an earlier swarm that was abandoned, and whose records of data locations are lost. */
   readonly isOfAnotherSwarm: boolean;
 }
 
-/** The Commands of a swarm. Their names are without the swarm's name that they begin with. */
+/** The Commands of one swarm in the last state. The methods accept Command names without the `<swarm name>-` prefix. */
 export class LastSwarm {
   private readonly commands: ReadonlyMap<string, Partial<CommandOutputs>>;
   private readonly copies: ReadonlyMap<string, Partial<CommandOutputs>>;
-  private readonly notes: ReadonlyMap<string, Partial<CommandOutputs>>;
+  private readonly localCommands: ReadonlyMap<string, Partial<CommandOutputs>>;
 
   public constructor(
     state: LastState,
@@ -47,7 +53,7 @@ export class LastSwarm {
   ) {
     this.commands = state.byName("Command");
     this.copies = state.byName("CopyToRemote");
-    this.notes = state.byName("local Command");
+    this.localCommands = state.byName("local Command");
   }
 
   public node(name: string): LastNode {
@@ -57,7 +63,7 @@ export class LastSwarm {
       imageDays: valuesIn(stdin).image_days as number | undefined,
     });
     return {
-      // Joins of 6a7ebbe have no trigger for `generation` and `reconcile`.
+      // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults.
       join: joined && { ...ranWith(joined), asked: joined.triggers?.[1] ?? "0 " },
       cleanup: cleaned && ranWith(cleaned),
       copiedTo: this.copies.get(`${this.stem}-${name}-scripts`)?.remotePath,
@@ -70,12 +76,12 @@ export class LastSwarm {
     return this.command(name)?.triggers;
   }
 
-  /** Returns the settings that were noted under a name. */
+  /** Returns the settings that the last update recorded in the triggers of the local Command `<name>-settings`. */
   public noted(name: string): readonly unknown[] | undefined {
-    return this.notes.get(`${this.stem}-${name}-settings`)?.triggers;
+    return this.localCommands.get(`${this.stem}-${name}-settings`)?.triggers;
   }
 
-  /** Returns the stdin with which a pool was reconciled. */
+  /** Returns the stdin of the last Command that reconciled a pool. */
   public sentTo(pool: string): string | undefined {
     return this.command(`${pool}-reconcile`)?.stdin;
   }
@@ -85,7 +91,10 @@ export class LastSwarm {
     return this.command("rotation")?.create !== undefined;
   }
 
-  /** The Commands with which 6a7ebbe rotated. Those of later versions have an `update`. */
+  /**
+   * The names of the rotation Commands that release 6a7ebbe created. Unlike those of later versions, they have no
+   * `update`.
+   */
   public get formerRotations(): string[] {
     return ["ca-rotation", "worker-token-rotated", "manager-token-rotated"].filter(name => {
       const rotation = this.command(name);
@@ -93,25 +102,25 @@ export class LastSwarm {
     });
   }
 
-  /** The IDs of the nodes whose hosts were last reported as gone for good. */
+  /** The IDs of the nodes whose hosts the last update reported as permanently deleted. */
   public get goneNodes(): string[] {
     return this.triggersOf("data")?.[1]?.split(" ").filter(Boolean) ?? [];
   }
 
-  /** Returns whether the Command that takes a node out knows nothing of data. */
+  /** Returns whether the node's leave Command comes from an earlier release, which does not check for data loss. */
   public isUnguarded(node: string): boolean {
     return this.command(`${node}-leave`)?.delete?.includes("leave.py") === false;
   }
 
-  /** Returns the Commands that take nodes out of this swarm, or out of one that it has followed. */
+  /** Returns the Commands that remove nodes from this swarm, or from an earlier swarm that this one replaced. */
   public leaves(clusterId: string): LastLeave[] {
     return [...this.commands]
       .filter(([name]) => name.startsWith(`${this.stem}-`) && name.endsWith("-leave"))
-      .flatMap(([whole, leave]) => {
-        const name = whole.slice(this.stem.length + 1, -"-leave".length);
+      .flatMap(([fullName, leave]) => {
+        const name = fullName.slice(this.stem.length + 1, -"-leave".length);
         const [identity = "", nodeId = ""] = leave.triggers ?? [];
         const isOfAnotherSwarm = !leave.stdin?.includes(clusterId);
-        // The name of another cluster in the program may begin with this one's.
+        // Skip the Commands of another cluster in the program whose name starts with this cluster's name.
         if (isOfAnotherSwarm && !leave.delete?.endsWith(`leave.py ${name}`)) return [];
         return [{ name, identity, nodeId, isUnguarded: this.isUnguarded(name), isOfAnotherSwarm }];
       });
@@ -122,14 +131,17 @@ export class LastSwarm {
   }
 }
 
-/** Returns the facts about the swarm of this name. */
+/** Returns what the last state records about the named swarm. */
 export async function lastSwarm(name: string): Promise<LastSwarm> {
   return new LastSwarm(await lastState(), name);
 }
 
-/** Returns the values that a script got on stdin: JSON, or in 6a7ebbe and 05cfbd2 lines of `KEY='value'` before the script. */
+/**
+ * Parses the values that a script received on stdin. They are JSON, or, in releases 6a7ebbe and 05cfbd2, `KEY='value'`
+ * lines before the script.
+ */
 export function valuesIn(stdin: unknown): Readonly<Record<string, string | number | undefined>> {
-  // The commands read a state whose secrets are still encrypted.
+  // The CLI commands read the state without decrypting its secrets, so `stdin` may be an encrypted object.
   if (typeof stdin !== "string") return {};
   if (stdin.startsWith("{")) return JSON.parse(stdin) as Record<string, string | number>;
   const lines = [...stdin.matchAll(/^([A-Z_]+)='([^']*)'/gm)].reverse();

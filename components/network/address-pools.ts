@@ -9,20 +9,20 @@ export const DEFAULT_POOLS: readonly string[] = ["10.192.0.0/11"];
 
 /** Validates address pools: the ranges from which overlay networks get their addresses. Each network is a /`poolSize`. */
 export function parsePools(pools: readonly string[], poolSize: number, report: Report): readonly string[] {
-  if (pools.length === 0) report("is empty; leave it out for the default");
+  if (pools.length === 0) report("is empty; omit it to use the default");
   const parsed = pools.map(text => ({ text, range: parseCidr(text) }));
   parsed.forEach(({ text, range }, i) => {
-    const fault = (reason: string) => {
+    const reportPool = (reason: string) => {
       report(reason, `[${i}]`);
     };
     if (range?.address.kind() !== "ipv4") {
-      fault(`"${text}" is not an IPv4 CIDR range such as \`${DEFAULT_POOLS[0]}\``);
+      reportPool(`"${text}" is not an IPv4 CIDR range such as \`${DEFAULT_POOLS[0]}\``);
       return;
     }
-    if (!isNetworkAddress(range)) fault(`${text} has host bits set; write the network's own address`);
-    if (range.prefix > poolSize) fault(`${text} is smaller than one overlay network (/${poolSize})`);
+    if (!isNetworkAddress(range)) reportPool(`${text} has host bits set; use the network address`);
+    if (range.prefix > poolSize) reportPool(`${text} is smaller than one overlay network (/${poolSize})`);
     for (const other of parsed.slice(0, i))
-      if (other.range && overlap(other.range, range)) fault(`${text} overlaps ${other.text}`);
+      if (other.range && overlap(other.range, range)) reportPool(`${text} overlaps ${other.text}`);
   });
   return pools;
 }

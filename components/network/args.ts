@@ -1,22 +1,22 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** The address of the control plane: a reserved IP, or the first manager's own address. */
+/** The kind of address that leads to the swarm's control plane: a reserved IP, or the first manager's own address. */
 export const ControlEndpoint = { ReservedIp: "reservedIp", FirstManager: "firstManager" } as const;
 export type ControlEndpoint = (typeof ControlEndpoint)[keyof typeof ControlEndpoint];
 
 /**
- * The VPC of the cluster. `{}` creates one for this cluster alone, with a range that DigitalOcean chooses. Decide this
- * before the first `up`, as droplets cannot be moved to another VPC. A new VPC is created only if the region already has
- * one: DigitalOcean makes the first VPC of a region its default, and never deletes that one.
+ * The VPC of the cluster. `{}` creates a dedicated VPC, with a range that DigitalOcean chooses. Decide this before the
+ * first `pulumi up`, because droplets cannot move to another VPC. A new VPC is only created if the region already has a
+ * VPC: DigitalOcean makes a region's first VPC the default one, which can never be deleted.
  * @change refused
  */
 export interface VpcOptions {
-  /** Id of an existing VPC in the same region, to be used instead of a new one. The program does not change it. */
+  /** ID of an existing VPC in the same region, to use instead of creating a VPC. The existing VPC is not modified. */
   readonly id?: pulumi.Input<string>;
   /**
    * Range of the new VPC: private (RFC 1918), /16 to /28, and without overlap with any other VPC of the account. It has
    * no effect if `id` is set.
-   * @default one that DigitalOcean chooses
+   * @default a range that DigitalOcean chooses
    */
   readonly range?: pulumi.Input<string>;
 }
@@ -35,30 +35,33 @@ export interface VpcOptions {
  */
 export interface FirewallOptions {
   /**
-   * CIDR ranges or single addresses that may reach SSH (22/tcp, or `ssh.port`). The machine that runs this program must
-   * be among them, or the bastion that it connects through (`ssh.proxy`).
+   * CIDR ranges or single addresses that may reach SSH (22/tcp, or `ssh.port`). The list must include the machine that
+   * runs Pulumi, or the bastion that Pulumi connects through (`ssh.proxy`).
    */
   readonly sshFrom: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * CIDR ranges or single addresses that may reach the managers' Docker API over TLS (2376/tcp). The API is on if there
-   * is at least one. Turning it on or off restarts the managers' engines, one after the other. @default [] (off)
+   * CIDR ranges or single addresses that may reach the managers' Docker API over TLS (2376/tcp). The API is enabled if
+   * the list is not empty. Enabling or disabling the API restarts the managers' Docker engines, one at a time.
+   * @default [] (off)
    */
   readonly dockerApiFrom?: pulumi.Input<string>[];
   /**
-   * Allows the whole internet (`0.0.0.0/0` or `::/0`) in `dockerApiFrom`. Anyone who has a client certificate is root.
+   * Allows the whole internet (`0.0.0.0/0` or `::/0`) in `dockerApiFrom`. Anyone with a client certificate has root
+   * access to the nodes.
    * @default false
    */
   readonly allowWorldDockerApi?: boolean;
   /** Service ports open to everyone, as `port[-port][/tcp|/udp]`: `["80/tcp", "443"]`. @default [] */
   readonly publish?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Further inbound rules: a service port for a load balancer or an office, ICMP, SSH for a bastion's tag. The swarm's
-   * own ports cannot be opened to others. @default []
+   * Additional inbound rules, for example to open a service port to a load balancer or an office, to allow ICMP, or to
+   * allow SSH from a bastion's tag. The swarm's internal ports cannot be opened to hosts outside the cluster.
+   * @default []
    */
   readonly inbound?: FirewallRule[];
   /**
-   * Rules for what nodes may reach outside of the cluster; all other traffic is dropped. Nodes need DNS (53/tcp and
-   * 53/udp), the time (123/udp), the package repositories (80/tcp and 443/tcp) and the image registries.
+   * Rules for what nodes may reach outside of the cluster; all other outbound traffic is dropped. Nodes need DNS
+   * (53/tcp and 53/udp), NTP (123/udp), the package repositories (80/tcp and 443/tcp) and the image registries.
    * @default everything
    */
   readonly outbound?: FirewallRule[];

@@ -7,7 +7,7 @@ export interface Cidr {
   readonly prefix: number;
 }
 
-/** Parses `a.b.c.d/n`, or its IPv6 form; `undefined` when it is neither, or has no prefix length. */
+/** Parses an IPv4 or IPv6 CIDR range. Returns `undefined` if the text is malformed or has no prefix length. */
 export function parseCidr(text: string): Cidr | undefined {
   if (!ipaddr.isValidCIDR(text)) return undefined;
   const [address, prefix] = ipaddr.parseCIDR(text);
@@ -16,7 +16,7 @@ export function parseCidr(text: string): Cidr | undefined {
   return { address, prefix };
 }
 
-/** Returns whether the address part is the network's own (`10.0.0.0/8`), not an address inside it (`10.1.2.3/8`). */
+/** Returns whether the range is written with its network address (`10.0.0.0/8`), without host bits (`10.1.2.3/8`). */
 export function isNetworkAddress(cidr: Cidr): boolean {
   const text = `${cidr.address.toString()}/${cidr.prefix}`;
   const network =
@@ -44,9 +44,9 @@ export function isIn(address: string, ranges: readonly string[]): boolean {
   });
 }
 
-/** Returns whether two ranges share an address. Ranges are nested or disjoint. */
-export function overlap(one: Cidr, other: Cidr): boolean {
-  return contains(one, other) || contains(other, one);
+/** Returns whether two CIDR ranges share an address, which is only possible if one contains the other. */
+export function overlap(a: Cidr, b: Cidr): boolean {
+  return contains(a, b) || contains(b, a);
 }
 
 /** Returns whether a range has every address: `0.0.0.0/0` or `::/0`. */

@@ -12,7 +12,7 @@ interface ControlArgs {
   readonly found: Promise<Findings>;
 }
 
-/** Creates the reserved IP that leads to the first manager, or reads the one that `reservedIp` names. */
+/** Creates the reserved IP that points to the first manager, or reads the existing IP given in `reservedIp`. */
 export function controlAddress(
   name: string,
   { subject, region, reservedIp, found }: ControlArgs,
@@ -22,7 +22,8 @@ export function controlAddress(
     return new digitalocean.ReservedIp(
       name,
       { region },
-      // Another resource assigns the address to a droplet. This one must not take it away again.
+      // A separate `ReservedIpAssignment` assigns the IP to a droplet. Ignoring `dropletId` keeps this resource from
+      // undoing that.
       { parent, ignoreChanges: ["dropletId"], aliases: [formerly("reservedIp", name, parent)] },
     );
   const checked = pulumi.all([reservedIp, region]).apply(async ([ipAddress, wanted]) => {
@@ -30,7 +31,7 @@ export function controlAddress(
       raise(subject, [
         {
           path: "reservedIp",
-          reason: `the account has no reserved IP ${ipAddress} in ${wanted}: \`doctl compute reserved-ip list\` shows yours`,
+          reason: `the account has no reserved IP ${ipAddress} in ${wanted}: \`doctl compute reserved-ip list\` lists your reserved IPs`,
         },
       ]);
     return ipAddress;

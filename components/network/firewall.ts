@@ -31,36 +31,36 @@ export interface Rule {
 }
 
 /** A rule of `firewall.inbound` or `firewall.outbound`, parsed. */
-export interface AskedRule {
+export interface ConfiguredRule {
   /** `undefined` for ICMP. */
   readonly ports?: pulumi.Input<PortRange | undefined>;
   readonly peers: Peers;
 }
 
 /**
- * The arguments of the firewall, parsed. The list of rules is known even if a part of a rule comes from a resource that
- * does not exist yet: the provider refuses a firewall without any known rule, also in a preview.
+ * The parsed firewall arguments. The list of rules is always a plain array, even if part of a rule is an unresolved
+ * Output, because the provider rejects a firewall without any known rule, even in a preview.
  */
 export interface Firewall {
   readonly sshFrom: pulumi.Input<readonly string[]>;
-  /** `undefined`: nobody. */
+  /** `undefined` if the Docker API is closed to everyone. */
   readonly dockerApiFrom?: pulumi.Input<readonly string[]>;
   readonly publish: pulumi.Input<readonly PortRange[]>;
-  readonly inbound: readonly AskedRule[];
-  /** `undefined`: everything. */
-  readonly outbound?: readonly AskedRule[];
+  readonly inbound: readonly ConfiguredRule[];
+  /** `undefined` if all outbound traffic is allowed. */
+  readonly outbound?: readonly ConfiguredRule[];
 }
 
-/** A port that is never open to everyone. */
+/** A port that the firewall must never open to the whole internet. */
 export interface GuardedPort extends PortRange {
   readonly what: string;
-  /** Whether only members of the swarm may reach it. */
+  /** Whether the port is internal to the swarm, so that only swarm nodes may reach it. */
   readonly ofSwarm: boolean;
 }
 
 /** DigitalOcean's limits: https://docs.digitalocean.com/products/networking/firewalls/details/limits/ */
-const MOST_RULES = 50;
-const MOST_SOURCES = 1000;
+const MAX_RULES = 50;
+const MAX_SOURCES = 1000;
 const WORLD = ["0.0.0.0/0", "::/0"];
 const tcp = (port: number): PortRange => ({ first: port, last: port, protocol: "tcp" });
 const DOCKER_API = tcp(DOCKER_API_PORT);
@@ -78,14 +78,14 @@ function memberPorts({ listen, dataPath }: SwarmPorts): GuardedPort[] {
     protocol,
   });
   return [
-    port("the managers' port", listen, "tcp"),
-    port("the members' gossip", GOSSIP_PORT, "tcp"),
-    port("the members' gossip", GOSSIP_PORT, "udp"),
-    port("the containers' network", dataPath, "udp"),
+    port("the swarm's management port", listen, "tcp"),
+    port("the swarm's gossip port", GOSSIP_PORT, "tcp"),
+    port("the swarm's gossip port", GOSSIP_PORT, "udp"),
+    port("the overlay networks' port", dataPath, "udp"),
   ];
 }
 
-/** Returns the ports that cannot be published, as they are never open to everyone. */
+/** Returns the ports that `firewall.publish` must not open: SSH, the Docker API and the swarm's internal ports. */
 export function guardedPorts(ports: SwarmPorts): GuardedPort[] {
   return [
     { ...tcp(ports.ssh), what: `SSH (${ports.ssh}/tcp; use \`firewall.sshFrom\`)`, ofSwarm: false },
@@ -99,7 +99,8 @@ export function parseRanges(ranges: readonly string[], report: Report): readonly
   ranges.forEach((range, i) => {
     if (!parseCidr(range)) report(`"${range}" is not a CIDR range such as \`203.0.113.7/32\``, `[${i}]`);
   });
-  if (ranges.length > MOST_SOURCES) report(`has ${ranges.length} ranges; a rule takes ${MOST_SOURCES}`);
+  if (ranges.length > MAX_SOURCES)
+    report(`has ${ranges.length} ranges; a firewall rule allows at most ${MAX_SOURCES}`);
   return ranges;
 }
 
@@ -112,21 +113,21 @@ export function parsePublished(texts: readonly string[], ports: SwarmPorts, repo
       return [];
     }
     for (const guarded of guardedPorts(ports))
-      if (meet(published, guarded)) report(`"${text}" opens ${guarded.what} to the world`, `[${i}]`);
+      if (portsOverlap(published, guarded)) report(`"${text}" opens ${guarded.what} to the world`, `[${i}]`);
     return [published];
   });
 }
 
 /**
- * Parses a rule of `firewall.inbound` or `firewall.outbound`. An inbound rule cannot open the swarm's own ports to
- * anybody, nor SSH or the Docker API to the world.
+ * Parses a rule of `firewall.inbound` or `firewall.outbound`. An inbound rule must not open the swarm's internal ports
+ * at all, and must not open SSH or the Docker API to the whole internet.
  */
 export function parseRule(
   rule: pulumi.Unwrap<FirewallRule>,
   direction: "inbound" | "outbound",
   ports: SwarmPorts,
   report: Report,
-): pulumi.Unwrap<AskedRule> {
+): pulumi.Unwrap<ConfiguredRule> {
   const text = rule.ports;
   const range = text === "icmp" ? undefined : parsePorts(text);
   if (!range && text !== "icmp")
@@ -134,12 +135,15 @@ export function parseRule(
   const { addresses = [], tags = [], loadBalancers = [] } = rule;
   parseRanges(addresses, (reason, below = "") => report(reason, `.addresses${below}`));
   if (addresses.length + tags.length + loadBalancers.length === 0)
-    report("names nobody: give it `addresses`, `tags` or `loadBalancers`");
+    report("has no source or destination: set `addresses`, `tags` or `loadBalancers`");
   if (range && direction === "inbound")
     for (const guarded of guardedPorts(ports)) {
-      if (!meet(range, guarded)) continue;
+      if (!portsOverlap(range, guarded)) continue;
       if (guarded.ofSwarm)
-        report(`"${text}" opens ${guarded.what} to others; members reach it in any case`, ".ports");
+        report(
+          `"${text}" opens ${guarded.what} to hosts outside the cluster; the swarm's nodes can reach that port without a rule`,
+          ".ports",
+        );
       else if (addresses.some(isWorld)) report(`"${text}" opens ${guarded.what} to the world`, ".ports");
     }
   return { ...(range ? { ports: range } : {}), peers: { addresses, tags, loadBalancers } };
@@ -169,7 +173,8 @@ export function inboundRules(
  * Returns the firewall's outbound rules. Traffic that no rule allows is dropped. Members can always reach each other's
  * swarm ports.
  *
- * @param control - The control endpoint as a range, if it is a reserved IP. Nodes connect to it to join the swarm.
+ * @param control - The control endpoint as a /32 range, if it is a reserved IP. Nodes connect to that IP to join the
+ * swarm.
  */
 export function outboundRules(
   firewall: Pick<Firewall, "outbound">,
@@ -197,13 +202,15 @@ export function openPorts({ publish, inbound }: Firewall): pulumi.Output<OpenPor
     .apply(({ toAll, toSome }) => ({ toAll: texts(toAll), toSome: texts(toSome) }));
 }
 
-/** Reports if there are more rules than a firewall takes, inbound and outbound together. */
+/** Reports an error if the inbound and outbound rules together exceed DigitalOcean's limit for one firewall. */
 export function countRules(rules: readonly Rule[], report: Report): void {
-  if (rules.length > MOST_RULES)
-    report(`makes ${rules.length} rules; a firewall takes ${MOST_RULES}. Join neighbouring ports to ranges`);
+  if (rules.length > MAX_RULES)
+    report(
+      `results in ${rules.length} rules; a firewall allows at most ${MAX_RULES}. Combine adjacent ports into ranges`,
+    );
 }
 
-function ruleOf(range: AskedRule["ports"], peers: Rule["peers"]): Rule {
+function ruleOf(range: ConfiguredRule["ports"], peers: Rule["peers"]): Rule {
   return {
     protocol: map(range, known => known?.protocol ?? "icmp"),
     portRange: map(range, known => known && portText(known)),
@@ -211,6 +218,6 @@ function ruleOf(range: AskedRule["ports"], peers: Rule["peers"]): Rule {
   };
 }
 
-function meet(one: PortRange, other: PortRange): boolean {
-  return one.protocol === other.protocol && one.first <= other.last && other.first <= one.last;
+function portsOverlap(a: PortRange, b: PortRange): boolean {
+  return a.protocol === b.protocol && a.first <= b.last && b.first <= a.last;
 }

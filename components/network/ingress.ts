@@ -1,22 +1,28 @@
-/** The names by which the ingress, the stacks and `status` know each other. scripts/deploy/model/traefik.py has them, too. */
+/**
+ * The network name and service labels shared by the ingress, the stacks and `status`. scripts/deploy/model/traefik.py
+ * repeats them.
+ */
 
 /**
- * The network of the proxy and the services that it leads to. A container looks a name up in its networks in the order of the
- * alphabet, so this one comes last.
+ * The overlay network that connects the proxy to the services that it routes to. Docker resolves a name in a
+ * container's networks in alphabetical order, so the `zz-` prefix gives the stack's own networks precedence.
  */
 export const INGRESS_NETWORK = "zz-ingress";
-/** On the proxy's service: its form, `loadBalancer` or `direct`. */
+/** Label on the proxy's service that holds the ingress mode: `loadBalancer` or `direct`. */
 export const INGRESS_LABEL = "digitalocean-swarm.ingress";
-/** On the proxy's service: the public address. */
+/** Label on the proxy's service that holds the public address of the ingress. */
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
-/** On a service: its URLs without the scheme, with spaces between them. */
+/** Label on a service that lists its URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
-/** On a service: the IDs of the services that may answer its URLs, with spaces between them. */
+/** Label on a service that lists the route IDs of the services that may respond to its URLs, separated by spaces. */
 export const ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids";
 
-/** Returns whether a text is a host name in lower case. None of its signs means anything in a rule of Traefik. */
+/**
+ * Returns whether the text is a lower case hostname. Such a name contains no character that is special in a Traefik
+ * rule.
+ */
 export const isHostName = (text: string): boolean =>
   text.length <= 253 && /^([a-z\d]([a-z\d-]{0,61}[a-z\d])?\.)+[a-z]([a-z\d-]{0,61}[a-z\d])?$/.test(text);
 
-/** Returns the wildcard that stands for a name: `*.example.com` for `shop.example.com`. */
+/** Returns the wildcard domain that covers a hostname: `*.example.com` for `shop.example.com`. */
 export const wildcardOf = (name: string): string => name.replace(/^[^.]+/, "*");

@@ -1,4 +1,4 @@
-/** Looks names up in the DNS, as this machine sees it. */
+/** Looks up DNS records through this machine's name servers. */
 import dns from "node:dns";
 
 const TIMEOUT_MS = 2000;

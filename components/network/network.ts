@@ -13,7 +13,7 @@ import { type FoundVpc, keepOwnVpc, vpcFor } from "./vpc";
 
 /** Arguments of {@link Network}. */
 export interface NetworkArgs extends NetworkSettings {
-  /** Whose arguments they are, for faults that are found late. */
+  /** The owner of the arguments, for error messages: `SwarmCluster "prod"`. */
   readonly subject: string;
   readonly region: pulumi.Input<string>;
   readonly ports: SwarmPorts;
@@ -23,23 +23,23 @@ export interface NetworkArgs extends NetworkSettings {
 }
 
 /**
- * The network of a cluster: a VPC if one is asked for, the tag that makes a droplet a member, the firewall for that tag,
- * and the reserved IP that always leads to the control plane.
+ * The network resources of a cluster: an optional VPC, the tag that marks the cluster's droplets, the firewall for that
+ * tag, and the reserved IP of the control endpoint.
  */
 export class Network extends pulumi.ComponentResource {
   /** The cluster's tag. It is deleted only with the whole cluster. */
   public readonly tag: digitalocean.Tag;
   /** Whether the cluster has no droplet yet. */
   public readonly isNew: pulumi.Output<boolean>;
-  /** Droplets depend on it, so that none is ever without it. */
+  /** The cluster's firewall. Droplets depend on this resource, so no droplet ever runs unprotected. */
   public readonly firewall: digitalocean.Firewall;
-  /** The VPC that `vpc` asks for. */
+  /** The VPC that the `vpc` argument creates or selects. */
   public readonly vpc?: pulumi.Output<FoundVpc>;
-  /** Id of the VPC for new droplets. It has no value for a new cluster in the region's default VPC. */
+  /** ID of the VPC for new droplets. Resolves to `undefined` for a new cluster in the region's default VPC. */
   public readonly vpcId: pulumi.Output<string>;
   /**
-   * The reserved IP, only with `controlEndpoint: reservedIp`. It is created early, as its address is part of many
-   * Commands, and assigned late.
+   * The control endpoint's IP; only set with `controlEndpoint: reservedIp`. The IP is reserved early, because many
+   * Commands contain the address, and is assigned to the first manager later.
    */
   public readonly reservedIp?: digitalocean.ReservedIp;
 
@@ -47,23 +47,25 @@ export class Network extends pulumi.ComponentResource {
     super("digitalocean-swarm:index:Network", name, {}, opts);
     const child = { parent: this };
     const { found, vpc } = args;
-    // If the tag was deleted in the console, it comes back with its name: load balancers and databases may name it.
+    // If the tag was deleted outside of Pulumi, recreate it under the same name: load balancers and databases may refer
+    // to it.
     const tagName = found.then(({ last }) => last.tag) as Promise<string>;
     this.tag = new digitalocean.Tag(name, { name: tagName }, { ...child, ignoreChanges: ["name"] });
     const first = this.tag.name.apply(async tag => (await found).droplets(tag)[0]);
     this.isNew = first.apply(async droplet => !droplet && (await found).isComplete);
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
     const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepOwnVpc(all, this));
-    const home = this.vpc?.id ?? first.apply(droplet => droplet?.vpcId);
-    // A droplet treats an Output of `undefined` like a property that is left out, which Pulumi's types do not allow.
+    const currentVpc = this.vpc?.id ?? first.apply(droplet => droplet?.vpcId);
+    // A droplet treats an Output of `undefined` as an omitted property. Pulumi's types do not allow that, hence the
+    // cast.
     this.vpcId = pulumi
-      .all([home, pulumi.output(kept).apply(all => all[0]?.id)])
+      .all([currentVpc, pulumi.output(kept).apply(all => all[0]?.id)])
       .apply(([id]) => id) as pulumi.Output<string>;
     if (args.controlEndpoint === ControlEndpoint.ReservedIp)
       this.reservedIp = controlAddress(`${name}-control`, args, this);
     const { firewall, ports } = args;
     const control = this.reservedIp && pulumi.interpolate`${this.reservedIp.ipAddress}/32`;
-    needTags(args.subject, firewall, child);
+    requireTags(args.subject, firewall, child);
     this.firewall = new digitalocean.Firewall(
       name,
       {
@@ -99,10 +101,14 @@ export class Network extends pulumi.ComponentResource {
 }
 
 /**
- * Refuses tags that do not exist, before the firewall is created. The name of a tag that this program creates is an
- * Output, and the tag exists when that is known.
+ * Refuses firewall rules that refer to nonexistent tags, before the firewall is created. Tag names that are Outputs are
+ * not checked: they come from tags that the program creates, which exist by the time the Output resolves.
  */
-function needTags(subject: string, { inbound, outbound = [] }: Firewall, opts: pulumi.InvokeOptions): void {
+function requireTags(
+  subject: string,
+  { inbound, outbound = [] }: Firewall,
+  opts: pulumi.InvokeOptions,
+): void {
   for (const [direction, rules] of Object.entries({ inbound, outbound }))
     rules.forEach(({ peers: { tags = [] } }, i) => {
       if (!isPlain(tags)) return;
@@ -112,7 +118,7 @@ function needTags(subject: string, { inbound, outbound = [] }: Firewall, opts: p
             raise(subject, [
               {
                 path: `firewall.${direction}[${i}].tags`,
-                reason: `there is no tag "${name}": create it, or give the output \`name\` of its resource`,
+                reason: `there is no tag "${name}": create it, or, if your program creates the tag, pass the output \`name\` of the Tag resource`,
               },
             ]);
         });

@@ -5,7 +5,7 @@ export interface PortRange {
   readonly protocol: "tcp" | "udp";
 }
 
-/** The ports of a node that can be chosen. */
+/** The configurable ports of a node. */
 export interface SwarmPorts {
   /** For SSH, TCP. */
   readonly ssh: number;
@@ -17,14 +17,14 @@ export interface SwarmPorts {
 
 /** The ports that a cluster's firewall opens for services, such as `80/tcp` and `8000-8100/udp`. */
 export interface OpenPortsOutput {
-  /** Those of `firewall.publish`. */
+  /** The ports that `firewall.publish` opens to everyone. */
   readonly toAll: string[];
-  /** Those of `firewall.inbound`. */
+  /** The ports that `firewall.inbound` opens to specific sources. */
   readonly toSome: string[];
 }
 
 export const DOCKER_API_PORT = 2376;
-/** The port on which members find each other, TCP and UDP. It cannot be chosen. */
+/** The port for node discovery (gossip), TCP and UDP. Docker does not allow changing it. */
 export const GOSSIP_PORT = 7946;
 
 const TEXT = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/;
@@ -39,19 +39,21 @@ export function parsePorts(text: string): PortRange | undefined {
   return { first, last, protocol: match[3] === "udp" ? "udp" : "tcp" };
 }
 
-/** Returns the ports in the form that DigitalOcean's firewalls take: `80` or `8000-8100`. */
+/** Formats a port range for DigitalOcean's firewall API: `80` or `8000-8100`. */
 export function portText({ first, last }: PortRange): string {
   return first === last ? String(first) : `${first}-${last}`;
 }
 
-/** Returns whom a firewall lets reach a port. */
+/** Returns whether the firewall opens a port to everyone, to some sources, or to nobody. */
 export function accessTo(port: number, protocol: string, open: OpenPortsOutput): "all" | "some" | "nobody" {
   const has = (texts: readonly string[]) =>
-    texts.map(parsePorts).some(one => one?.protocol === protocol && one.first <= port && port <= one.last);
+    texts
+      .map(parsePorts)
+      .some(range => range?.protocol === protocol && range.first <= port && port <= range.last);
   return has(open.toAll) ? "all" : has(open.toSome) ? "some" : "nobody";
 }
 
-/** Returns the ports that a swarm's options ask for. The defaults are Docker's own: 2377/tcp and 4789/udp. */
+/** Returns the ports configured in a swarm's options. The defaults are Docker's own: 2377/tcp and 4789/udp. */
 export function swarmPorts(
   options: { listenPort?: number; dataPathPort?: number } = {},
   ssh = 22,

@@ -7,7 +7,7 @@ import { keepOutOfVpc } from "./address-pools";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./args";
 import { isWorld } from "./cidr";
 import {
-  type AskedRule,
+  type ConfiguredRule,
   countRules,
   type Firewall,
   inboundRules,
@@ -19,15 +19,15 @@ import {
 import { parsePorts, type SwarmPorts } from "./ports";
 import { parseVpcRange } from "./vpc-range";
 
-/** The settings of the network, with defaults for what was left out. */
+/** The validated network settings, with defaults applied. */
 export interface NetworkSettings {
-  /** `undefined`: no VPC is asked for. */
+  /** `undefined` if the `vpc` argument is not set. */
   readonly vpc?: VpcOptions;
   readonly firewall: Firewall;
   readonly controlEndpoint: ControlEndpoint;
-  /** A reserved IP of the account, if that is to be the control endpoint. */
+  /** An existing reserved IP to use as the control endpoint. */
   readonly reservedIp?: pulumi.Input<string>;
-  /** Whether the Docker API is on, as `firewall.dockerApiFrom` lets somebody reach it. */
+  /** Whether the Docker API over TLS is enabled, which is the case if `firewall.dockerApiFrom` is not empty. */
   readonly servesDockerApi: boolean;
 }
 
@@ -62,7 +62,7 @@ export function resolveNetwork(
 
 function parseAddress(address: string, report: Report): string {
   if (!isIPv4(address))
-    report(`"${address}" is not an IPv4 address: \`doctl compute reserved-ip list\` shows yours`);
+    report(`"${address}" is not an IPv4 address: \`doctl compute reserved-ip list\` lists your reserved IPs`);
   return address;
 }
 
@@ -102,7 +102,7 @@ function resolveFirewall(
         );
       else if (given.every(range => range.includes(":")))
         report(
-          "lets in IPv6 addresses only, and this program reaches the nodes by IPv4: add your own address",
+          "allows only IPv6 addresses, but this program reaches the nodes over IPv4: add your own IPv4 address",
         );
       return parseRanges(given, report);
     }),
@@ -112,7 +112,7 @@ function resolveFirewall(
         : reader.read("firewall.dockerApiFrom", dockerApiFrom, (given, report) => {
             if (given.some(isWorld) && !args.allowWorldDockerApi)
               report(
-                "opens the Docker API (2376) to the world: whoever gets in is root on every node. Name the addresses that need it",
+                "opens the Docker API (2376) to the world: anyone who gains access is root on every node. List only the addresses that need the API",
               );
             return parseRanges(given, report);
           }),
@@ -123,7 +123,7 @@ function resolveFirewall(
     ...parts,
     publish: reader.read("firewall.publish", publish, (texts, report) => {
       const published = parsePublished(texts, ports, report);
-      // Only the number of rules matters here, so any control endpoint will do.
+      // Only the number of rules matters here, so an empty string serves as a placeholder for the control endpoint.
       const outbound = outboundRules(parts, ports, hasReservedIp ? "" : undefined);
       countRules([...inboundRules(parts, published, ports), ...outbound], report);
       return published;
@@ -131,15 +131,18 @@ function resolveFirewall(
   };
 }
 
-/** Reads a rule in which each part is known as early as possible. */
+/**
+ * Validates a firewall rule. If the rule contains Outputs, returns one Output per field, so that the ports can resolve
+ * before the sources or destinations do.
+ */
 function resolveRule(
   reader: Reader,
   path: string,
   rule: FirewallRule,
-  parse: (rule: pulumi.Unwrap<FirewallRule>, report: Report) => pulumi.Unwrap<AskedRule>,
-): AskedRule {
+  parse: (rule: pulumi.Unwrap<FirewallRule>, report: Report) => pulumi.Unwrap<ConfiguredRule>,
+): ConfiguredRule {
   const read = reader.read(path, rule, parse);
-  if (!pulumi.Output.isInstance(read)) return read as AskedRule;
+  if (!pulumi.Output.isInstance(read)) return read as ConfiguredRule;
   const peers = (["addresses", "tags", "loadBalancers"] as const).filter(kind => rule[kind] !== undefined);
   return {
     ports: map(rule.ports, parsePorts),

@@ -1,4 +1,4 @@
-/** Requests a URL of `x-ports` from this machine, as a visitor does. `pulumi up` and `status` both use it. */
+/** Requests a URL of `x-ports` from this machine, as a visitor would. Both `pulumi up` and `status` use this check. */
 import * as assert from "node:assert/strict";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
@@ -8,22 +8,29 @@ import { lookUp } from "./name-lookup";
 
 const TIMEOUT_MS = 15_000;
 const DAY_MS = 86_400_000;
-/** DigitalOcean and Traefik renew a certificate 30 days before it expires. */
+/**
+ * DigitalOcean and Traefik renew a certificate 30 days before it expires, so fewer days than this mean that renewal is
+ * failing.
+ */
 const RENEWED_DAYS = 14;
 
-/** A URL, and the service that must answer it. */
+/** A URL, and the service that must respond to it. */
 export interface Route {
   readonly url: string;
   readonly service: string;
-  /** The IDs of the services that may answer. An earlier version has deployed a service that has none. */
+  /**
+   * The route IDs of the services that may respond. Empty for a service that an earlier version of this package
+   * deployed.
+   */
   readonly ids: readonly string[];
 }
 
 /** A reason why a URL does not work for visitors. */
 export interface UrlProblem {
   /**
-   * `answer`: the service was not reached. `connection`: the cause may be this machine's network. `dns`: the name leads elsewhere.
-   * `trust`: the certificate is not valid for visitors. `expiry`: it was not renewed.
+   * `answer`: the request did not reach the service. `connection`: no response arrived, possibly because of this
+   * machine's network. `dns`: the hostname does not point to the ingress. `trust`: the certificate is not valid for
+   * visitors. `expiry`: the certificate was not renewed in time.
    */
   readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry";
   /** The problem and the fix, each a sentence without its full stop. */
@@ -35,14 +42,14 @@ export interface UrlProblem {
 export interface UrlStatus {
   readonly url: string;
   readonly service: string;
-  /** The HTTP status. Missing if there was no answer. */
+  /** The HTTP status code. Absent if there was no response. */
   readonly status?: number;
-  /** ISO time. Missing unless the certificate is one for this name. */
+  /** The certificate's expiry time in ISO format. Absent unless the certificate covers the URL's hostname. */
   readonly certificateExpires?: string;
   readonly problems: readonly UrlProblem[];
 }
 
-interface Answer {
+interface HttpResult {
   readonly response: IncomingMessage;
   readonly expires: Date;
   readonly isForHost: boolean;
@@ -51,32 +58,33 @@ interface Answer {
 }
 
 /**
- * Checks the answer, the certificate and the DNS records of a URL.
- * @param address - The public address of the ingress, with a port unless that is 443. Without it, the DNS decides.
+ * Checks the HTTP response, the certificate and the DNS records of a URL.
+ * @param address - The public address of the ingress, with a port unless the port is 443. If omitted, the hostname is
+ * resolved by DNS.
  */
 export async function checkUrl(route: Route, address?: string, now = new Date()): Promise<UrlStatus> {
   const { url, service } = route;
   const { hostname, pathname } = new URL(url.replace("*", "ingress-check"));
-  const [answer, records] = await Promise.all([
+  const [result, records] = await Promise.all([
     get(hostname, pathname, address).catch((error: unknown) => reasonOf(error)),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
-  if (typeof answer === "string") {
-    const what = `${url} does not answer this machine${address ? ` at ${address}` : ""} (${answer})`;
+  if (typeof result === "string") {
+    const what = `${url} does not respond to this machine${address ? ` at ${address}` : ""} (${result})`;
     const todo = "Check that this machine may connect to port 443, and that the proxy of the ingress runs";
     return { url, service, problems: [{ kind: "connection", what, todo }, ...records] };
   }
   return {
     url,
     service,
-    status: answer.response.statusCode,
-    ...(answer.isForHost && { certificateExpires: answer.expires.toISOString() }),
-    problems: [...answerProblems(route, answer), ...records, ...certificateProblems(hostname, answer, now)],
+    status: result.response.statusCode,
+    ...(result.isForHost && { certificateExpires: result.expires.toISOString() }),
+    problems: [...responseProblems(route, result), ...records, ...certificateProblems(hostname, result, now)],
   };
 }
 
-/** The request has no secret, so it is also sent to a server whose certificate is not valid. */
-function get(host: string, path: string, address = host): Promise<Answer> {
+/** Sends a GET request. The request contains no secret, so it is sent even if the server's certificate is invalid. */
+function get(host: string, path: string, address = host): Promise<HttpResult> {
   return new Promise((resolve, reject) => {
     const options = { servername: host, headers: { host }, rejectUnauthorized: false, agent: false };
     const signal = AbortSignal.timeout(TIMEOUT_MS);
@@ -98,20 +106,23 @@ function get(host: string, path: string, address = host): Promise<Answer> {
 
 function reasonOf(error: unknown): string {
   const { name, code, message } = error as NodeJS.ErrnoException;
-  return name === "AbortError" ? `no answer within ${TIMEOUT_MS / 1000} s` : (code ?? message);
+  return name === "AbortError" ? `no response within ${TIMEOUT_MS / 1000} s` : (code ?? message);
 }
 
-/** Any answer of the service itself counts: not every application has a page at `/`. */
-function answerProblems({ url, service, ids }: Route, { response }: Answer): UrlProblem[] {
+/**
+ * Checks that the response came from the right service. Error statuses are accepted: not every application has a page
+ * at `/`.
+ */
+function responseProblems({ url, service, ids }: Route, { response }: HttpResult): UrlProblem[] {
   const { statusCode = 0, headers } = response;
   const problem = (what: string, todo: string): UrlProblem[] => [
     { kind: "answer", what: `${url} ${what}`, todo },
   ];
   if (!headers.via?.includes("traefik"))
     return problem(
-      `answers ${statusCode}, and does not reach ${service}`,
+      `responds with ${statusCode}, and the request does not reach ${service}`,
       statusCode === 404
-        ? "The proxy has no route for it. Check that the service has a task; the proxy's log names invalid labels"
+        ? "The proxy has no route for this URL. Check that the service has a task; the proxy's log names invalid labels"
         : "Check that the proxy of the ingress runs, and that the load balancer finds it healthy",
     );
   const id = headers["x-route-id"];
@@ -122,8 +133,8 @@ function answerProblems({ url, service, ids }: Route, { response }: Answer): Url
     );
   if (statusCode === 502 || statusCode === 504)
     return problem(
-      `answers ${statusCode}, as ${service} does not answer the proxy`,
-      "Check the port in its `x-ports`, and its log",
+      `responds with ${statusCode}, because ${service} does not respond to the proxy`,
+      "Check the port in the service's `x-ports`, and the service's log",
     );
   return [];
 }
@@ -142,20 +153,21 @@ async function dnsProblems(host: string, address: string): Promise<UrlProblem[]>
   return records.length === 0 ? problem(`${host} has no DNS record yet`, todo) : [];
 }
 
-function certificateProblems(host: string, answer: Answer, now: Date): UrlProblem[] {
-  const { expires, isForHost, distrust } = answer;
+function certificateProblems(host: string, result: HttpResult, now: Date): UrlProblem[] {
+  const { expires, isForHost, distrust } = result;
   if (!isForHost) {
     const todo =
-      "Without a load balancer, the proxy gets one once the name points to it. With one, add the domain to the `domains` of the ingress, or to your own certificate";
+      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
   if (expires.getTime() - now.getTime() < RENEWED_DAYS * DAY_MS) {
     const what = `the certificate of ${host} ${expires < now ? "has expired" : "expires"} on ${expires.toISOString().slice(0, 10)}`;
     const todo =
-      "Renew it if you have uploaded it. Otherwise its renewal fails: check the domain's records and name servers, and run `pulumi up`";
+      "If you uploaded the certificate, renew it. Otherwise its automatic renewal is failing: check the domain's records and name servers, and run `pulumi up`";
     return [{ kind: "expiry", what, todo }];
   }
-  const todo = "If its authority is a private one, name that in NODE_EXTRA_CA_CERTS";
+  const todo =
+    "If a private certificate authority issued the certificate, set NODE_EXTRA_CA_CERTS to that authority's certificate file";
   const what = `this machine does not trust the certificate of ${host} (${distrust})`;
   return distrust ? [{ kind: "trust", what, todo }] : [];
 }

@@ -13,12 +13,13 @@ export function parseVpcRange(text: string, report: Report): string {
     report(`"${text}" is not an IPv4 CIDR range such as \`10.110.0.0/20\``);
     return text;
   }
-  if (range.prefix < 16 || range.prefix > 28) report(`is a /${range.prefix}; DigitalOcean takes /16 to /28`);
+  if (range.prefix < 16 || range.prefix > 28)
+    report(`is a /${range.prefix}; DigitalOcean accepts /16 to /28`);
   if (!RFC1918.some(net => contains(net, range)))
     report(`${text} is not private (RFC 1918: 10/8, 172.16/12, 192.168/16)`);
-  if (!isNetworkAddress(range)) report(`${text} has host bits set; write the network's own address`);
+  if (!isNetworkAddress(range)) report(`${text} has host bits set; use the network address`);
   for (const reserved of RESERVED)
     if (ranges(reserved).some(net => overlap(net, range)))
-      report(`${text} overlaps ${reserved}, which DigitalOcean keeps for itself`);
+      report(`${text} overlaps ${reserved}, which DigitalOcean reserves for its own use`);
   return text;
 }

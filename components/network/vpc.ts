@@ -8,7 +8,7 @@ import { SLOW_DELETES } from "../common/slow-deletes";
 import { keepOutOfVpc } from "./address-pools";
 import type { VpcOptions } from "./args";
 
-/** A VPC. */
+/** The ID and CIDR range of a VPC. */
 export interface FoundVpc {
   readonly id: string;
   readonly range: string;
@@ -16,7 +16,7 @@ export interface FoundVpc {
 
 /** Arguments of {@link vpcFor}. */
 export interface WantedVpc extends VpcOptions {
-  /** Whose arguments they are, for errors. */
+  /** The owner of the arguments, for error messages: `SwarmCluster "prod"`. */
   readonly subject: string;
   readonly region: pulumi.Input<string>;
   /** Ranges from which overlay networks get their addresses. They must not overlap the VPC. */
@@ -25,17 +25,17 @@ export interface WantedVpc extends VpcOptions {
 }
 
 /**
- * Returns the existing or new VPC that is asked for, once it is known to fit. If it does not fit, the droplets that wait
- * for it are not created.
+ * Creates or looks up the configured VPC. The Output fails if the VPC is in another region or overlaps the overlay
+ * address pools, so the droplets that depend on the VPC are not created.
  */
 export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Output<FoundVpc> {
   const found = wanted.id === undefined ? pulumi.output(makeVpc(wanted, parent)) : existingVpc(wanted);
   return pulumi.all([found, wanted.addressPools]).apply(([vpc, pools]) => {
-    const faults: Fault[] = [];
+    const errors: Fault[] = [];
     keepOutOfVpc(pools, vpc.range, (reason, below = "") => {
-      faults.push({ path: `swarm.addressPools${below}`, reason });
+      errors.push({ path: `swarm.addressPools${below}`, reason });
     });
-    raise(wanted.subject, faults);
+    raise(wanted.subject, errors);
     return vpc;
   });
 }
@@ -52,10 +52,10 @@ export function vpcOf(
 }
 
 /**
- * Keeps a VPC that the cluster has created and no longer asks for, while one of its droplets is in it. 6a7ebbe made one for
- * each cluster.
+ * Keeps a VPC that the cluster created earlier but no longer configures, as long as one of the cluster's droplets is in
+ * that VPC. Release 6a7ebbe created a VPC for every cluster.
  *
- * @returns The VPC, or none.
+ * @returns A list with the VPC, or an empty list.
  */
 export async function keepOwnVpc(found: Findings, parent: pulumi.Resource): Promise<digitalocean.Vpc[]> {
   const id = found.last.ownVpc?.id;
@@ -89,7 +89,10 @@ async function makeVpc(
   return { id: made.id, range: made.ipRange };
 }
 
-/** Registers the cluster's own VPC. DigitalOcean never deletes a region's default one, so `destroy` leaves that alone. */
+/**
+ * Registers the VPC that the cluster owns. DigitalOcean cannot delete a region's default VPC, so `pulumi destroy` skips
+ * the VPC if it is the default.
+ */
 function ownVpc(
   name: string,
   args: digitalocean.VpcArgs,
@@ -101,7 +104,7 @@ function ownVpc(
   if (isDefault)
     vpc.region.apply(region =>
       pulumi.log.warn(
-        `this VPC has become the default one of ${region}, which DigitalOcean never deletes: \`destroy\` will leave it there. To have it deleted, make another VPC the default (\`doctl vpcs update ID --default\`) and run \`pulumi up\` before`,
+        `this VPC has become the default one of ${region}, which DigitalOcean never deletes: \`destroy\` will leave the VPC in your account. To have it deleted, make another VPC the default (\`doctl vpcs update ID --default\`) and run \`pulumi up\` before you destroy the stack`,
         vpc,
       ),
     );
@@ -109,4 +112,4 @@ function ownVpc(
 }
 
 const wouldBeDefault = (region: string) =>
-  `${region} has no VPC yet: the first one becomes the region's default, which DigitalOcean never deletes. Leave \`vpc\` out, or make the default first: \`doctl vpcs create --name default-${region} --region ${region}\``;
+  `${region} has no VPC yet: the first one becomes the region's default, which DigitalOcean never deletes. Omit \`vpc\`, or create the default VPC first: \`doctl vpcs create --name default-${region} --region ${region}\``;

@@ -11,21 +11,25 @@ export interface Extra {
 }
 
 /**
- * cloud-init reads YAML 1.1, in which `no` is a truth value and 0644 an octal number. Types that JSON does not have are
- * left out.
+ * Parser options that match cloud-init, which reads YAML 1.1: `no` is a boolean and 0644 is an octal number. YAML types
+ * without a JSON equivalent are disabled.
  */
 const YAML = {
   version: "1.1",
   customTags: (tags: Yaml.Tags) => tags.filter(tag => typeof tag !== "object" || !OTHER.test(tag.tag)),
 } as const;
 const OTHER = /:(binary|omap|pairs|set|timestamp)$/;
-/** DigitalOcean takes 64 KiB of user data. The program's own part has less than 16 KiB. */
-const MOST_BYTES = 40 * 1024;
-const HOST_KEY = "concerns the host's SSH key, by which this program knows its hosts";
-const LOGIN = "concerns the login over SSH, which this program needs";
-const MODULES = "concerns which of cloud-init's modules run, and this program needs its own";
-const HOSTNAME = "gives the host another name than its droplet's, which the node is known by";
-/** Keys that are refused, as the program sets them itself or cannot work with them. Each has the reason. */
+/** DigitalOcean accepts 64 KiB of user data, of which this package's own part uses less than 16 KiB. */
+const MAX_BYTES = 40 * 1024;
+const HOST_KEY = "is not allowed: it affects the SSH host key, which this program uses to verify its hosts";
+const LOGIN = "is not allowed: it affects the SSH login, which this program needs";
+const MODULES =
+  "is not allowed: it affects which cloud-init modules run, and this program relies on the default modules";
+const HOSTNAME = "is not allowed: the hostname must match the droplet's name, which identifies the node";
+/**
+ * The cloud-config keys that are refused, each with its reason. This package sets these keys itself or cannot work with
+ * them.
+ */
 const REFUSED: Readonly<Record<string, string>> = {
   ssh_keys: HOST_KEY,
   ssh_deletekeys: HOST_KEY,
@@ -35,12 +39,12 @@ const REFUSED: Readonly<Record<string, string>> = {
   disable_root_opts: LOGIN,
   allow_public_ssh_keys: LOGIN,
   user: LOGIN,
-  vendor_data: "concerns DigitalOcean's own settings, which the login as root is one of",
+  vendor_data: "is not allowed: it affects DigitalOcean's own settings, which include the root login",
   hostname: HOSTNAME,
   fqdn: HOSTNAME,
-  power_state: "turns the host off, or reboots it, while it joins the swarm",
-  merge_how: "is not needed: lists of commands and files are appended to the program's",
-  merge_type: "is not needed: lists of commands and files are appended to the program's",
+  power_state: "is not allowed: it would power off or reboot the host while it joins the swarm",
+  merge_how: "is not needed: lists of commands and files are appended to this program's own lists",
+  merge_type: "is not needed: lists of commands and files are appended to this program's own lists",
   cloud_init_modules: MODULES,
   cloud_config_modules: MODULES,
   cloud_final_modules: MODULES,
@@ -49,8 +53,8 @@ const REFUSED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns cloud-config as text. It is JSON, which is valid YAML and has fewer pitfalls. Characters that YAML does not
- * allow are escaped.
+ * Serializes cloud-config as JSON, which is valid YAML and has fewer pitfalls. Characters that YAML does not allow are
+ * escaped.
  */
 export function cloudConfig(config: object): string {
   const escape = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
@@ -58,9 +62,11 @@ export function cloudConfig(config: object): string {
 }
 
 /**
- * Merges the user's config into the program's. Lists are appended.
+ * Merges the user's cloud-config into this package's cloud-config. The user's lists are appended to this package's
+ * lists.
  *
- * @throws if both have the same key and it is not a list. `parseCloudInit` refuses such keys before.
+ * @throws if both configs have the same key and its value is not a list. `parseCloudInit` has already refused such
+ * keys.
  */
 export function withExtra(own: Readonly<Record<string, unknown>>, extra: Extra["config"]): Extra["config"] {
   const added = Object.entries(extra).map(([key, value]) => {
@@ -73,14 +79,17 @@ export function withExtra(own: Readonly<Record<string, unknown>>, extra: Extra["
   return { ...own, ...(Object.fromEntries(added) as object) };
 }
 
-/** Parses cloud-config or a script. No fault quotes it, as it may be secret. */
+/** Parses `cloudInit`, which is cloud-config or a script. Errors never quote the text, because it may be secret. */
 export function parseCloudInit(text: string, report: Report): Extra {
   const lines = text.replaceAll("\r\n", "\n");
   const extra = lines.startsWith("#!") ? { config: {}, script: lines } : parseConfig(lines, report);
   return checkSize(extra, report);
 }
 
-/** Returns a cluster's steps, followed by a pool's own. Lists are appended, and other keys of the pool replace the cluster's. */
+/**
+ * Merges a pool's `cloudInit` into the cluster's. The pool's lists are appended, and its other keys replace the
+ * cluster's keys.
+ */
 export function mergeExtras(common: Extra, own: Extra, report: Report): Extra {
   const kept = Object.entries(common.config).filter(
     ([key, value]) => !(key in own.config) || (Array.isArray(value) && Array.isArray(own.config[key])),
@@ -88,7 +97,7 @@ export function mergeExtras(common: Extra, own: Extra, report: Report): Extra {
   const config = withExtra(Object.fromEntries(kept), own.config);
   if (!common.script || !own.script)
     return checkSize({ config, script: common.script || own.script }, report);
-  // Each script has a file of its own, as their interpreters may differ.
+  // Write the cluster's and the pool's script to separate files, because their interpreters may differ.
   const files = Object.entries({ cluster: common.script, pool: own.script }).map(([name, content]) => ({
     path: `/usr/local/sbin/digitalocean-swarm-extra-${name}`,
     permissions: "0700",
@@ -103,7 +112,7 @@ export function mergeExtras(common: Extra, own: Extra, report: Report): Extra {
 
 function checkSize(extra: Extra, report: Report): Extra {
   const bytes = Buffer.byteLength(cloudConfig(extra));
-  if (bytes > MOST_BYTES) report(`takes ${bytes} bytes of the user data, which has room for ${MOST_BYTES}`);
+  if (bytes > MAX_BYTES) report(`needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}`);
   return extra;
 }
 
@@ -116,14 +125,14 @@ function parseConfig(text: string, report: Report): Extra {
     );
     return none;
   }
-  // Most programs have no cloud-config, and start sooner without the parser.
+  // Load the YAML parser lazily: most programs have no cloud-config, and start faster without the parser.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { isMap, parseDocument } = require("yaml") as typeof Yaml;
   const document = parseDocument(text, YAML);
   const [error] = [...document.errors, ...document.warnings];
   if (error) {
     const [{ line, col } = { line: 0, col: 0 }] = error.linePos ?? [];
-    report(`is no YAML: line ${line}, column ${col}: ${error.code}`);
+    report(`is not valid YAML: line ${line}, column ${col}: ${error.code}`);
     return none;
   }
   if (document.contents === null) return none;
@@ -140,7 +149,10 @@ function parseConfig(text: string, report: Report): Extra {
   listOf(config, "bootcmd", report);
   const users = listOf(config, "users", report);
   if (users.length > 0 && !users.includes("default"))
-    report("leaves out `default`, the user whom this program may log in as: begin with that", ".users");
+    report(
+      "leaves out `default`, the user that this program may log in as: make `default` the first entry",
+      ".users",
+    );
   return { config, script: scriptOf(listOf({ runcmd }, "runcmd", report), report) };
 }
 
@@ -154,16 +166,20 @@ function listOf(config: Readonly<Record<string, unknown>>, key: string, report: 
 function checkFile(file: unknown, report: Report): void {
   const path = (file as Record<string, unknown> | null)?.path;
   if (typeof path !== "string") report("has a file without a `path`", ".write_files");
-  else if (path.includes("digitalocean-swarm")) report(`"${path}" is the program's own`, ".write_files");
+  else if (path.includes("digitalocean-swarm"))
+    report(`"${path}" is reserved for this program's own files`, ".write_files");
 }
 
-/** Makes a script of commands, as cloud-init does, but one that ends at the first command that fails. */
+/**
+ * Turns `runcmd` entries into a shell script. Unlike cloud-init's script, this script exits at the first command that
+ * fails.
+ */
 function scriptOf(commands: readonly unknown[], report: Report): string {
   const lines = commands.flatMap((command, i) => {
     if (command === null) return [];
     if (typeof command === "string") return [command];
     if (Array.isArray(command)) return [command.map(word => quoted(String(word))).join(" ")];
-    report("is neither text nor a list of words", `.runcmd[${i}]`);
+    report("is neither a string nor a list of arguments", `.runcmd[${i}]`);
     return [];
   });
   return lines.length === 0 ? "" : ["#!/bin/sh -e", ...lines, ""].join("\n");

@@ -3,15 +3,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Report } from "../common/reader";
 import type { DaemonOptions } from "./args";
 
-/** The keys that a host's daemon.json gets, in the form that `daemon.py` takes. */
+/** The keys for a host's daemon.json, in the format that the script `daemon.py` expects. */
 export interface Daemon {
-  /** Keys that are set only if the image's file has none of them. */
+  /** Keys that are set only if the daemon.json of the droplet's image has none of these keys. */
   readonly defaults: Readonly<Record<string, unknown>>;
   /** Keys that are always set. */
   readonly wanted: Readonly<Record<string, unknown>>;
 }
 
-/** Docker's default log driver, whose files log collectors can read. With its default options, logs would fill the disk. */
+/** Docker's default log driver, whose files log collectors can read. It needs `ROTATION`, or logs would fill the disk. */
 const DRIVER = "json-file";
 const ROTATION = { "max-size": "10m", "max-file": "3" };
 const ROTATES = ["json-file", "local"];
@@ -20,7 +20,7 @@ const LOG_DRIVER = /^[\w./:@-]+$/;
 const REGISTRY = /^[^\s/]+(\/\d{1,3})?$/;
 const ADDRESS = /^([\w.-]+|\[[0-9a-fA-F:]+\]):\d{1,5}$/;
 
-/** Keys that have an argument of their own, and its name. */
+/** Maps each daemon.json key that has a dedicated argument to the name of that argument. */
 const OWN_OPTION: Readonly<Record<string, string>> = {
   "log-driver": "daemon.logDriver",
   "log-opts": "daemon.logOptions",
@@ -31,12 +31,12 @@ const OWN_OPTION: Readonly<Record<string, string>> = {
   "swarm-default-advertise-addr": "swarm.advertise",
 };
 const ON_COMMAND_LINE =
-  "stands on the engine's command line in docker.service, and no engine starts that is told twice";
-const TLS = "belongs to the engine's API over TLS, which this program sets up: use `firewall.dockerApiFrom`";
-const OLD_SWARM = "is of a Swarm before Docker 1.12, and not for one of today";
+  "is already set on dockerd's command line in docker.service, and dockerd does not start if an option is set twice";
+const TLS = "configures the Docker API over TLS, which this program sets up: use `firewall.dockerApiFrom`";
+const OLD_SWARM = "belongs to the standalone Swarm from before Docker 1.12, and does not apply to swarm mode";
 /** Keys that are refused, and why. */
 const REFUSED: Readonly<Record<string, string>> = {
-  hosts: `${ON_COMMAND_LINE}. For the API on a port use \`firewall.dockerApiFrom\``,
+  hosts: `${ON_COMMAND_LINE}. To expose the Docker API on a port, use \`firewall.dockerApiFrom\``,
   containerd: ON_COMMAND_LINE,
   tls: TLS,
   tlsverify: TLS,
@@ -47,8 +47,8 @@ const REFUSED: Readonly<Record<string, string>> = {
   "cluster-advertise": OLD_SWARM,
 };
 
-/** Turns the `daemon` argument into keys of daemon.json. The paths of faults begin below `daemon`. */
-export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Report = noFault): Daemon {
+/** Converts the `daemon` argument to daemon.json keys. Validation errors are reported with paths relative to `daemon`. */
+export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Report = throwError): Daemon {
   const { logDriver, logOptions, registryMirrors, insecureRegistries, metricsAddress, labels, raw } = options;
   if (logDriver !== undefined && !LOG_DRIVER.test(logDriver))
     report(`"${logDriver}" is not a driver's name such as \`${DRIVER}\``, ".logDriver");
@@ -72,7 +72,8 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
       ".metricsAddress",
     );
   for (const key of Object.keys(labels ?? {}))
-    if (!/^[^\s=]+$/.test(key)) report(`"${key}" is not a label's key: no blanks, no "="`, ".labels");
+    if (!/^[^\s=]+$/.test(key))
+      report(`"${key}" is not a valid label key: it must not contain whitespace or "="`, ".labels");
   checkRaw(raw ?? {}, report);
   const asksForLogs = logDriver !== undefined || logOptions !== undefined;
   const logs = logKeys(logDriver, logOptions);
@@ -87,7 +88,7 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
   return { defaults: asksForLogs ? {} : logs, wanted };
 }
 
-/** Returns a cluster's settings with a pool's own on top. Labels are merged by key. */
+/** Merges a pool's engine settings over the cluster's settings. Labels are merged by key. */
 export function mergeDaemons(common: Daemon, own: Daemon): Daemon {
   const labels = [common, own].flatMap(({ wanted }) => (wanted.labels ?? []) as string[]);
   const byKey = new Map(labels.map(label => [label.split("=")[0], label]));
@@ -100,22 +101,25 @@ export function mergeDaemons(common: Daemon, own: Daemon): Daemon {
 }
 
 /**
- * Returns a warning about settings that break only some versions of the engine. The program may not know which version a
- * node has, as the image can decide that.
+ * Returns a warning about settings that break only some Docker versions. They are not refused, because the droplet's
+ * image may decide the version, which is then unknown here.
  */
 export function warningOf({ wanted }: Daemon): string | undefined {
   // https://github.com/moby/moby/blob/v28.5.2/libnetwork/service_linux.go (initIngressConfiguration)
   return wanted.iptables === false
-    ? "daemon.raw.iptables is `false`: from Docker 28.0.1 on nobody reaches the ports that the swarm publishes then, because the ingress network lacks a chain. Leave it out"
+    ? "daemon.raw.iptables is `false`: with Docker 28.0.1 or later, this makes the swarm's published ports unreachable, because an iptables chain for the ingress network is missing. Remove the setting"
     : undefined;
 }
 
-/** Throws on any fault, for options that are expected to be valid. */
-function noFault(reason: string): never {
+/** A `Report` function that throws, for options that have already been validated. */
+function throwError(reason: string): never {
   throw new Error(`daemon ${reason}`);
 }
 
-/** Returns the keys of a log driver and its options. They are always set together, as a driver refuses the options of another. */
+/**
+ * Returns the daemon.json keys for a log driver and its options. Both are always set together, because a driver rejects
+ * another driver's options.
+ */
 function logKeys(driver = DRIVER, options: Readonly<Record<string, string>> = {}): Daemon["defaults"] {
   return { "log-driver": driver, "log-opts": { ...(ROTATES.includes(driver) ? ROTATION : {}), ...options } };
 }
@@ -129,16 +133,22 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
   }
   // https://docs.docker.com/engine/daemon/live-restore/
   if (raw["live-restore"])
-    report("is not for a swarm, whose engines do not start with it: leave it out", ".raw.live-restore");
+    report(
+      "is incompatible with swarm mode, and would keep the Docker engine from starting: remove it",
+      ".raw.live-restore",
+    );
   // https://docs.docker.com/engine/network/firewall-nftables/
   if (raw["firewall-backend"] === "nftables" && !hasOverlays(raw.features))
     report(
-      "keeps a host out of a swarm: overlay networks have rules of iptables only",
+      "prevents the host from joining a swarm: overlay networks support only iptables",
       ".raw.firewall-backend",
     );
 }
 
-/** Returns whether the feature is on with which some engines try out nftables for overlay networks. */
+/**
+ * Returns whether `features` enables `swarm-nftables`, the experimental nftables support for overlay networks in some
+ * Docker versions.
+ */
 function hasOverlays(features: unknown): boolean {
   return Boolean((features as Record<string, unknown> | undefined)?.["swarm-nftables"]);
 }

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 const DROPLET = "digitalocean:index/droplet:Droplet";
 
-/** Pulumi's setting for names: https://www.pulumi.com/docs/iac/concepts/resources/names/#autonaming-configuration */
+/** Pulumi's autonaming configuration: https://www.pulumi.com/docs/iac/concepts/resources/names/#autonaming-configuration */
 interface Naming {
   readonly mode?: string;
   readonly pattern?: string;
@@ -10,7 +10,10 @@ interface Naming {
   readonly resources?: Readonly<Record<string, Naming>>;
 }
 
-/** Warns if a new droplet gets the name of the one that it replaces: the program tells by the name which host is in the swarm. */
+/**
+ * Warns if Pulumi's autonaming would give a new droplet the same name as the droplet that it replaces. The names must
+ * differ, because hosts in the swarm are identified by name.
+ */
 export function warnOfSameNames(resource: pulumi.Resource): void {
   const general = new pulumi.Config("pulumi").getObject<Naming>("autonaming");
   const ofProvider = general?.providers?.digitalocean;
@@ -19,7 +22,7 @@ export function warnOfSameNames(resource: pulumi.Resource): void {
     pattern === undefined ? mode === "verbatim" : !/\$\{(hex|alphanum|string|num|uuid)\b/.test(pattern);
   if (isFixed)
     void pulumi.log.warn(
-      `pulumi:autonaming gives a new droplet the name of the one that it replaces, and then no manager can be replaced. Leave droplets out: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,
+      `pulumi:autonaming gives a new droplet the name of the one that it replaces, and then no manager can be replaced. Exempt droplets from the setting: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,
       resource,
     );
 }

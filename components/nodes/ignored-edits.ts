@@ -5,13 +5,16 @@ import type { MissingVolume } from "./missing-volumes";
 import type { WantedNode } from "./node";
 import { DROPLET } from "./table";
 
-/** Settings that a running droplet keeps, as a change would replace or reboot it. Backups are changed in place. */
+/**
+ * Settings whose edits are ignored for a running droplet, because they would replace or reboot it. `backups` can change
+ * in place.
+ */
 export const KEPT = (Object.keys(DROPLET) as (keyof typeof DROPLET)[]).filter(key => key !== "backups");
 
-/** Settings of a droplet or a node, by name. A setting that is missing is off. */
+/** Settings of a droplet or a node, by name. A missing setting counts as "off". */
 type Settings = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
-/** Warns about edits that a running droplet does not get, as they would replace or reboot it. */
+/** Warns about edits that are not applied to a running droplet, because they would replace or reboot the droplet. */
 export function warnOfIgnoredEdits(
   { name, droplet: wanted, volumes }: WantedNode,
   droplet: digitalocean.Droplet,
@@ -37,15 +40,16 @@ export function warnOfIgnoredEdits(
     ])
     .apply(async ([is, asked]) => {
       const edits = ignoredEdits(is, asked);
-      // A volume that is missing has an error of its own, with other advice.
+      // Skip the warning if the node's volume was detached or deleted: that case has its own error, with different
+      // advice.
       if (edits && !(await missing).some(({ node }) => node.name === name))
         void pulumi.log.warn(`${name} ${edits}`, droplet);
     });
 }
 
 /**
- * Describes the edits that a running droplet does not get, as a part of a sentence. Returns `undefined` if there are
- * none. Only the user decides to replace or reboot a node, by a change of `revision`.
+ * Describes the edits that are not applied to a running droplet, as text that follows the node's name. Returns
+ * `undefined` if there are none. A node is only replaced when the user changes its `revision`.
  */
 export function ignoredEdits(running: Settings, wanted: Settings): string | undefined {
   const edits = [...KEPT, "publicAddress", "volumes"]
@@ -53,13 +57,13 @@ export function ignoredEdits(running: Settings, wanted: Settings): string | unde
     .filter(({ is, asked }) => is !== asked)
     .map(({ key, is, asked }) => `${key} ${is}, not ${asked}`);
   if (edits.length === 0) return undefined;
-  return `keeps ${edits.join(" and ")}: running nodes are not replaced by an edit. Change its \`revision\` to replace it`;
+  return `keeps ${edits.join(" and ")}: running nodes are not replaced by an edit. Change the node's \`revision\` to replace it`;
 }
 
-/** Compares by place in `names`. Others come last. */
-function byPlaceIn(names: readonly string[]): (one: string, other: string) => number {
+/** Returns a comparator that sorts strings by their position in `names`, with unlisted strings last. */
+function byPlaceIn(names: readonly string[]): (a: string, b: string) => number {
   const place = (name: string) => (names.includes(name) ? names.indexOf(name) : names.length);
-  return (one, other) => place(one) - place(other);
+  return (a, b) => place(a) - place(b);
 }
 
 function inWords(value: Settings[string]): string {

@@ -4,7 +4,7 @@ import * as tls from "@pulumi/tls";
 
 import { UserError } from "../common/faults";
 import { SLOW_DELETES } from "../common/slow-deletes";
-import type { NodeNote } from "../last-state/cluster";
+import type { NodeRecord } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
 import { KEPT, warnOfIgnoredEdits } from "./ignored-edits";
 import { withoutVolume } from "./missing-volumes";
@@ -13,7 +13,10 @@ import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ip
 import { type HostSoftware, userData } from "./user-data";
 import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
 
-/** Properties that a running droplet keeps, as a change would replace or reboot it, or take a volume from it. */
+/**
+ * Droplet properties whose changes are ignored, because a change would replace or reboot the droplet, or detach a
+ * volume.
+ */
 const IGNORED = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds", "publicNetworking"];
 
 /** Arguments of {@link NodePool}. */
@@ -28,23 +31,29 @@ export interface NodePoolArgs extends VolumeSite {
   readonly ports: SwarmPorts;
   /** User who logs in. */
   readonly user: pulumi.Input<string>;
-  /** The firewall. It is created before the droplets and deleted after them, so that none is ever without it. */
+  /**
+   * The cluster's firewall. It is created before the droplets and deleted after them, so no droplet ever runs
+   * unprotected.
+   */
   readonly firewall: pulumi.Resource;
-  /** Is fulfilled when the swarm knows `deleteData`. Until then no droplet with volumes is replaced, as its node leaves first. */
-  readonly permitted: Promise<unknown>;
+  /**
+   * Resolves once `deleteData` has been recorded in the swarm. Replacing a droplet with volumes must wait for this,
+   * because the old node leaves first and its data-loss check reads that record.
+   */
+  readonly deletionPermitted: Promise<unknown>;
 }
 
 /** The droplets of one pool, and the SSH host key that they share. */
 export class NodePool extends pulumi.ComponentResource {
-  /** The nodes, with the hosts that they are on. */
+  /** The pool's nodes, each with its droplet's name and addresses. */
   public readonly nodes: readonly SwarmNode[];
   /** The volumes of all nodes. */
   public readonly volumes: readonly digitalocean.Volume[];
-  /** The reserved IPs of the nodes, which are still to be assigned. */
+  /** The nodes' reserved IPs. The caller assigns them to the droplets later. */
   public readonly addresses: readonly ReservedAddress[];
-  /** URNs of the pool's droplets and volumes at DigitalOcean, for a project. */
+  /** DigitalOcean's URNs (not Pulumi's) of the pool's droplets and volumes, used to assign them to a project. */
   public readonly urns: readonly pulumi.Output<string>[];
-  /** OpenSSH public key by which every host of the pool is verified. */
+  /** The public SSH host key that all hosts of the pool share, in OpenSSH format. */
   public readonly hostKey: pulumi.Output<string>;
   /** Id of the VPC that the droplets are in. `undefined` if there is no droplet. */
   public readonly vpcId?: pulumi.Output<string>;
@@ -52,7 +61,8 @@ export class NodePool extends pulumi.ComponentResource {
   public constructor(name: string, args: NodePoolArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
     const { volumes: wanted, formerPool } = args.nodes[0] ?? {};
-    // Each child has its own alias. It would inherit none if an interrupted `up` has left this component in the state.
+    // Give each child resource its own alias for a renamed pool. Children would not inherit an alias from this
+    // component if an interrupted `pulumi up` has already added the component to the state.
     const formerly = (end: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${end}` }] : []);
     const child = { parent: this };
     const key = new tls.PrivateKey(
@@ -60,7 +70,7 @@ export class NodePool extends pulumi.ComponentResource {
       { algorithm: "ED25519" },
       { ...child, aliases: formerly("host-key") },
     );
-    const dockerVolumes = Object.keys(wanted ?? {}).find(one => wanted?.[one]?.docker);
+    const dockerVolumes = Object.keys(wanted ?? {}).find(volume => wanted?.[volume]?.docker);
     this.hostKey = key.publicKeyOpenssh;
     const dataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
@@ -105,7 +115,7 @@ export class NodePool extends pulumi.ComponentResource {
     this.vpcId = droplets[0]?.droplet.vpcUuid;
     const notes = droplets.map(({ node, droplet, disks }) => [
       `${args.cluster}-${node.name}`,
-      wanted && noteOf(node, droplet, disks, args),
+      wanted && recordOf(node, droplet, disks, args),
     ]);
     this.registerOutputs({ hostKey: this.hostKey, notes: wanted && (Object.fromEntries(notes) as object) });
   }
@@ -129,7 +139,7 @@ export class NodePool extends pulumi.ComponentResource {
               droplet.ipv6Address.apply(publicIpv6 => ({
                 hostname,
                 publicAddress,
-                // It is empty if the droplet has no IPv6 address.
+                // The provider returns an empty string if the droplet has no IPv6 address.
                 ...(publicIpv6 ? { publicIpv6 } : {}),
                 privateAddress,
                 dropletId,
@@ -142,12 +152,12 @@ export class NodePool extends pulumi.ComponentResource {
   }
 
   /**
-   * Creates the droplet of a node. It gets no explicit name: as Pulumi's name is unique, the new droplet can be created
-   * before the old one is deleted. Edits that would replace or reboot a running droplet are ignored, with a warning,
-   * until its revision changes.
+   * Creates the droplet of a node. The droplet is auto-named by Pulumi, so its name is unique and a replacement can be
+   * created before the old droplet is deleted. Edits that would replace or reboot a running droplet are ignored, with a
+   * warning, until the node's `revision` changes.
    *
-   * A droplet with volumes cannot run beside its replacement. It is shut down first, so that all data is written to the
-   * volumes.
+   * A droplet with volumes cannot run at the same time as its replacement. It is shut down gracefully first, so that
+   * all data is flushed to the volumes.
    */
   private droplet(
     node: WantedNode,
@@ -169,11 +179,12 @@ export class NodePool extends pulumi.ComponentResource {
       },
       {
         parent: this,
-        dependsOn: hasVolumes ? mayLeave(node, args) : [args.firewall],
+        dependsOn: hasVolumes ? dependenciesWithVolumes(node, args) : [args.firewall],
         aliases: node.formerName ? [{ name: `${args.cluster}-${node.formerName}` }] : [],
         ignoreChanges: IGNORED,
         customTimeouts: SLOW_DELETES,
-        // If the revision is part of the name, a change of it makes another droplet anyway.
+        // Needed for nodes with volumes. Other nodes have the revision in their resource name, so a change replaces
+        // them anyway.
         replacementTrigger: node.revision,
         ...(hasVolumes ? { deleteBeforeReplace: true } : {}),
       },
@@ -188,34 +199,43 @@ export class NodePool extends pulumi.ComponentResource {
   }
 }
 
-/** Returns what a droplet with volumes depends on, once its node may be asked to leave. A new node need not wait. */
-async function mayLeave(node: WantedNode, args: NodePoolArgs): Promise<pulumi.Resource[]> {
+/**
+ * Returns the dependencies of a droplet with volumes. For an existing node, first waits until `deleteData` is recorded
+ * in the swarm, because replacing the droplet makes the node leave.
+ */
+async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Promise<pulumi.Resource[]> {
   const { isKnown, droplets } = await args.last;
-  if (!isKnown || ofNode(droplets, args.cluster, node)) await args.permitted;
+  if (!isKnown || ofNode(droplets, args.cluster, node)) await args.deletionPermitted;
   return [args.firewall];
 }
 
-/** Returns the note about a node with volumes. The Output fails if its droplet goes on without a volume that it has had. */
-function noteOf(
+/**
+ * Returns the record that the pool stores for a node with volumes. The Output fails if the droplet is still running
+ * without a volume that was detached or deleted.
+ */
+function recordOf(
   node: WantedNode,
   droplet: digitalocean.Droplet,
   disks: readonly Disk[],
   { missing }: VolumeSite,
-): pulumi.Output<NodeNote> {
+): pulumi.Output<NodeRecord> {
   const volumes = pulumi.all(disks.map(({ resource, volume: { id, name } }) => ({ resource, id, name })));
   const dropletId = droplet.id.apply(async id => {
-    const lacking = (await missing).filter(one => one.dropletId === id);
+    const lacking = (await missing).filter(volume => volume.dropletId === id);
     if (lacking.length > 0) throw new UserError(lacking.map(withoutVolume).join("\n"));
     return id;
   });
   return pulumi.all([dropletId, droplet.volumeIds, volumes]).apply(([id, attached, all]) => ({
     dropletId: id,
     revision: node.revision,
-    volumes: all.filter(one => attached.includes(one.id)),
+    volumes: all.filter(volume => attached.includes(volume.id)),
   }));
 }
 
-/** Returns the folders of the volumes that a droplet has. A renamed volume keeps its folder until the droplet is replaced. */
+/**
+ * Returns the mount points of a droplet's attached volumes. A renamed volume keeps its old mount point until the
+ * droplet is replaced.
+ */
 function foldersOf(
   { volumes = {} }: WantedNode,
   droplet: digitalocean.Droplet,

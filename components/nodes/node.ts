@@ -3,7 +3,10 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Availability, NodeOptions, VolumeOptions } from "./args";
 import type { DROPLET } from "./table";
 
-/** The environment variable in which the command `replace` tells the program the ids of the droplets that it replaces. */
+/**
+ * The environment variable through which the `replace` command passes the IDs of the droplets being replaced to the
+ * program.
+ */
 export const REPLACED_DROPLETS = "DIGITALOCEAN_SWARM_REPLACES";
 
 /** Role of a node in the swarm. */
@@ -12,24 +15,27 @@ export type Role = "manager" | "worker";
 /** The name, role and settings that a host gets in the swarm. */
 export interface NodeSpec {
   /**
-   * Name of the node, unique in the swarm and stable. It is part of resource names and messages, and of a droplet's
-   * hostname: `manager-0`, `web-1`, or `web-1-r2` in revision `r2`.
+   * Name of the node, which must be stable and unique in the swarm. The name appears in resource names, in messages and
+   * in a droplet's hostname: `manager-0`, `web-1`, or `web-1-r2` for revision `r2`.
    */
   readonly name: string;
   /**
-   * Role of the node. A worker becomes a manager in place. A manager becomes a worker only if you change `reconcile` in
-   * the same edit. Turn off its Docker API and its backups before that.
+   * Role of the node. A worker is promoted to manager in place. A manager is demoted to worker only if you change
+   * `reconcile` in the same edit; turn off the manager's Docker API and backups beforehand.
    */
   readonly role: Role;
-  /** Nodes of one pool get their labels and availability together. */
+  /** Name of the node's pool. Labels and availability are applied to all nodes of a pool in one step. */
   readonly pool: string;
-  /** Swarm node labels, applied in place. Labels set by hand stay. */
+  /** Swarm node labels. A change is applied to the running node. Labels that you set by hand are preserved. */
   readonly labels: pulumi.Input<Record<string, string>>;
-  /** Whether the node takes tasks. A change is applied in place. */
+  /** Whether the node accepts tasks. A change is applied to the running node. */
   readonly availability: pulumi.Input<Availability>;
-  /** Whether the node leaves before its replacement joins, as a node with volumes must. @default false */
+  /**
+   * Whether the node leaves the swarm before its replacement joins, which is necessary for a node with volumes.
+   * @default false
+   */
   readonly leavesFirst?: boolean;
-  /** The name that the node has had so far. With it, a renamed node stays in the swarm. @default none */
+  /** The node's previous name. Set it when you rename a node, so that the node stays in the swarm. @default none */
   readonly formerName?: string;
 }
 
@@ -37,19 +43,19 @@ export interface NodeSpec {
 export interface HostFacts {
   /** The droplet's name, and the node's hostname in `docker node ls`. */
   readonly hostname: string;
-  /** Address at which this program reaches it over SSH. Empty if it has none: SSH then goes to the private one. */
+  /** The host's public address, used for SSH. Empty if the host has none; SSH then uses the private address. */
   readonly publicAddress: string;
-  /** The address that stays if the node is replaced. Only with `reservedIps`. */
+  /** The node's reserved IP, which stays the same when the node is replaced. Only set with `reservedIps`. */
   readonly reservedIp?: string;
-  /** Its public IPv6 address, if it has one. */
+  /** The host's public IPv6 address, if it has one. */
   readonly publicIpv6?: string;
-  /** Address at which the other nodes reach it, unless `swarm.advertise` is `public`. */
+  /** Address at which the other nodes reach this host, unless `swarm.advertise` is `public`. */
   readonly privateAddress: string;
   /** The droplet's id, if the host is a droplet. */
   readonly dropletId?: string;
 }
 
-/** Returns the address at which a host takes SSH. */
+/** Returns the address to use for SSH connections to a host. */
 export const loginAddress = (host: HostFacts): string => host.publicAddress || host.privateAddress;
 
 /** A node in the outputs `managers` and `workers`. */
@@ -71,14 +77,18 @@ export interface SwarmNode extends NodeSpec {
   /** Identifies the host. If the value changes, the new host joins as a new node and the old node leaves. */
   readonly identity: pulumi.Input<string>;
   /**
-   * Name and addresses of the host, in one Output to save memory: with a thousand nodes, Outputs take most of the program's
-   * memory.
+   * Name and addresses of the host. They share one Output because, with a thousand nodes, Outputs use most of the
+   * program's memory.
    */
   readonly host: pulumi.Output<HostFacts>;
-  /** OpenSSH public key (ed25519) that the host is verified by. Without it, any host key is accepted. */
+  /**
+   * The host's SSH public key (ed25519, in OpenSSH format), used to verify the host. If omitted, any host key is
+   * accepted.
+   */
   readonly hostKey?: pulumi.Input<string>;
   /**
-   * Folders whose content the node's next host gets. Data in them does not keep the node from leaving.
+   * Folders on persistent storage that moves to the node's replacement host. Data in these folders does not block the
+   * node's removal.
    * @default ["/mnt"] with `leavesFirst`, else none
    */
   readonly lastingPaths?: pulumi.Input<string[]>;
@@ -93,21 +103,24 @@ export type DropletSettings = Pick<NodeOptions, keyof typeof DROPLET> &
 
 /** A node of a cluster, with the pool's and its own settings merged. */
 export interface WantedNode extends NodeSpec {
-  /** Its number in the pool. */
+  /** The node's number in its pool. */
   readonly index: number;
-  /** Settings that are passed to its droplet unchanged. A truth value that is left out is false. */
+  /** Settings that are passed to the node's droplet unchanged. An omitted boolean means false. */
   readonly droplet: DropletSettings;
-  /** The former name of its pool. @default none */
+  /** The former name of the node's pool. @default none */
   readonly formerPool?: string;
-  /** Its volumes by name. @default none */
+  /** The node's block volumes by name. @default none */
   readonly volumes?: Volumes;
-  /** Whether its number has a reserved IP. @default false */
+  /** Whether the node has a reserved IP, which its replacements inherit. @default false */
   readonly hasReservedIp?: boolean;
-  /** Another value replaces the droplet. Empty for none. */
+  /** The node's `revision`; changing it replaces the droplet. Empty if not set. */
   readonly revision: string;
 }
 
-/** Returns what the last state has under Pulumi's name for a node's droplet, or under its former name. */
+/**
+ * Looks up a node in a map keyed by the droplets' Pulumi resource names, trying the node's current name and then its
+ * former name.
+ */
 export function ofNode<Fact>(
   facts: ReadonlyMap<string, Fact>,
   cluster: string,

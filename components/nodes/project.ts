@@ -4,11 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { NodePool } from "./node-pool";
 
 /**
- * Puts the droplets and volumes of pools into a DigitalOcean project. A reserved IP is always in the project of the
- * droplet that holds it, and cannot be moved by itself.
+ * Assigns the pools' droplets and volumes to a DigitalOcean project. Reserved IPs are not listed: a reserved IP is
+ * always in the project of its droplet, and cannot be moved separately.
  *
- * The deletion of this resource moves nothing back, and need not: deleted droplets leave their project, and if you choose
- * another project, the droplets are already there.
+ * The resource is retained on deletion, so nothing moves back to the default project. That is not needed: deleted
+ * droplets leave their project, and after a change of `project` the droplets are already in the new project.
  */
 export function assignToProject(
   name: string,

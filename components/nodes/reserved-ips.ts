@@ -3,10 +3,10 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "./node";
 
-/** The reserved IP of a node's number. */
+/** A node's reserved IP. It belongs to the node's number in the pool, so it survives the node's replacement. */
 export interface ReservedAddress {
   readonly ip: pulumi.Output<string>;
-  /** Moves the address to the node's present droplet, once these resources are done. */
+  /** Assigns the IP to the node's current droplet, after the given resources have been created or updated. */
   assign(after: readonly pulumi.Resource[]): digitalocean.ReservedIpAssignment;
 }
 
@@ -32,14 +32,15 @@ export function reserveAddress(
       return new digitalocean.ReservedIpAssignment(
         name,
         { ipAddress, dropletId: droplet.id.apply(Number) },
-        // An assignment ends with the next one or with its address. Deleting it fails if the droplet is gone.
+        // An assignment needs no deletion: the next assignment overrides it, or it disappears with its IP. Deleting it
+        // would fail if the droplet no longer exists.
         { ...opts, dependsOn: [...after], retainOnDelete: true },
       );
     },
   };
 }
 
-/** Returns a node whose host has the address as `reservedIp`. */
+/** Returns the node with the given IP added to its host's `reservedIp`, or the unchanged node if there is no IP. */
 export function withAddress(node: SwarmNode, address?: ReservedAddress): SwarmNode {
   if (!address) return node;
   return {

@@ -16,15 +16,15 @@ import { checkFormerName, checkLengths, resolveVolumes } from "./volumes";
 /** Name of the managers' pool. */
 export const MANAGERS = "manager";
 /** Swarmkit's own recommendation: https://docs.docker.com/engine/swarm/admin_guide/#add-manager-nodes-for-fault-tolerance */
-const MOST_MANAGERS = 7;
-/** A pool with this many nodes or more is taken for a typing error. */
-const MOST_NODES = 10_000;
+const MAX_MANAGERS = 7;
+/** A `count` of this size or more is assumed to be a typo. */
+const MAX_NODES = 10_000;
 /** Limit for a label of a hostname: https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4 */
 const LONGEST_HOSTNAME = 63;
 /** Length of what Pulumi adds to a droplet's name: "-1a2b3c4". */
 const SUFFIX = 8;
 const HOSTNAME_LABEL = /^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/;
-const HOSTNAME_RULE = "lower case letters, digits and hyphens, starting with a letter, at most 20";
+const HOSTNAME_RULE = "use at most 20 lower case letters, digits and hyphens, starting with a letter";
 const REVISION = /^[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?$/;
 
 /** Reports a name that cannot be part of a hostname. */
@@ -50,10 +50,13 @@ export function resolveNodes(
     checkName(pool, "be part of", reader.at(path));
     if (pool === MANAGERS) reader.fault(path, `"${MANAGERS}" is the managers' own pool; choose another name`);
     const other = pools.find(
-      one => pool.startsWith(`${one}-`) && /^\d+-[a-z]/.test(pool.slice(one.length + 1)),
+      candidate => pool.startsWith(`${candidate}-`) && /^\d+-[a-z]/.test(pool.slice(candidate.length + 1)),
     );
     if (other !== undefined)
-      reader.fault(path, `its nodes would be taken for those of the pool "${other}"; choose another name`);
+      reader.fault(
+        path,
+        `its node names could be mistaken for those of the pool "${other}"; choose another name`,
+      );
     checkFormerName(reader, path, pool, args.workers ?? {}, [MANAGERS]);
     const workers = resolvePool(reader, path, pool, "worker", poolArgs);
     checkHostnames(reader, path, cluster, workers);
@@ -74,15 +77,15 @@ function checkHostnames(reader: Reader, path: string, cluster: string, nodes: re
 }
 
 function checkManagers(reader: Reader, { count, allowEvenCount }: ManagerPoolOptions): void {
-  const fault = reader.at("managers.count");
-  if (count === 0) fault("is 0; a swarm needs a manager: 1, 3, 5 or 7");
-  if (count > MOST_MANAGERS)
-    fault(
-      `is ${count}; more than ${MOST_MANAGERS} managers make every change slower and tolerate no more. Add workers instead`,
+  const report = reader.at("managers.count");
+  if (count === 0) report("is 0; a swarm needs a manager: 1, 3, 5 or 7");
+  if (count > MAX_MANAGERS)
+    report(
+      `is ${count}; more than ${MAX_MANAGERS} managers make every change slower and are not recommended. Add workers instead`,
     );
   else if (count > 0 && count % 2 === 0 && !allowEvenCount)
-    fault(
-      `is ${count}, an even number: it survives the loss of ${count / 2 - 1}, as ${count - 1} managers do, and one more can fail. Choose ${count - 1} or ${count + 1}, or set \`allowEvenCount\``,
+    report(
+      `is ${count}, an even number: the swarm survives the loss of ${count / 2 - 1} of them, the same as with ${count - 1} managers, but has one more manager that can fail. Choose ${count - 1} or ${count + 1}, or set \`allowEvenCount\``,
     );
 }
 
@@ -95,14 +98,14 @@ export function resolvePool(
   args: WorkerPoolOptions,
 ): WantedNode[] {
   const isCount = Number.isInteger(args.count) && args.count >= 0;
-  if (!isCount) reader.fault(`${path}.count`, `is ${args.count}; it takes a whole number from 0 up`);
-  else if (args.count >= MOST_NODES)
-    reader.fault(`${path}.count`, `is ${args.count}; a pool has fewer than ${MOST_NODES} nodes`);
+  if (!isCount) reader.fault(`${path}.count`, `is ${args.count}; expected a whole number from 0 up`);
+  else if (args.count >= MAX_NODES)
+    reader.fault(`${path}.count`, `is ${args.count}; a pool has fewer than ${MAX_NODES} nodes`);
   args.skip?.forEach((index, i) => {
     if (!Number.isInteger(index) || index < 0)
-      reader.fault(`${path}.skip[${i}]`, `is ${index}; it takes a node's number, from 0 up`);
+      reader.fault(`${path}.skip[${i}]`, `is ${index}; expected a node's number, from 0 up`);
   });
-  const numbers = isCount && args.count < MOST_NODES ? indices(args.count, args.skip) : [];
+  const numbers = isCount && args.count < MAX_NODES ? indices(args.count, args.skip) : [];
   const common = resolveNode(reader, path, args);
   const own = new Map<number, OwnSettings>();
   for (const [key, node] of Object.entries(args.nodes ?? {})) {
@@ -114,10 +117,10 @@ export function resolvePool(
   const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);
   return numbers.map(index => {
     const { droplet, labels, availability, revision = common.revision } = own.get(index) ?? {};
-    // With volumes, the name has no revision: a droplet with a new name would be created while the volumes are still
-    // attached to the old one.
-    const nameIn = (one: string) =>
-      [one, index, ...(revision === undefined || volumes ? [] : [revision])].join("-");
+    // The name of a node with volumes omits the revision. A new name would make Pulumi create the new droplet first,
+    // while the volumes are still attached to the old droplet.
+    const nameIn = (poolName: string) =>
+      [poolName, index, ...(revision === undefined || volumes ? [] : [revision])].join("-");
     return {
       name: nameIn(pool),
       ...(args.formerName ? { formerName: nameIn(args.formerName), formerPool: args.formerName } : {}),
@@ -150,7 +153,7 @@ export function indices(count: number, skip: readonly number[] = []): number[] {
 
 type Labels = pulumi.Input<Record<string, string>>;
 
-/** The settings of a single node or of a pool, checked. */
+/** The validated settings of a single node or of a pool. */
 type OwnSettings = Partial<Pick<WantedNode, "labels" | "availability" | "revision">> & {
   readonly droplet: Partial<DropletSettings>;
 };
@@ -161,7 +164,7 @@ function resolveNode(reader: Reader, path: string, args: NodeOptions): OwnSettin
   if (revision !== undefined && !REVISION.test(revision))
     reader.fault(
       `${path}.revision`,
-      `"${revision}" cannot be part of a hostname: lower case letters, digits and hyphens, at most 12`,
+      `"${revision}" cannot be part of a hostname: use at most 12 lower case letters, digits and hyphens`,
     );
   return {
     droplet: Object.fromEntries(Object.entries(args).filter(([key]) => key in DROPLET)),
@@ -181,8 +184,9 @@ export function checkLabels(
 ): Record<string, string> {
   for (const [key, value] of Object.entries(labels)) {
     if (!/^[a-zA-Z0-9]([a-zA-Z0-9._/-]*[a-zA-Z0-9])?$/.test(key))
-      report(`"${key}" is not a label's key: letters, digits, ".", "_", "/" and "-"`);
-    if (key.startsWith("digitalocean-swarm.")) report(`"${key}" is the program's own: choose another name`);
+      report(`"${key}" is not a valid label key: use letters, digits, ".", "_", "/" and "-"`);
+    if (key.startsWith("digitalocean-swarm."))
+      report(`"${key}" is reserved for this program's own labels: choose another name`);
     if (/\p{Cc}/u.test(value)) report("has a line break or another control character", `.${key}`);
   }
   return labels;

@@ -7,7 +7,7 @@ import { mergeDaemons, parseDaemon } from "./daemon";
 import type { SOFTWARE } from "./table";
 import { DOCKER_MIRROR, type HostSoftware } from "./user-data";
 
-/** The form of `dockerMirror`, which becomes part of a line of apt's sources. */
+/** The valid format of `dockerMirror`. It is strict because the URL is written into an apt sources line. */
 const MIRROR = /^https?:\/\/([a-z0-9.-]+|\[[0-9a-f:.]+\])(:\d{1,5})?(\/[\w.~-]+)*$/i;
 
 interface SoftwareArgs extends Pick<PoolOptions, keyof typeof SOFTWARE> {
@@ -15,7 +15,7 @@ interface SoftwareArgs extends Pick<PoolOptions, keyof typeof SOFTWARE> {
   readonly securityUpdates?: pulumi.Input<SecurityUpdates>;
 }
 
-/** Reads the software of all hosts of a cluster. */
+/** Validates the software settings that apply to all hosts of a cluster. */
 export function resolveSoftware(reader: Reader, args: SoftwareArgs, maintenance: string): HostSoftware {
   return {
     maintenance,
@@ -37,7 +37,7 @@ export function resolveSoftware(reader: Reader, args: SoftwareArgs, maintenance:
   };
 }
 
-/** Reads the software of a pool's hosts: the cluster's, with the pool's own settings on top. */
+/** Returns the software settings of a pool's hosts: the cluster's settings, overridden by the pool's own. */
 export function resolvePoolSoftware(
   reader: Reader,
   path: string,
@@ -65,6 +65,6 @@ export function resolvePoolSoftware(
 
 function parseVersion(version: string, report: Report): string {
   if (!/^(any|distribution|\d+\.\d+\.\d+)$/.test(version))
-    report(`"${version}" is none of \`any\`, \`distribution\` or a version such as \`28.5.1\``);
+    report(`"${version}" is not one of \`any\`, \`distribution\` or a version such as \`28.5.1\``);
   return version;
 }

@@ -4,7 +4,7 @@ export interface HostLogin {
   readonly user: string;
 }
 
-/** Settings of cloud-init for the login, beside the file with the {@link sshdConfig}. */
+/** The cloud-init settings for the SSH user and port, in addition to the file that {@link sshdConfig} returns. */
 export interface LoginSetup {
   readonly config: Readonly<Record<string, unknown>>;
   /** Commands that run before sshd starts. */
@@ -12,14 +12,17 @@ export interface LoginSetup {
 }
 
 /**
- * Makes sshd end connections that carry nothing, as `@pulumi/command` keeps each of its own until `pulumi up` ends. An sshd before
- * 9.2 does not know the setting, and would not start with it.
+ * Makes sshd close idle connections, because `@pulumi/command` keeps all its connections open until `pulumi up` exits.
+ * The `grep` skips OpenSSH before 9.2, which does not know the setting and would fail to start.
  */
 export const END_UNUSED_CONNECTIONS =
   "! grep -qis UnusedConnectionTimeout /usr/sbin/sshd || " +
   "echo UnusedConnectionTimeout 10m >/etc/ssh/sshd_config.d/90-digitalocean-swarm.conf";
 
-/** Returns the content of a file that sshd reads before its own. If a setting is in both, the first one counts. */
+/**
+ * Returns a drop-in config file for sshd. sshd reads it before the main file and uses the first value of each setting,
+ * so it wins.
+ */
 export function sshdConfig({ user }: HostLogin): string {
   return [
     "# Many Commands dial a manager at once; sshd would drop connections at random from the tenth on.",
@@ -34,8 +37,8 @@ export function sshdConfig({ user }: HostLogin): string {
 }
 
 /**
- * Returns cloud-init's settings for the user and the port. There are none for root and port 22, as images are set up for
- * these.
+ * Returns the cloud-init settings for the SSH user and port. Root and port 22 need no settings, because they are the
+ * images' defaults.
  */
 export function loginSetup({ port, user }: HostLogin): LoginSetup {
   const own = user !== "root";
@@ -54,7 +57,7 @@ export function loginSetup({ port, user }: HostLogin): LoginSetup {
         }
       : {},
     bootcmd: [
-      // While this file is there, until the system has booted, only root can log in.
+      // /run/nologin blocks all users except root until the boot completes, so remove the file.
       ...(own ? [["rm", "-f", "/run/nologin"]] : []),
       ...(port === 22
         ? []
@@ -64,9 +67,9 @@ export function loginSetup({ port, user }: HostLogin): LoginSetup {
 }
 
 /**
- * Returns commands that make sshd listen on this port only. They write it into sshd's own file, where DigitalOcean's web
- * console looks for it. On Ubuntu from 22.10 on, systemd may listen instead of sshd. It reads that file when it loads its
- * units.
+ * Returns commands that make sshd listen only on this port. The port is written to the main sshd_config, where
+ * DigitalOcean's web console looks for it. On Ubuntu 22.10 and later, systemd may listen on behalf of sshd;
+ * `daemon-reload` makes systemd read the new port.
  */
 function listenAt(port: number): string {
   return [

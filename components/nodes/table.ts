@@ -1,4 +1,4 @@
-/** Lists the arguments of nodes and their pools, for ../table.ts. */
+/** Declares the types of the arguments of nodes and pools, for ../table.ts. */
 import {
   all,
   anything,
@@ -23,7 +23,7 @@ import {
   type WorkerPoolOptions,
 } from "./args";
 
-const COUNT = "say how many nodes there are, as in `{ count: 3 }`";
+const COUNT = "set the number of nodes, as in `{ count: 3 }`";
 
 /** Arguments of a node that are passed to its droplet unchanged. */
 export const DROPLET = {

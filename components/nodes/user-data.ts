@@ -17,7 +17,10 @@ export interface HostSoftware {
   readonly securityUpdates: pulumi.Input<SecurityUpdates>;
   readonly daemon: pulumi.Input<Daemon>;
   readonly cloudInit: pulumi.Input<Extra>;
-  /** The present value of `maintenance`. A new host counts as maintained already. @default none */
+  /**
+   * The current value of `maintenance`. A new host records the value, so that it is not drained for that maintenance
+   * run. @default none
+   */
   readonly maintenance?: string;
 }
 
@@ -25,15 +28,18 @@ export interface HostSoftware {
 export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "cloudInit"> {
   readonly daemon: Daemon;
   readonly cloudInit: Extra;
-  /** The swarm's ports, which containers cannot reach, and the port for SSH. */
+  /** The SSH port, and the swarm's ports, which the host blocks for containers. */
   readonly ports: SwarmPorts;
   /** User who logs in. */
   readonly user: string;
   /** The droplet's volumes, each as `FOLDER=VOLUME`. @default none */
   readonly volumes?: readonly string[];
-  /** The folder of the volume that gets Docker's volumes. @default none */
+  /** The mount folder of the block volume that stores Docker's volumes. @default none */
   readonly dockerVolumes?: string;
-  /** The host's SSH key, ed25519 in OpenSSH's form. As it is known beforehand, the host can be verified at the first login. */
+  /**
+   * The SSH host key (ed25519, OpenSSH format). Pulumi generates it in advance, so the host can be verified at the
+   * first login.
+   */
   readonly hostPrivateKey: string;
   readonly hostPublicKey: string;
 }
@@ -42,14 +48,14 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
 export const DOCKER_MIRROR = "https://download.docker.com";
 
 /**
- * Reads a script and compresses it, as user data has little room. cloud-init unpacks it. The result is the same on every
- * machine, while that of Node.js' own gzip depends on the processor.
+ * Reads a script and compresses it, because user data is limited in size; cloud-init decompresses it. fflate gives the
+ * same bytes on every machine, whereas the output of Node.js' own gzip depends on the CPU.
  */
 function read(script: string): string {
   const text = readFileSync(path.join(__dirname, "..", "scripts", script), "utf8");
   return Buffer.from(gzipSync(strToU8(text), { level: 9, mtime: 0 })).toString("base64");
 }
-/** Scripts for a host, by their names there. */
+/** The boot scripts, each with the suffix of its file name on the host. */
 const SCRIPTS = [
   ["prepare", read("boot/prepare-host.sh")],
   ["apt", read("shared/apt.sh")],
@@ -59,38 +65,39 @@ const SCRIPTS = [
 ] as const;
 const VOLUMES = ["volumes", read("boot/volumes.sh")] as const;
 const SBIN = "/usr/local/sbin/digitalocean-swarm-";
-/** File on the host with the keys for daemon.json, which the preparation reads. */
+/** File on the host from which prepare-host.sh reads the keys for Docker's daemon.json. */
 const DAEMON = "/var/lib/digitalocean-swarm/daemon.json";
-/** The user's own script, which the preparation runs before it installs the Docker engine. */
+/** Path of the user's `cloudInit` script, which prepare-host.sh runs before it installs the Docker engine. */
 const EXTRA = `${SBIN}extra`;
 /**
- * Runs before a new droplet's engine starts for the first time. If the image is a snapshot of a node, this deletes what
- * identifies that node: otherwise the droplet would take its place in the swarm. If the image has no daemon.json, this
- * writes one, so that the engine need not be restarted for it.
+ * A boot command that runs before a new droplet's Docker engine first starts. If the image is a snapshot of a node, the
+ * command deletes that node's swarm identity, which the new droplet would otherwise take over. If the image has no
+ * daemon.json, the command writes one, which saves a restart of the engine.
  */
-const FIRST = [
+const BEFORE_FIRST_START = [
   `root=$(sed -n 's/.*"data-root": *"\\([^"]*\\)".*/\\1/p' "$0" 2>/dev/null)`,
   'rm -rf /var/lib/digitalocean-swarm "${root:-/var/lib/docker}/swarm"',
   '[ -e "$0" ] || { umask 077 && mkdir -p -m 755 "${0%/*}" && printf "%s\\n" "$1" >"$0"; }',
 ].join("; ");
 /**
- * cloud-init marks a module as done when it begins to run. If the first boot was interrupted, this makes all modules run
- * again.
+ * A boot command that makes all cloud-init modules run again if the first boot was interrupted. cloud-init marks a
+ * module as done when the module starts, so it would skip the interrupted module.
  */
-const AGAIN =
+const RERUN_MODULES =
   "grep -qsx ok /var/lib/digitalocean-swarm/prepared || rm -f /var/lib/cloud/instance/sem/config_*";
 const UNIT = "digitalocean-swarm-prepare.service";
 /**
- * After each run of apt, Ubuntu's needrestart restarts every unit that has a replaced library. It would cut the preparation or a
- * backup in the middle, and run it again: https://github.com/canonical/cloud-init/issues/5109
+ * Excludes this package's systemd units from Ubuntu's needrestart, which restarts every unit whose libraries apt has
+ * replaced. A restart would interrupt the host's preparation or a backup, and run it again:
+ * https://github.com/canonical/cloud-init/issues/5109
  */
-const SPARE_UNITS = "$nrconf{override_rc}{qr(^digitalocean-swarm-)} = 0;\n";
+const NO_NEEDRESTART = "$nrconf{override_rc}{qr(^digitalocean-swarm-)} = 0;\n";
 
 /**
- * Returns the user data for cloud-init. It is secret, as it has the host's private key.
+ * Returns the user data for cloud-init. The result is secret, because it contains the host's private SSH key.
  *
- * Keys and files are written before sshd starts. The preparation of the host begins when cloud-init has ended. The user's
- * files and commands come after the program's own. The user's script is part of the preparation.
+ * cloud-init writes keys and files before sshd starts. The user's files and commands follow this package's own. When
+ * cloud-init has finished, prepare-host.sh runs, which also runs the user's script.
  */
 export function userData(args: UserData): string {
   const login = { port: args.ports.ssh, user: args.user };
@@ -104,11 +111,11 @@ export function userData(args: UserData): string {
     bootcmd: [
       ...bootcmd,
       [
-        ...["cloud-init-per", "instance", "digitalocean-swarm-daemon", "sh", "-c", FIRST],
+        ...["cloud-init-per", "instance", "digitalocean-swarm-daemon", "sh", "-c", BEFORE_FIRST_START],
         ...["/etc/docker/daemon.json", JSON.stringify({ ...args.daemon.defaults, ...args.daemon.wanted })],
       ],
       ["sh", "-c", END_UNUSED_CONNECTIONS],
-      ["sh", "-c", AGAIN],
+      ["sh", "-c", RERUN_MODULES],
     ],
     write_files: [
       {
@@ -122,7 +129,11 @@ export function userData(args: UserData): string {
         encoding: "gz+b64",
         content,
       })),
-      { path: "/etc/needrestart/conf.d/digitalocean-swarm.conf", permissions: "0644", content: SPARE_UNITS },
+      {
+        path: "/etc/needrestart/conf.d/digitalocean-swarm.conf",
+        permissions: "0644",
+        content: NO_NEEDRESTART,
+      },
       { path: DAEMON, permissions: "0600", content: JSON.stringify(args.daemon) },
       {
         path: `/etc/systemd/system/${UNIT}`,
@@ -148,8 +159,8 @@ export function userData(args: UserData): string {
 }
 
 /**
- * Returns the systemd unit that prepares the host. If somebody kills the script, it starts again. If the host shuts down,
- * the current step can end, as systemd first stops only the script itself.
+ * Returns the systemd unit that runs prepare-host.sh. The unit restarts the script if it is killed. On shutdown,
+ * systemd first signals only the script itself, so the current step can finish.
  */
 function unit(environment: Readonly<Record<string, string | number>>): string {
   const values = Object.entries(environment).filter(([, value]) => value !== "");

@@ -9,12 +9,15 @@ import type { VolumeOptions } from "./args";
 import { deletedVolume, type MissingVolume } from "./missing-volumes";
 import type { Volumes, WantedNode } from "./node";
 
-/** The form of a volume's name. It becomes a folder's name, and the label of an ext4 file system, which has at most 16 bytes. */
+/**
+ * The valid format of a volume's name. The name is used as the mount folder and as the ext4 label, which is limited to
+ * 16 bytes.
+ */
 const VOLUME = /^[a-z]([a-z0-9-]{0,14}[a-z0-9])?$/;
 /** Largest size in GiB: https://docs.digitalocean.com/products/volumes/details/limits/ */
 const LARGEST = 16 * 1024;
-const MOST_VOLUMES = 15;
-/** Properties whose change would replace a volume by one without its data. */
+const MAX_VOLUMES = 15;
+/** Properties whose change would make Pulumi replace the volume and lose its data. */
 const REPLACING = ["region", "snapshotId", "initialFilesystemType", "initialFilesystemLabel"];
 
 /** A volume's name at DigitalOcean has at most 64 characters. The last 8 are added by Pulumi. */
@@ -28,24 +31,24 @@ export function resolveVolumes(
   count: number,
 ): Volumes {
   const entries = Object.entries(volumes);
-  if (entries.length > MOST_VOLUMES)
-    reader.fault(path, `are ${entries.length}; a droplet has at most ${MOST_VOLUMES}`);
+  if (entries.length > MAX_VOLUMES)
+    reader.fault(path, `has ${entries.length} volumes; a droplet can have at most ${MAX_VOLUMES}`);
   if (entries.filter(([, { docker }]) => docker).length > 1)
-    reader.fault(path, "have `docker` more than once; Docker keeps all its volumes in one place");
+    reader.fault(path, "sets `docker` on more than one volume; Docker keeps all its volumes in one place");
   return Object.fromEntries(
     entries.map(([name, volume]) => {
       checkFormerName(reader, `${path}.${name}`, name, volumes);
       if (!VOLUME.test(name))
         reader.fault(
           `${path}.${name}`,
-          `"${name}" cannot be a volume's name: lower case letters, digits and hyphens, starting with a letter, at most 16`,
+          `"${name}" cannot be a volume's name: use at most 16 lower case letters, digits and hyphens, starting with a letter`,
         );
       return [name, { ...volume, ...resolveVolume(reader, `${path}.${name}`, volume, count) }];
     }),
   );
 }
 
-/** Reports a `formerName` of a pool or a volume that one of its kind has or claims, too. */
+/** Reports a `formerName` that is still in use as the name or former name of another pool or volume. */
 export function checkFormerName(
   reader: Reader,
   path: string,
@@ -54,7 +57,9 @@ export function checkFormerName(
   reserved: readonly string[] = [],
 ): void {
   const former = all[name]?.formerName;
-  const others = Object.entries(all).flatMap(([key, one]) => (key === name ? [key] : [key, one.formerName]));
+  const others = Object.entries(all).flatMap(([key, options]) =>
+    key === name ? [key] : [key, options.formerName],
+  );
   if (former !== undefined && [...others, ...reserved].includes(former))
     reader.fault(
       `${path}.formerName`,
@@ -71,14 +76,17 @@ function resolveVolume(
   const report = reader.at(path);
   if (existing !== undefined) {
     if ((size ?? snapshot) !== undefined)
-      report("takes the volume as it is: leave out `size` and `snapshot`", ".existing");
+      report("uses the existing volume as it is: omit `size` and `snapshot`", ".existing");
     if (count > 1)
-      report(`fits one droplet, and the pool has ${count}: make a pool for each volume`, ".existing");
+      report(
+        `can be attached to only one droplet, but the pool has ${count}: create a pool for each volume`,
+        ".existing",
+      );
     return { existing: reader.read(`${path}.existing`, existing, idFrom("volume list")) };
   }
-  if ((size ?? snapshot) === undefined) report("is missing; say how many GiB it has", ".size");
-  const parseSize = (gib: number, fault: Report): number => {
-    integer(gib, [1, LARGEST], fault);
+  if ((size ?? snapshot) === undefined) report("is missing; set the volume's size in GiB", ".size");
+  const parseSize = (gib: number, reportSize: Report): number => {
+    integer(gib, [1, LARGEST], reportSize);
     return gib;
   };
   return {
@@ -90,7 +98,7 @@ function resolveVolume(
   };
 }
 
-/** Returns a parser for the ids that a command of `doctl compute` lists. */
+/** Returns a parser for a resource ID. Its error message points to `doctl compute <command>`, which lists the valid IDs. */
 function idFrom(command: string): (id: string, report: Report) => string {
   return (id, report) => {
     if (!/^[\da-f-]{36}$/i.test(id))
@@ -111,17 +119,20 @@ export function checkLengths(
     if (excess > 0)
       reader.fault(
         `${path}.${name}`,
-        `is too long beside the names of the cluster and the pool, by ${excess}`,
+        `is too long when combined with the names of the cluster and the pool; shorten it by ${excess}`,
       );
   }
 }
 
-/** Returns whether a node is to keep Docker's volumes on a block volume. */
-export function hasLastingVolumes({ volumes = {} }: WantedNode): boolean {
+/** Returns whether a node is configured to store Docker's volumes on a block volume. */
+export function hasPersistentDockerVolumes({ volumes = {} }: WantedNode): boolean {
   return Object.values(volumes).some(({ docker }) => docker);
 }
 
-/** The cluster and the region of a node's volumes, and what has become of its earlier ones. */
+/**
+ * The context for creating a node's volumes: the cluster, its region, its last state, and the volumes found to be
+ * missing.
+ */
 export interface VolumeSite {
   readonly cluster: string;
   readonly region: pulumi.Input<string>;
@@ -131,14 +142,14 @@ export interface VolumeSite {
 
 /** A volume of a node. */
 export interface Disk {
-  /** The name of its folder in `/mnt`. */
+  /** The name of the volume's mount folder in `/mnt`. */
   readonly name: string;
-  /** Pulumi's name for it. */
+  /** The volume's Pulumi resource name. */
   readonly resource: string;
   readonly volume: digitalocean.Volume;
-  /** Its id. The Output fails if a new droplet could not get the volume. */
+  /** The volume's ID. The Output fails if the volume cannot be attached, because it was deleted or is in another region. */
   readonly id: pulumi.Output<string>;
-  /** Whether the cluster has created it, and deletes it. */
+  /** Whether the cluster manages the volume, meaning that it creates and deletes it. False for an `existing` volume. */
   readonly isOwn: boolean;
 }
 
@@ -148,7 +159,7 @@ export type VolumesOfNode = Pick<
   "name" | "formerName" | "pool" | "formerPool" | "index" | "volumes"
 >;
 
-/** Returns the name of a volume's resource, then those that it had before it or its pool was renamed. */
+/** Returns a volume's Pulumi resource name, followed by the names that it had before the volume or its pool was renamed. */
 export function volumeNames(cluster: string, node: VolumesOfNode, name: string): [string, ...string[]] {
   const { pool, formerPool = pool, index, volumes = {} } = node;
   const { formerName = name } = volumes[name] ?? {};
@@ -159,23 +170,26 @@ export function volumeNames(cluster: string, node: VolumesOfNode, name: string):
     nameOf(formerPool, name),
     nameOf(formerPool, formerName),
   ]);
-  return [own, ...[...former].filter(one => one !== own)];
+  return [own, ...[...former].filter(candidate => candidate !== own)];
 }
 
 /**
- * Returns the names by which `deleteData` can name a volume. The first is the usual one: `db-0-data`.
+ * Returns the names that `deleteData` accepts for a volume. The first is the usual one: `db-0-data`.
  *
- * @param resource - Pulumi's name for it.
+ * @param resource - The volume's Pulumi resource name.
  */
 export function namesInDeleteData(
   cluster: string,
   resource: string,
   { id, name }: { readonly id?: string; readonly name?: string },
 ): [string, ...string[]] {
-  return [resource.slice(cluster.length + 1), resource, ...[name, id].flatMap(one => one ?? [])];
+  return [resource.slice(cluster.length + 1), resource, ...[name, id].flatMap(alias => alias ?? [])];
 }
 
-/** Creates the volumes of one node. They belong to its number in the pool, so that a new droplet for the node gets them. */
+/**
+ * Creates the volumes of one node. They are named after the node's number in the pool, so a replacement droplet gets
+ * the same volumes.
+ */
 export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.CustomResourceOptions): Disk[] {
   return Object.entries(node.volumes ?? {}).map(([name, { existing }]) => {
     const [resource] = volumeNames(site.cluster, node, name);
@@ -187,7 +201,7 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
       if (existing !== undefined && region && region !== wanted)
         throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${wanted}`);
       // Without a refresh, the state still has the volume that was deleted.
-      const gone = (await site.missing).find(one => one.isDeleted && one.id === id);
+      const gone = (await site.missing).find(lost => lost.isDeleted && lost.id === id);
       if (gone) throw new UserError(deletedVolume(gone));
       return id;
     });
@@ -208,9 +222,10 @@ function createVolume(
   const [resource, ...former] = names;
   const sizeFrom = async (id: string): Promise<pulumi.Input<number>> => {
     const { volumes } = await last;
-    const had = names.map(one => volumes.get(one)).find(Boolean);
-    // The snapshot is read only once, as it may be deleted later.
-    const kept = (await missing).some(one => one.isDeleted && one.id === had?.id) ? undefined : had?.size;
+    const had = names.map(candidate => volumes.get(candidate)).find(Boolean);
+    // Reuse the size from the last state if there is one, because the snapshot may have been deleted since the volume
+    // was created.
+    const kept = (await missing).some(lost => lost.isDeleted && lost.id === had?.id) ? undefined : had?.size;
     return size ?? kept ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
   };
   const content =
@@ -224,14 +239,17 @@ function createVolume(
       ...opts,
       ignoreChanges: REPLACING,
       customTimeouts: SLOW_DELETES,
-      aliases: former.map(one => ({ name: one })),
+      aliases: former.map(formerName => ({ name: formerName })),
     },
   );
   if (snapshot !== undefined && size !== undefined) warnIfSmaller(pathOf(node, name), volume, size);
   return volume;
 }
 
-/** DigitalOcean gives a volume the size of its snapshot, whatever is asked for. The next `up` finds the difference. */
+/**
+ * Warns if a restored volume is smaller than `size`. DigitalOcean always creates the volume with the size of its
+ * snapshot, and only the next `pulumi up` resizes it.
+ */
 function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>): void {
   pulumi.all([volume.size, size]).apply(([has, wanted]) => {
     if (has < wanted)

@@ -3,33 +3,36 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlugin, known, ofThisRun } from "../common/run";
 import type { OpenPortsOutput, SwarmPorts } from "../network/ports";
 
-/** Address and login of a cluster's control endpoint: the `cluster` of a `SwarmStack`, or the `connection` of a Command. */
+/**
+ * Address and SSH credentials of a cluster's control endpoint. Pass it as the `cluster` of a `SwarmStack` or the
+ * `connection` of a Command.
+ */
 export interface AccessOutput {
   /** The control endpoint. */
   readonly host: string;
-  /** Its port for SSH. */
+  /** SSH port of the control endpoint. */
   readonly port: number;
   /** User who logs in. */
   readonly user: string;
-  /** Private key of that user. */
+  /** Private SSH key of the user who logs in. */
   readonly privateKey: string;
-  /** OpenSSH public key by which the host is verified. */
+  /** The host's SSH public key, in OpenSSH format, used to verify the host. */
   readonly hostKey: string;
   /** The bastion that SSH goes through. Only with `ssh.proxy`. */
   readonly proxy?: BastionOutput;
 }
 
-/** Address and login of a cluster's bastion. */
+/** Address and SSH credentials of a cluster's bastion. */
 export interface BastionOutput {
-  /** Its address. */
+  /** Address of the bastion. */
   readonly host: string;
-  /** Its port for SSH. */
+  /** SSH port of the bastion. */
   readonly port: number;
-  /** User who logs in there. */
+  /** User who logs in to the bastion. */
   readonly user: string;
-  /** Private key of that user. */
+  /** Private SSH key for the bastion. */
   readonly privateKey: string;
-  /** OpenSSH public key by which it is verified, if one was given. */
+  /** The bastion's SSH host key, in OpenSSH format, if `ssh.proxy.hostKey` is set. */
   readonly hostKey?: string;
 }
 
@@ -40,51 +43,61 @@ export interface ClusterSite {
   readonly vpcId: pulumi.Input<string>;
   readonly vpcRange: pulumi.Input<string>;
   readonly controlAddress: pulumi.Input<string>;
-  /** The name of the node that the control endpoint leads to. */
+  /** The name of the node that the control endpoint points to. */
   readonly firstManager: string;
-  /** The ID of its droplet. */
+  /** The droplet ID of the first manager. */
   readonly firstManagerId: pulumi.Input<number>;
-  /** Those of the managers. */
+  /** The `availability` of each manager. */
   readonly availabilities: readonly pulumi.Input<string>[];
-  /** The cluster's `maintenance`; empty if it has none. */
+  /** The cluster's `maintenance` argument; empty if it is not set. */
   readonly maintenance: string;
 }
 
-/** A cluster of this program. */
+/** A cluster that this Pulumi program creates, as opposed to one referenced from another stack. */
 export interface OwnCluster {
   readonly resource: pulumi.Resource;
-  /** The key for SSH. Unlike `access`, it does not depend on the pools. */
+  /** The private SSH key. Unlike `access`, this Output does not depend on the node pools. */
   readonly privateKey: pulumi.Output<string>;
   readonly ports: SwarmPorts;
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
   readonly site: ClusterSite;
-  /** The ingress, if the login is its `access`. It outlasts the stacks that use its network. */
+  /**
+   * The ingress, if the cluster was looked up by the ingress's `access`. Stacks use its network, so they must be
+   * deleted first.
+   */
   readonly ingress?: pulumi.Resource;
-  /** `swarm.generation`. Another one may have no services, or those of a backup. */
+  /** The value of `swarm.generation`. A change creates a new swarm, which has no services or only those from a backup. */
   readonly generation: number;
 }
 
-/** The clusters of this program, by their `access` and by their managers' host key. */
+/** The clusters that this program creates, keyed both by their `access` output and by their managers' SSH host key. */
 const clusters = ofThisRun(() => new Map<unknown, OwnCluster>());
 
-/** The open ports of other stacks' clusters, by their `access`. A stack that an earlier version has made does not tell them. */
+/**
+ * The open ports of clusters in other Pulumi stacks, keyed by `access`. Stacks deployed by earlier versions do not
+ * export them.
+ */
 export const openPortsElsewhere = new WeakMap<object, pulumi.Output<OpenPortsOutput | undefined>>();
 
-/** Notes a cluster for the stacks of this program. A stack waits for its cluster, and needs no removal if that is deleted. */
-export function noteCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
+/**
+ * Records a cluster so that this program's `SwarmStack`s can find it. A stack then waits for its cluster, and skips its
+ * own removal when the whole cluster is deleted.
+ */
+export function recordCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
   const all = clusters().set(access, cluster);
   hostKey.apply(key => void all.set(key, cluster));
 }
 
-/** Notes that the `access` of an ingress stands for that of its cluster. */
+/** Records that an ingress's `access` output refers to the same cluster as the `original` access. */
 export function noteIngress(ingress: pulumi.Resource, access: object, original: object): void {
   const cluster = clusters().get(original);
   if (cluster) clusters().set(access, { ...cluster, ingress });
 }
 
 /**
- * Calls `make` with the cluster of this program that a login leads to, if there is one. YAML and Python pass on only the value of
- * `access`, so the host key has to tell, once it is known.
+ * Calls `make` with the cluster that `access` refers to, if this program creates that cluster. YAML and Python programs
+ * pass only the value of `access`, not the same object, so for them the cluster is identified by its host key once that
+ * resolves.
  */
 export function withOwnCluster<Made>(
   access: pulumi.Input<{ readonly hostKey?: pulumi.Input<string> }>,

@@ -6,7 +6,7 @@ import type { Fault } from "../common/faults";
 import { isPlain, type Reader } from "../common/reader";
 import type { SshOptions } from "./args";
 
-/** The keys for the login that are known already. Keys that are still Outputs are left out. */
+/** The SSH login keys whose values are available. Keys that are unresolved Outputs are omitted. */
 export interface KnownKeys {
   readonly publicKey?: string;
   readonly privateKey?: string;
@@ -16,60 +16,62 @@ export interface KnownKeys {
 
 /** A key's fingerprint as DigitalOcean shows it: MD5. */
 const FINGERPRINT = /^([0-9a-f]{2}:){15}[0-9a-f]{2}$/i;
-/** Types of keys that work everywhere: sshd no longer takes DSA, and the provider reads no other type. */
+/** The supported key types. sshd no longer accepts DSA, and the command provider cannot parse any other type. */
 const TYPES = ["rsa", "ecdsa", "ed25519"];
-const PRIVATE_FORMS = "an RSA, ECDSA or Ed25519 key in OpenSSH's or PEM form";
-const LISTED = "`doctl compute ssh-key list` shows them";
-const NO_PAIR_OF_ACCOUNT = "is another key than `privateKey`: the two are not a pair";
+const PRIVATE_FORMS = "an RSA, ECDSA or Ed25519 key in OpenSSH or PEM format";
+const LISTED = "`doctl compute ssh-key list` lists the account's keys";
+const NO_PAIR_OF_ACCOUNT = "does not match `privateKey`: the two are not a pair";
 const fromFile = (path: string) =>
-  `give the key itself: \`pulumi config set --secret --path ${path} < FILE\``;
+  `pass the key's content: \`pulumi config set --secret --path ${path} < FILE\``;
 
-/** Returns whether it is a fingerprint, not an id. */
+/** Returns whether a reference to an SSH key is a fingerprint rather than a numeric ID. */
 export function isFingerprint(key: string | number): boolean {
   return FINGERPRINT.test(String(key));
 }
 
-/** Returns every fault of the keys, of each by itself and of the pair. No reason contains a key. */
+/** Validates each key, and checks that the keys form a pair. The returned errors never contain key material. */
 export function keyFaults({ publicKey, privateKey, existingKey }: KnownKeys): Fault[] {
-  const faults: Fault[] = [];
+  const errors: Fault[] = [];
   const read = <T>(path: string, parse: () => T | string): T | undefined => {
     const key = parse();
     if (typeof key !== "string") return key;
-    faults.push({ path, reason: key });
+    errors.push({ path, reason: key });
     return undefined;
   };
-  const secret = read("ssh.privateKey", () =>
+  const privatePart = read("ssh.privateKey", () =>
     privateKey === undefined ? undefined : readPrivate(privateKey),
   );
-  const open = read("ssh.publicKey", () => (publicKey === undefined ? undefined : readPublic(publicKey)));
-  if (secret && open && !isPair(secret, open))
-    faults.push({
+  const publicPart = read("ssh.publicKey", () =>
+    publicKey === undefined ? undefined : readPublic(publicKey),
+  );
+  if (privatePart && publicPart && !isPair(privatePart, publicPart))
+    errors.push({
       path: "ssh.publicKey",
       reason: "is not the public key of `privateKey`: the two are not a pair",
     });
-  if (existingKey === undefined) return faults;
+  if (existingKey === undefined) return errors;
   if (!isFingerprint(existingKey) && !/^\d+$/.test(String(existingKey)))
-    faults.push({
+    errors.push({
       path: "ssh.existingKey",
       reason: `is neither the id of a key of the account, such as 512190, nor its fingerprint: ${LISTED}`,
     });
   else if (
-    secret &&
+    privatePart &&
     isFingerprint(existingKey) &&
-    fingerprintOf(secret) !== String(existingKey).toLowerCase()
+    fingerprintOf(privatePart) !== String(existingKey).toLowerCase()
   )
-    faults.push({ path: "ssh.existingKey", reason: NO_PAIR_OF_ACCOUNT });
-  return faults;
+    errors.push({ path: "ssh.existingKey", reason: NO_PAIR_OF_ACCOUNT });
+  return errors;
 }
 
-/** Reports every fault of the keys that are known already. */
+/** Validates the combination of key arguments, and the keys that are plain values. */
 export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
   const { publicKey, privateKey, existingKey } = ssh;
   const others = [publicKey, existingKey].filter(key => key !== undefined).length;
   if (others !== (privateKey === undefined ? 0 : 1))
     reader.fault(
       "ssh",
-      "takes `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of them for a generated pair",
+      "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of them for a generated pair",
     );
   const known = Object.entries({ publicKey, privateKey, existingKey }).filter(
     ([, key]) => key !== undefined && isPlain(key),
@@ -78,7 +80,8 @@ export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
 }
 
 /**
- * Returns a fault if the account does not have the key `existingKey`, or if `privateKey` does not belong to it.
+ * Returns a validation error if the account does not have the key `existingKey`, or if `privateKey` does not match that
+ * key.
  *
  * @param publicKey - The public key that the account has for `existingKey`, if there is one.
  */
@@ -86,19 +89,20 @@ export function unknownToAccount({ existingKey, privateKey = "" }: KnownKeys, pu
   const path = "ssh.existingKey";
   if (publicKey === undefined)
     return [{ path, reason: `${String(existingKey)} is not a key of the account: ${LISTED}` }];
-  const [open, secret] = [readPublic(publicKey), readPrivate(privateKey)];
-  const fits = typeof open !== "string" && typeof secret !== "string" && isPair(secret, open);
+  const [publicPart, privatePart] = [readPublic(publicKey), readPrivate(privateKey)];
+  const fits =
+    typeof publicPart !== "string" && typeof privatePart !== "string" && isPair(privatePart, publicPart);
   return fits ? [] : [{ path, reason: NO_PAIR_OF_ACCOUNT }];
 }
 
-/** Returns why a private key cannot be used, without a part of the key; `undefined` if it can be used. */
-export function privateKeyFault(text: string, path: string): string | undefined {
+/** Returns why a private key cannot be used, or `undefined` if it is usable. The reason never quotes the key. */
+export function privateKeyError(text: string, path: string): string | undefined {
   const key = readPrivate(text, path);
   return typeof key === "string" ? key : undefined;
 }
 
 /** Returns why a public key cannot be used; `undefined` if it can be used. */
-export function publicKeyFault(text: string): string | undefined {
+export function publicKeyError(text: string): string | undefined {
   const key = readPublic(text);
   return typeof key === "string" ? key : undefined;
 }
@@ -107,30 +111,30 @@ export function publicKeyFault(text: string): string | undefined {
 function readPrivate(text: string, path = "ssh.privateKey"): Sshpk.PrivateKey | string {
   if (text.trim() === "") return "is empty";
   if (/^PuTTY-User-Key-File-/m.test(text))
-    return "is in PuTTY's form (.ppk): export it in OpenSSH's, `puttygen KEY.ppk -O private-openssh -o FILE`";
+    return "is in PuTTY's format (.ppk): convert it to OpenSSH format with `puttygen KEY.ppk -O private-openssh -o FILE`";
   if (/^(ssh|ecdsa|sk-ssh|sk-ecdsa)-\S+ |^-----BEGIN (RSA |SSH2 )?PUBLIC KEY/m.test(text))
-    return `is a public key, where the private one belongs: ${PRIVATE_FORMS}`;
-  // The provider finds this header only at the start of a line.
+    return `is a public key, but a private key is required: ${PRIVATE_FORMS}`;
+  // The command provider recognizes the `BEGIN` header only at the start of a line, so an indented key is rejected.
   if (!/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/m.test(text))
     return text.includes("-----BEGIN") || text.trim().includes("\n")
-      ? `is not a private key, or its lines were changed: it takes ${PRIVATE_FORMS}; ${fromFile(path)}`
+      ? `is not a private key, or its lines were changed: expected ${PRIVATE_FORMS}; ${fromFile(path)}`
       : `is not a key, but perhaps the path of one: ${fromFile(path)}`;
   try {
     const key = sshpk().parsePrivateKey(text, "auto");
-    return TYPES.includes(key.type) ? key : `is of type ${key.type.toUpperCase()}: it takes ${PRIVATE_FORMS}`;
+    return TYPES.includes(key.type) ? key : `is of type ${key.type.toUpperCase()}: expected ${PRIVATE_FORMS}`;
   } catch (error) {
     return error instanceof Error && error.name === "KeyEncryptedError"
-      ? "has a passphrase, which nobody could type in: give a copy without (`ssh-keygen -p -N '' -f COPY`), or leave both keys out for a generated pair"
-      : `cannot be read: it is damaged, or of a type that is not supported; it takes ${PRIVATE_FORMS}`;
+      ? "has a passphrase, which Pulumi cannot prompt for: use a copy without a passphrase (`ssh-keygen -p -N '' -f COPY`), or omit both keys to have a pair generated"
+      : `cannot be read: it is damaged, or of a type that is not supported; expected ${PRIVATE_FORMS}`;
   }
 }
 
 /** Parses a public key. Returns the reason if it cannot be used. */
 function readPublic(text: string): Sshpk.Key | string {
-  if (text.includes("PRIVATE KEY")) return "is a private key, where the public one belongs";
-  const form = "it takes one line such as `ssh-ed25519 AAAA... comment`";
+  if (text.includes("PRIVATE KEY")) return "is a private key, but a public key is required";
+  const form = "expected one line such as `ssh-ed25519 AAAA... comment`";
   if (!/^(ssh|ecdsa)-\S+ +\S+/.test(text.trim()) || text.trim().includes("\n"))
-    return `is not a public key in OpenSSH's form: ${form}`;
+    return `is not a public key in OpenSSH format: ${form}`;
   try {
     const key = sshpk().parseKey(text.trim(), "ssh");
     return TYPES.includes(key.type)
@@ -141,15 +145,15 @@ function readPublic(text: string): Sshpk.Key | string {
   }
 }
 
-function isPair(secret: Sshpk.PrivateKey, open: Sshpk.Key): boolean {
-  return secret.toPublic().toBuffer("rfc4253", {}).equals(open.toBuffer("rfc4253", {}));
+function isPair(privatePart: Sshpk.PrivateKey, publicPart: Sshpk.Key): boolean {
+  return privatePart.toPublic().toBuffer("rfc4253", {}).equals(publicPart.toBuffer("rfc4253", {}));
 }
 
 function fingerprintOf(key: Sshpk.PrivateKey): string {
   return key.toPublic().fingerprint("md5").toString("hex");
 }
 
-/** Loads sshpk only when keys are given. Most programs use a generated pair, and need not wait for it. */
+/** Loads sshpk lazily. Most programs use a generated key pair, and start faster without this module. */
 function sshpk(): typeof Sshpk {
   return createRequire(__filename)("sshpk") as typeof Sshpk;
 }

@@ -9,14 +9,14 @@ import { isFingerprint, keyFaults, type KnownKeys, unknownToAccount } from "./ke
 
 /** The private key with which this program logs in, and its fingerprint in the account. */
 export interface LoginKey {
-  /** In OpenSSH's or PEM form. Secret. */
+  /** The private key, in OpenSSH or PEM format. Secret. */
   readonly privateKey: pulumi.Output<string>;
   readonly fingerprint: pulumi.Output<string>;
 }
 
 /**
- * Returns the key for the login: from a generated pair, from the user's own pair, or for a key that the account already
- * has. Faults of the key are found before any host is created.
+ * Returns the SSH login key: a generated pair, the user's own pair, or a key that the account already has. An invalid
+ * key is reported before any host is created.
  */
 export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pulumi.Resource }): LoginKey {
   if (ssh.privateKey === undefined) {
@@ -24,7 +24,7 @@ export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pul
     return upload(name, pair.publicKeyOpenssh, pulumi.secret(pair.privateKeyOpenssh), opts);
   }
   const { publicKey, privateKey, existingKey } = ssh;
-  // Plain keys have been checked with the other arguments. This is for Outputs.
+  // Keys that are plain values were validated with the other arguments. Keys that are Outputs are validated here.
   const checked = pulumi.output({ publicKey, privateKey, existingKey }).apply(keys => {
     raise(`SwarmCluster "${name}"`, keyFaults(keys));
     return keys;

@@ -1,27 +1,34 @@
 /**
- * Repeats logins through a bastion. If a node breaks a login off, as it may while it boots, `@pulumi/command` uses up all its
- * tries on that dead connection. So it gets only a minute at a time, and Pulumi's engine then starts it anew.
+ * Retries SSH logins through a bastion. If a booting node drops a login, `@pulumi/command` spends all its retries on
+ * that dead connection. The provider is therefore limited to one minute per round, after which an error hook makes
+ * Pulumi's engine start the operation again with a new connection.
  */
 import * as pulumi from "@pulumi/pulumi";
 import * as sdkState from "@pulumi/pulumi/runtime/state";
 
 const ROUND_SECONDS = 60;
-/** The CLIs that hand all errors of a provider to a hook. */
+/** The Pulumi CLI versions that pass every provider error to an error hook. */
 const CLI = ">=3.244.0";
 
 /** Options and time limits for resources whose logins are repeated. */
 export interface Redial {
-  /** They are not for deletions: `pulumi destroy` runs no program, and so no hook. */
+  /**
+   * Resource options with the retry hook. They do not help deletions: `pulumi destroy` does not run the program, so no
+   * hook runs.
+   */
   readonly options: pulumi.CustomResourceOptions;
-  /** Returns how long the provider tries before it is started anew, given the whole time limit. */
+  /** Given the total time limit, returns how many seconds the provider may try to connect in one round. */
   readonly round: (seconds: number) => pulumi.Output<number>;
 }
 
-/** Repeats logins for about so many seconds. With a CLI before 3.244, the provider's own tries take the whole time. */
+/**
+ * Sets up login retries for about `seconds` in total. With a Pulumi CLI before 3.244, there is a single round of that
+ * length.
+ */
 export function redial(name: string, seconds: number): Redial | undefined {
-  // A program's tests have mocks in place of an engine.
+  // Unit tests run with mocks instead of a Pulumi engine, so they cannot register hooks.
   if (!pulumi.runtime.getEngine()) return undefined;
-  // The SDK has no public way to ask this, and fails the program if it gets a hook that the CLI does not know.
+  // The SDK has no public API to detect support for error hooks, and fails the program if the CLI lacks that support.
   const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
   if (!getStore?.().supportsErrorHooks) return undefined;
   const works = pulumi.output(
@@ -37,7 +44,10 @@ export function redial(name: string, seconds: number): Redial | undefined {
   };
 }
 
-/** Returns whether a login has failed, and there is time left. A script is never repeated. The newest error comes first. */
+/**
+ * Returns whether to retry: only if the login failed, rather than the script, and time remains. `errors` has the newest
+ * error first.
+ */
 export function isToBeRepeated(errors: readonly string[], seconds: number): boolean {
   const [beforeScript = ""] = (errors[0] ?? "").split(': running "');
   return /proxy: after \d+ failed attempts/.test(beforeScript) && errors.length * ROUND_SECONDS < seconds;

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { integer, type Reader, type Report } from "../common/reader";
 import { DOCKER_API_PORT, GOSSIP_PORT } from "../network/ports";
 import type { SshOptions, SshProxyOptions, SshProxyOutput } from "./args";
-import { privateKeyFault, publicKeyFault } from "./keys";
+import { privateKeyError, publicKeyError } from "./keys";
 
 /** The settings for SSH, without the key. */
 export interface SshSettings {
@@ -12,7 +12,7 @@ export interface SshSettings {
   readonly proxy?: ProxySettings;
 }
 
-/** The settings of a bastion, with defaults for what was left out. */
+/** The validated settings of a bastion, with defaults applied. */
 export interface ProxySettings extends SshProxyOptions {
   readonly port: number;
   readonly user: pulumi.Input<string>;
@@ -43,17 +43,17 @@ function resolveProxy(
   const key = (
     name: "privateKey" | "hostKey",
     value: pulumi.Input<string> | undefined,
-    faultOf: (text: string, path: string) => string | undefined,
+    errorOf: (text: string, path: string) => string | undefined,
   ) => {
     if (value === undefined) return undefined;
     const path = `ssh.proxy.${name}`;
     return reader.read(path, value, (text, report) => {
-      const fault = faultOf(text, path);
-      if (fault !== undefined) report(fault);
+      const error = errorOf(text, path);
+      if (error !== undefined) report(error);
       return text;
     });
   };
-  const secret = key("privateKey", privateKey, privateKeyFault);
+  const secret = key("privateKey", privateKey, privateKeyError);
   return {
     host: reader.read("ssh.proxy.host", host, (text, report) => {
       if (!/^[\w.:-]+$/.test(text)) report(`"${text}" is neither an address nor a hostname`);
@@ -62,14 +62,14 @@ function resolveProxy(
     port,
     user: reader.read("ssh.proxy.user", user, checkUser),
     privateKey: secret === undefined ? undefined : pulumi.secret(secret),
-    hostKey: key("hostKey", hostKey, publicKeyFault),
+    hostKey: key("hostKey", hostKey, publicKeyError),
   };
 }
 
 /**
  * Returns the bastion's settings as an output of the stack.
  *
- * @param login - The private key for the nodes. It is also the bastion's, if that has none of its own.
+ * @param login - The private key for the nodes, which is also used for a bastion that has no key of its own.
  */
 export function proxyOutput(
   { host, port, user, privateKey, hostKey }: ProxySettings,
@@ -87,6 +87,6 @@ export function proxyOutput(
 /** Validates a user's name, which becomes part of command lines and URLs. */
 function checkUser(user: string, report: Report): string {
   if (!/^[a-z_][a-z0-9_-]{0,31}$/.test(user))
-    report(`"${user}" is not a user's name: lower case letters, digits, "_" and "-", at most 32`);
+    report(`"${user}" is not a valid user name: use at most 32 lower case letters, digits, "_" and "-"`);
   return user;
 }

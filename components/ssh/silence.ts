@@ -6,10 +6,13 @@ import * as ipaddr from "ipaddr.js";
 
 import { isIn } from "../network/cidr";
 
-/** How long a host may take to boot before its silence is a sign of a problem, in ms. */
+/** How long a booting host may be unreachable before the program checks for a firewall problem, in ms. */
 const PATIENCE = 45_000;
-/** Time limit of one check, in ms. If the first packet is lost, it is sent again after 1, 3 and 7 seconds. */
-const LOOK = 10_000;
+/**
+ * Timeout of one connection attempt, in ms. It leaves time for TCP to resend a lost first packet after 1, 3 and 7
+ * seconds.
+ */
+const CONNECT_TIMEOUT_MS = 10_000;
 
 /** An SSH server that the program waits for, and who may reach it. */
 export interface SshAddress {
@@ -20,15 +23,15 @@ export interface SshAddress {
 }
 
 /**
- * Watches hosts that the program waits for. If a firewall drops the packets, the provider says only `i/o timeout`, after
- * minutes. This warns earlier, and once, and says what to check.
+ * Warns early, and only once, if an SSH host that the program waits for does not respond at all. When a firewall drops
+ * the packets, the command provider only reports `i/o timeout`, and only after minutes.
  */
 export class SilenceWatch {
-  private said = false;
+  private hasWarned = false;
 
   /**
    * @param resource - The resource that the warning is about.
-   * @param isSilent - Returns whether a host gives no answer at all.
+   * @param isSilent - Returns whether a connection attempt to a host gets no response at all.
    */
   public constructor(
     private readonly resource: pulumi.Resource,
@@ -36,41 +39,41 @@ export class SilenceWatch {
     private readonly isSilent = dropsPackets,
   ) {}
 
-  /** Starts to watch a host. Call the function that it returns when the host has answered. */
+  /** Starts watching a host. Call the returned function once the host has responded. */
   public begin(sshAddress: SshAddress): () => void {
-    const timer = setTimeout(() => void this.look(sshAddress), this.patience);
-    // The timer does not keep the program running.
+    const timer = setTimeout(() => void this.check(sshAddress), this.patience);
+    // `unref` keeps the timer from delaying the program's exit.
     timer.unref();
     return () => {
       clearTimeout(timer);
     };
   }
 
-  private async look(sshAddress: SshAddress): Promise<void> {
-    if (!this.said && (await this.isSilent(sshAddress.host, sshAddress.port)))
+  private async check(sshAddress: SshAddress): Promise<void> {
+    if (!this.hasWarned && (await this.isSilent(sshAddress.host, sshAddress.port)))
       this.warn(adviceOn(sshAddress, publicAddresses()));
   }
 
   private warn(message: string): void {
-    if (this.said) return;
-    this.said = true;
+    if (this.hasWarned) return;
+    this.hasWarned = true;
     void pulumi.log.warn(message, this.resource);
   }
 }
 
 /**
- * Returns a warning about a silent host, with what to check.
+ * Returns the warning for a host that does not respond to SSH, with advice on what to check.
  *
- * @param own - This machine's public addresses. Most machines have none, as they are behind a router.
+ * @param own - This machine's public addresses. Most machines have none, because they are behind NAT.
  */
 export function adviceOn({ host, port, sshFrom }: SshAddress, own: readonly string[]): string {
-  const silent = `nobody answers SSH at ${host}:${port}, not even to refuse: the host is off, or a firewall drops what this machine sends`;
-  if (!sshFrom) return `${silent}. Let this machine in there`;
+  const silent = `no response to SSH at ${host}:${port}, not even a refused connection: the host is off, or a firewall drops this machine's packets`;
+  if (!sshFrom) return `${silent}. Allow this machine in the host's firewall`;
   const shut = own.filter(address => !isIn(address, sshFrom));
-  const allowed = `firewall.sshFrom lets in ${sshFrom.join(", ")}`;
+  const allowed = `firewall.sshFrom allows ${sshFrom.join(", ")}`;
   if (own.length > 0 && shut.length === own.length)
     return `${silent}. ${allowed}; this machine's address is ${shut.join(" or ")}`;
-  return `${silent}. ${allowed}: is the address by which this machine reaches the internet among them? \`curl https://api.ipify.org\` shows it`;
+  return `${silent}. ${allowed}: check that this includes this machine's public address, which \`curl https://api.ipify.org\` shows`;
 }
 
 /** Returns this machine's public addresses. */
@@ -81,17 +84,21 @@ export function publicAddresses(interfaces = networkInterfaces()): string[] {
     .filter(address => ipaddr.isValid(address) && ipaddr.parse(address).range() === "unicast");
 }
 
-/** Returns whether a host gives no answer at all, not even that the port is closed. */
-export async function dropsPackets(host: string, port: number, milliseconds = LOOK): Promise<boolean> {
-  return (await knock(host, port, milliseconds)) === "timeout";
+/** Returns whether a connection attempt times out, rather than being accepted or refused. */
+export async function dropsPackets(
+  host: string,
+  port: number,
+  milliseconds = CONNECT_TIMEOUT_MS,
+): Promise<boolean> {
+  return (await tryConnect(host, port, milliseconds)) === "timeout";
 }
 
 /** Returns whether a port is open. */
 export async function answers(host: string, port: number): Promise<boolean> {
-  return (await knock(host, port, LOOK)) === "connect";
+  return (await tryConnect(host, port, CONNECT_TIMEOUT_MS)) === "connect";
 }
 
-function knock(host: string, port: number, timeout: number): Promise<"timeout" | "connect" | "error"> {
+function tryConnect(host: string, port: number, timeout: number): Promise<"timeout" | "connect" | "error"> {
   return new Promise(resolve => {
     const socket = connect({ host, port, timeout });
     for (const event of ["timeout", "connect", "error"] as const)

@@ -1,9 +1,9 @@
-/** Lists the arguments of SSH, for ../table.ts. */
+/** Declares the types of the `ssh` arguments, for ../table.ts. */
 import { all, type Keys, keys, list, needed, now, number, text } from "../common/kinds";
 import type { SshOptions, SshProxyOptions } from "./args";
 
 export const PROXY = {
-  host: needed(text, "name its address"),
+  host: needed(text, "set the bastion's address"),
   port: now(number),
   ...all(text, "user", "privateKey", "hostKey"),
 } satisfies Keys<SshProxyOptions>;

@@ -174,7 +174,7 @@ test("an engine without iptables gets a warning, not a fault: before Docker 28 a
   const { warnings } = await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: false } } });
   expect(warnings).toEqual([
     expect.stringMatching(
-      /^daemon\.raw\.iptables is `false`: from Docker 28\.0\.1 on nobody reaches the ports/,
+      /^daemon\.raw\.iptables is `false`: with Docker 28\.0\.1 or later, this makes the swarm's published ports unreachable/,
     ),
   ]);
   expect((await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: true } } })).warnings).toEqual([]);

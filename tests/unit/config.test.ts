@@ -205,36 +205,36 @@ describe("faults", () => {
   });
 
   test.each<[string, Record<string, unknown>, string, string]>([
-    ["an object in place of a list", { tags: {} }, "tags", "it takes a list"],
+    ["an object in place of a list", { tags: {} }, "tags", "expected a list"],
     [
       "a wrong type in a nested key",
       { workers: { web: { count: 1, nodes: { "0": { size: ["s-1"] } } } } },
       "workers.web.nodes.0.size",
-      "has several values; it takes text",
+      "has several values; expected a single string",
     ],
     [
       "an unknown value",
       { securityUpdates: "weekly" },
       "securityUpdates",
-      'is "weekly"; it takes one of `image`, `on`, `off`',
+      'is "weekly"; expected one of `image`, `on`, `off`',
     ],
     [
       "a number that is not the one that was written",
       { managers: { count: 1, revision: 2 ** 60 } },
       "managers.revision",
-      "is 1152921504606847000, which may not be what was written: put it in quotes",
+      "is 1152921504606847000, which may not be what was written, because YAML converts unquoted numbers: put it in quotes",
     ],
     [
       "a fraction, which may have lost a zero at its end",
       { managers: { count: 1, labels: { release: 1.1 } } },
       "managers.labels.release",
-      "is 1.1, which may not be what was written: put it in quotes",
+      "is 1.1, which may not be what was written, because YAML converts unquoted numbers: put it in quotes",
     ],
     [
       "text for a boolean",
       { swarm: { autolock: "maybe" } },
       "swarm.autolock",
-      'is "maybe"; it takes `true` or `false`',
+      'is "maybe"; expected `true` or `false`',
     ],
   ])("%s is refused", async (_, values, path, reason) => {
     expect(await faults({ ...GOOD, ...values })).toEqual({ [path]: reason });
@@ -244,7 +244,7 @@ describe("faults", () => {
     const found = await faults({ ...GOOD, manager: { count: 3 } });
     expect(Object.keys(found)).toEqual(["manager"]);
     expect(found.manager).toMatch(
-      /^is not a key of this program; it takes name, region, managers, workers, /,
+      /^is not a key of this program; the valid keys are name, region, managers, workers, /,
     );
   });
 
@@ -252,7 +252,7 @@ describe("faults", () => {
     await configure({ managers: { count: "x" }, colour: "red" });
     expect(() => readConfig()).toThrow(pulumi.RunError);
     expect(() => readConfig()).toThrow(
-      /^Stack configuration: 4 faults in the arguments\n {2}- managers\.count: .*\n {2}- colour: .*\n {2}- region: .*\n {2}- firewall: .*$/,
+      /^Stack configuration: 4 errors in the arguments\n {2}- managers\.count: .*\n {2}- colour: .*\n {2}- region: .*\n {2}- firewall: .*$/,
     );
   });
 });
@@ -262,7 +262,7 @@ test("the program makes nothing when its configuration is faulty", async () => {
   pulumi.runtime.setAllConfig({ "digitalocean-swarm:region": "fra1" });
   await jest.isolateModulesAsync(async () => {
     const program = jest.requireActual<() => Promise<object>>("../../index");
-    await expect(program()).rejects.toThrow(/Stack configuration: 2 faults/);
+    await expect(program()).rejects.toThrow(/Stack configuration: 2 errors/);
   });
   await quiet();
   expect(world.resources).toEqual([]);

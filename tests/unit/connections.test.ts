@@ -88,7 +88,7 @@ test.each(["", "SECRET", '{"worker": "SECRET', "$(id)", "id\nother worker"])(
   printed => {
     const read = () => answerIn(printed, "node ID", "swarm-web-0-join");
     expect(read).toThrow(
-      /^swarm-web-0-join: its host gave no node ID\. .*up --replace '\*\*::swarm-web-0-join'`$/,
+      /^swarm-web-0-join: the host returned no node ID\. .*up --replace '\*\*::swarm-web-0-join'`$/,
     );
     expect(read).not.toThrow(/SECRET|id\n/);
   },

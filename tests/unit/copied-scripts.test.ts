@@ -91,7 +91,7 @@ const CHANGED = {
 test.each<[string, Partial<SwarmClusterArgs>, State, boolean, string[], RegExp]>([
   ["nodes that joined with them", {}, joined("0 "), false, [], /^$/],
   ["nodes of a released commit", {}, joined("0 ", ""), false, ["7060,14", "7061,14"], /^$/],
-  ["such nodes that are off", {}, joined("0 ", ""), true, [], /web-0 does not answer SSH/],
+  ["such nodes that are off", {}, joined("0 ", ""), true, [], /web-0 does not respond to SSH/],
   ["such nodes behind a bastion", BASTION, joined("0 ", ""), false, [], /until you set `imageCleanup.days`/],
   [
     "the same with days",
@@ -102,7 +102,7 @@ test.each<[string, Partial<SwarmClusterArgs>, State, boolean, string[], RegExp]>
     /^$/,
   ],
   ["a change that is taken back", {}, CHANGED, false, ["7060,14"], /^$/],
-  ["the same while the node is off", {}, CHANGED, true, ["7060,7"], /web-0 does not answer SSH/],
+  ["the same while the node is off", {}, CHANGED, true, ["7060,7"], /web-0 does not respond to SSH/],
 ])("`imageCleanup.days`: %s", async (_, args, state, areOff, triggers, warning) => {
   const world = await makeCluster(args, { answers: after(state), areOff });
   const made = world.commands().filter(({ name }) => name.endsWith("-image-cleanup"));

@@ -1,5 +1,5 @@
 import { type SwarmClusterArgs, SwarmStack, type WorkerPoolOptions } from "../../components";
-import { lookFirst } from "../../components/guards/guards";
+import { runPreflightChecks } from "../../components/guards/guards";
 import { resolve } from "../../components/resolve";
 import { readCompose } from "../../components/stack/compose/compose";
 import { reservedPorts } from "../../components/stack/ports";
@@ -38,12 +38,12 @@ async function check(
   answers = WITH_VOLUME,
 ) {
   await startRecording({ answers });
-  const { unmatched, handedOver } = await lookFirst(
+  const { unmatched, released } = await runPreflightChecks(
     "demo",
     resolve("demo", { ...CLUSTER, workers, deleteData }),
     {},
   );
-  return { unmatched, handedOver };
+  return { unmatched, released };
 }
 
 describe("a block volume", () => {
@@ -63,13 +63,13 @@ describe("a block volume", () => {
     );
     expect(await check(workers, ["db-0-data", "shop_rows"])).toEqual({
       unmatched: ["shop_rows"],
-      handedOver: [],
+      released: [],
     });
   });
 
   test("keeps its data under another name, and in a pool with another name", async () => {
     const pg = { count: 1, formerName: "db", volumes: { rows: { ...data, formerName: "data" } } };
-    expect(await check({ pg })).toEqual({ unmatched: [], handedOver: [] });
+    expect(await check({ pg })).toEqual({ unmatched: [], released: [] });
   });
 
   test("is not taken for renamed if a volume has the new name already", async () => {
@@ -80,7 +80,7 @@ describe("a block volume", () => {
 
   test("is never deleted if the program names its id, and not given to a second droplet", async () => {
     const volumes = { data: { existing: ID } };
-    expect((await check({ pg: { count: 0, volumes } }, ["db-0-data"])).handedOver).toEqual([
+    expect((await check({ pg: { count: 0, volumes } }, ["db-0-data"])).released).toEqual([
       { name: "demo-db-0-data", id: ID },
     ]);
     await expect(check({ pg: { count: 1, volumes } })).rejects.toThrow(
@@ -90,7 +90,7 @@ describe("a block volume", () => {
 
   test("of a cluster whose name begins with this one's is left to that cluster", async () => {
     const other = ["Parent", "digitalocean-swarm:index:SwarmCluster", "demo-two", {}] as const;
-    expect((await check({}, [], lastState(other, ownVolume("demo-two-db-0-data")))).handedOver).toEqual([]);
+    expect((await check({}, [], lastState(other, ownVolume("demo-two-db-0-data")))).released).toEqual([]);
   });
 });
 

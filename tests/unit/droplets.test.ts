@@ -54,7 +54,9 @@ test("a running droplet that lacks a volume is named", async () => {
     { droplets: { "demo-db-0": { volumeIds: ["demo-db-0-data-id", "somebody-else's"] } } },
   );
   expect(world.warnings).toEqual([
-    expect.stringMatching(/^db-0 keeps volumes data, another, not data, logs: .* Change its `revision`/),
+    expect.stringMatching(
+      /^db-0 keeps volumes data, another, not data, logs: .* Change the node's `revision`/,
+    ),
   ]);
 });
 
@@ -77,7 +79,7 @@ test("a volume's name is a fault if it is too long together with those of its cl
   expect(faultsOf("production-frankfurt", { ...CLUSTER, workers })).toEqual([
     {
       path: "workers.database-replicas.volumes.postgres-archive",
-      reason: "is too long beside the names of the cluster and the pool, by 1",
+      reason: "is too long when combined with the names of the cluster and the pool; shorten it by 1",
     },
   ]);
 });
@@ -93,7 +95,9 @@ describe("warnings", () => {
 
   test.each(["0.0.0.0/0", "::/0"])("SSH for the world (%s) gets one", async range => {
     const world = await makeCluster({ ...ONE_NODE, firewall: { sshFrom: ["192.0.2.7/32", range] } });
-    expect(world.warnings).toEqual(["firewall.sshFrom opens SSH to the world; your own address is enough"]);
+    expect(world.warnings).toEqual([
+      "firewall.sshFrom opens SSH to the world; allowing only your own address is enough",
+    ]);
   });
 
   test("an edit that does not reach a running droplet gets one with the node, the values that it keeps, and advice", async () => {
@@ -102,7 +106,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-1": { size: "s-1vcpu-2gb", image: "debian-12-x64" } } },
     );
     expect(world.warnings).toEqual([
-      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Change its `revision` to replace it",
+      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Change the node's `revision` to replace it",
     ]);
   });
 
@@ -113,7 +117,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-0": { monitoring: false, ipv6: true, backups: false } } },
     );
     expect(world.warnings).toEqual([
-      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Change its `revision` to replace it",
+      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Change the node's `revision` to replace it",
     ]);
   });
 

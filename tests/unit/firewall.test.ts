@@ -55,7 +55,11 @@ describe("inbound rules", () => {
   });
 
   test.each<[Partial<FirewallOptions>, string, RegExp]>([
-    [{ inbound: [{ ports: "80" }] }, "firewall.inbound[0]", /^names nobody: give it `addresses`, `tags` or/],
+    [
+      { inbound: [{ ports: "80" }] },
+      "firewall.inbound[0]",
+      /^has no source or destination: set `addresses`, `tags` or/,
+    ],
     [
       { inbound: [{ ports: "http", tags: ["a"] }] },
       "firewall.inbound[0].ports",
@@ -74,14 +78,14 @@ describe("inbound rules", () => {
     [
       { inbound: [{ ports: "7900-8000", tags: ["monitor"] }] },
       "firewall.inbound[0].ports",
-      /opens the members' gossip \(7946\/tcp\) to others; members reach it in any case$/,
+      /opens the swarm's gossip port \(7946\/tcp\) to hosts outside the cluster; the swarm's nodes can reach that port without a rule$/,
     ],
     [
       { inbound: [{ ports: "22", addresses: ["::/0"] }] },
       "firewall.inbound[0].ports",
       /^"22" opens SSH .* to the world$/,
     ],
-    [{ outbound: [{ ports: "53/udp" }] }, "firewall.outbound[0]", /^names nobody/],
+    [{ outbound: [{ ports: "53/udp" }] }, "firewall.outbound[0]", /^has no source or destination/],
   ])("a wrong rule is a fault: %j", (firewall, path, reason) => {
     expect(faultsOf("demo", { ...CLUSTER, firewall: { sshFrom: SSH, ...firewall } })).toEqual([
       { path, reason: expect.stringMatching(reason) as string },

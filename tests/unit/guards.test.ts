@@ -36,19 +36,14 @@ describe("fixed settings", () => {
       /vpc: asks for a new VPC, and the cluster runs in the VPC the-default/,
     ],
     ["the present VPC is named", {}, { vpc: { id: "the-default" } }, undefined],
-    [
-      "its own VPC is left out",
-      { vpc: {} },
-      {},
-      /vpc: is left out.*Set `vpc` to `{ range: 10.116.0.0\/20 }`/,
-    ],
+    ["its own VPC is left out", { vpc: {} }, {}, /vpc: is not set.*Set `vpc` to `{ range: 10.116.0.0\/20 }`/],
     ["its own VPC's range is named", { vpc: {} }, { vpc: { range: "10.116.0.0/20" } }, undefined],
     ["an existing VPC is left out", { vpc: { id: "theirs" } }, {}, /Set `vpc` to `{ id: theirs }`/],
     [
       "the account's reserved IP is left out",
       { reservedIp: "198.51.100.1" },
       {},
-      /is left out, .* set it to 198.51.100.1/,
+      /is not set, .* set it to 198.51.100.1/,
     ],
     ["a reserved IP is added", { controlEndpoint: "firstManager" }, {}, /Set it back to firstManager/],
     [
@@ -200,7 +195,7 @@ describe("new droplets", () => {
     };
     const { refusal, warnings } = await guarded(ONE_NODE, answers);
     expect(refusal).toBeUndefined();
-    expect(warnings.map(one => /scope `(\w+):read` for it \(.*403/.exec(one)?.[1]).sort()).toEqual([
+    expect(warnings.map(one => /scope `(\w+):read` \(.*403/.exec(one)?.[1]).sort()).toEqual([
       "account",
       "droplet",
       "image",

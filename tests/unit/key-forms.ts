@@ -42,7 +42,7 @@ export const UNUSABLE: Readonly<Record<string, readonly [text: string, reason: R
   ],
   DSA: [
     DSA.export({ type: "pkcs8", format: "pem" }).toString(),
-    /^is of type DSA: it takes an RSA, ECDSA or/,
+    /^is of type DSA: expected an RSA, ECDSA or/,
   ],
   "another curve": [
     generateKeyPairSync("x25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
@@ -50,16 +50,16 @@ export const UNUSABLE: Readonly<Record<string, readonly [text: string, reason: R
   ],
   "PuTTY's": [
     "PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\nComment: me\nPublic-Lines: 2\nAAAAC3Nz\n",
-    /^is in PuTTY's form \(\.ppk\): export it in OpenSSH's/,
+    /^is in PuTTY's format \(\.ppk\): convert it to OpenSSH format/,
   ],
-  "the public key": [ED25519.publicKey, /^is a public key, where the private one belongs/],
+  "the public key": [ED25519.publicKey, /^is a public key, but a private key is required/],
   "the public key in PEM": [
     "-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA\n-----END PUBLIC KEY-----\n",
     /^is a public key/,
   ],
   "a path": [
     "/home/me/.ssh/id_ed25519",
-    /^is not a key, but perhaps the path of one: give the key itself: `pulumi/,
+    /^is not a key, but perhaps the path of one: pass the key's content: `pulumi/,
   ],
   "a path with a tilde": ["~/.ssh/id_ed25519\n", /^is not a key, but perhaps the path of one/],
   nothing: [" \n", /^is empty/],

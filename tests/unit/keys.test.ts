@@ -32,15 +32,15 @@ describe("public keys", () => {
   test.each<[string, string, RegExp]>([
     ["of another pair", OTHER.publicKey, /^is not the public key of `privateKey`: the two are not a pair/],
     ["of another type", ECDSA.publicKey, /^is not the public key of `privateKey`/],
-    ["that is the private one", privateKey, /^is a private key, where the public one belongs/],
-    ["that is a path", "~/.ssh/id_ed25519.pub", /^is not a public key in OpenSSH's form/],
-    ["that is damaged", publicKey.slice(0, 40), /^cannot be read: it takes one line such as/],
-    ["with options of authorized_keys", `no-pty ${publicKey}`, /^is not a public key in OpenSSH's form/],
-    ["of two lines", `${publicKey}${OTHER.publicKey}`, /^is not a public key in OpenSSH's form/],
+    ["that is the private one", privateKey, /^is a private key, but a public key is required/],
+    ["that is a path", "~/.ssh/id_ed25519.pub", /^is not a public key in OpenSSH format/],
+    ["that is damaged", publicKey.slice(0, 40), /^cannot be read: expected one line such as/],
+    ["with options of authorized_keys", `no-pty ${publicKey}`, /^is not a public key in OpenSSH format/],
+    ["of two lines", `${publicKey}${OTHER.publicKey}`, /^is not a public key in OpenSSH format/],
     [
       "in PEM",
       "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----",
-      /^is not a public key in OpenSSH's/,
+      /^is not a public key in OpenSSH format/,
     ],
   ])("one %s is a fault", (_, key, reason) => {
     expect(keyFaults({ publicKey: key, privateKey })).toEqual([
@@ -58,7 +58,7 @@ describe("an existing key", () => {
     ["laptop", /^is neither the id of a key of the account, such as 512190, nor its fingerprint/],
     ["SHA256:abc", /^is neither the id/],
     [-1, /^is neither the id/],
-    [OTHER.fingerprint, /^is another key than `privateKey`: the two are not a pair/],
+    [OTHER.fingerprint, /^does not match `privateKey`: the two are not a pair/],
   ])("%j is a fault", (existingKey, reason) => {
     expect(keyFaults({ existingKey, privateKey })).toEqual([
       { path: "ssh.existingKey", reason: expect.stringMatching(reason) as string },
@@ -95,8 +95,8 @@ describe("a key of the account", () => {
     const reasons = (publicKey?: string) => unknownToAccount(keys, publicKey).map(({ reason }) => reason);
     expect(reasons(publicKey)).toEqual([]);
     expect(reasons()).toEqual([
-      "512190 is not a key of the account: `doctl compute ssh-key list` shows them",
+      "512190 is not a key of the account: `doctl compute ssh-key list` lists the account's keys",
     ]);
-    expect(reasons(OTHER.publicKey)).toEqual(["is another key than `privateKey`: the two are not a pair"]);
+    expect(reasons(OTHER.publicKey)).toEqual(["does not match `privateKey`: the two are not a pair"]);
   });
 });

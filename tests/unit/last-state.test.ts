@@ -4,8 +4,8 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack } from "../../components";
-import { lookFirst } from "../../components/guards/guards";
-import { refuseUnseenLoss } from "../../components/guards/lost-volumes";
+import { runPreflightChecks } from "../../components/guards/guards";
+import { refuseUncheckedDataLoss } from "../../components/guards/lost-volumes";
 import { lastSwarm } from "../../components/last-state/swarm";
 import { resolve } from "../../components/resolve";
 import { CLUSTER, makeCluster, ONE_NODE, sharedCluster } from "./cluster";
@@ -76,8 +76,8 @@ test.each([
 ])("if the engine refuses and %s, the `up` stops", async (_, before, edited, droplet) => {
   await startRecording({ answers: { ...after(await sharedCluster(before)), ...REFUSED } });
   const wanted = resolve("demo", { ...CLUSTER, ...(edited ?? before) });
-  const { found } = await lookFirst("demo", wanted, {});
-  expect(() => refuseUnseenLoss(wanted, found, "demo-tag")).toThrow(
+  const { found } = await runPreflightChecks("demo", wanted, {});
+  expect(() => refuseUncheckedDataLoss(wanted, found, "demo-tag")).toThrow(
     new RegExp(`would delete data of .*${droplet}`),
   );
 });

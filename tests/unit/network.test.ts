@@ -53,7 +53,7 @@ describe("the region's default VPC", () => {
     expect(world.get("demo", "Vpc").deletedWith).toBe("Network demo");
     expect(world.warnings).toEqual([
       expect.stringMatching(
-        /become the default one of fra1, .* never deletes: `destroy` will leave it there/,
+        /become the default one of fra1, .* never deletes: `destroy` will leave the VPC in your account/,
       ),
     ]);
   });
@@ -68,7 +68,7 @@ describe("the region's default VPC", () => {
     };
     const world = await makeCluster({}, { answers });
     expect(world.get("demo", "Vpc").deletedWith).toBe("Network demo");
-    expect(world.warnings).toEqual([expect.stringMatching(/`destroy` will leave it there/)]);
+    expect(world.warnings).toEqual([expect.stringMatching(/`destroy` will leave the VPC in your account/)]);
   });
 
   test.each([

@@ -1,6 +1,6 @@
 /** Helps to test the `up` that follows another one. */
 import type { SwarmClusterArgs } from "../../components";
-import { lookFirst } from "../../components/guards/guards";
+import { runPreflightChecks } from "../../components/guards/guards";
 import { resolve } from "../../components/resolve";
 import { CLUSTER } from "./cluster";
 import { DROPLET, type MockOptions, type Recording, startRecording } from "./mocks";
@@ -26,7 +26,7 @@ export function after(world: Recording): Answers {
 /** Runs the guards of the cluster `demo`, and returns their refusal, if there is one, with their warnings and calls. */
 export async function guarded(args: Partial<SwarmClusterArgs>, answers: Answers) {
   const { warnings, calls } = await startRecording({ answers });
-  const refusal = await lookFirst("demo", resolve("demo", { ...CLUSTER, ...args }), {}).then(
+  const refusal = await runPreflightChecks("demo", resolve("demo", { ...CLUSTER, ...args }), {}).then(
     () => undefined,
     (error: unknown) => (error as Error).message,
   );

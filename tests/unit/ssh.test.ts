@@ -25,7 +25,7 @@ afterEach(() => {
 const fault = (socket: string, why: string) => [
   {
     path: "SSH_AUTH_SOCK",
-    reason: `names an SSH agent that does not answer (${socket}: ${why}): every connection would fail with it, though none needs an agent. Run \`unset SSH_AUTH_SOCK\`, or start the agent again, and then this`,
+    reason: `names an SSH agent that does not respond (${socket}: ${why}): every SSH connection would fail, although none needs an agent. Run \`unset SSH_AUTH_SOCK\` or restart the agent, then run this command again`,
   },
 ];
 
@@ -66,7 +66,7 @@ test("a path that is not a socket is a fault", () => {
 test("nothing is made if the agent is gone", async () => {
   const world = await startRecording();
   process.env.SSH_AUTH_SOCK = at("nowhere");
-  const said = /one fault in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not answer/;
+  const said = /1 error in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not respond/;
   expect(() => new SwarmCluster("demo", CLUSTER)).toThrow(said);
   await quiet();
   expect(world.resources).toEqual([]);
@@ -76,8 +76,8 @@ const DOOR = { host: "203.0.113.10", port: 2222, sshFrom: ["192.0.2.1/32", "2a00
 
 describe("the warning about a silent host", () => {
   const silent =
-    "nobody answers SSH at 203.0.113.10:2222, not even to refuse: the host is off, or a firewall drops what this machine sends";
-  const allowed = "firewall.sshFrom lets in 192.0.2.1/32, 2a00::/16";
+    "no response to SSH at 203.0.113.10:2222, not even a refused connection: the host is off, or a firewall drops this machine's packets";
+  const allowed = "firewall.sshFrom allows 192.0.2.1/32, 2a00::/16";
 
   test.each([
     [
@@ -96,19 +96,19 @@ describe("the warning about a silent host", () => {
       "an address that is let in",
       DOOR,
       ["8.8.4.4", "2a00::1"],
-      /among them\? `curl https:\/\/api\.ipify\.org` shows it$/,
+      /public address, which `curl https:\/\/api\.ipify\.org` shows$/,
     ],
     [
       "a machine without a public address",
       DOOR,
       [],
-      /is the address by which this machine reaches the internet among them\?/,
+      /check that this includes this machine's public address/,
     ],
     [
       "a host that is not behind that firewall",
       { host: DOOR.host, port: 2222 },
       [],
-      "Let this machine in there",
+      "Allow this machine in the host's firewall",
     ],
   ])("has advice for %s", (_, door, own, end) => {
     const said = adviceOn(door, own);
@@ -174,7 +174,7 @@ describe("a watch", () => {
 
   test("warns once, however many hosts are silent", async () => {
     await watch(["a", "b"], ["a", "b"]);
-    expect(warnings).toEqual([expect.stringMatching(/^nobody answers SSH at a:2222/)]);
+    expect(warnings).toEqual([expect.stringMatching(/^no response to SSH at a:2222/)]);
   });
 
   test("says nothing about a host that is only slow", async () => {

@@ -51,27 +51,27 @@ const MEANT: readonly [string, string, unknown][] = [
 
 /** A key, what people write there, and what the one fault says. */
 const REFUSED: readonly [string, string, RegExp][] = [
-  ["firewall.sshFrom[0]", "2001:db8::7", /^lets in IPv6 addresses only/],
-  ["managers.count", "three", /^is "three"; it takes a number$/],
-  ["managers", "3", /^is 3; say how many by `\{ count: 3 \}`$/],
-  ["managers.labels", "tier=web", /it takes a name for each/],
+  ["firewall.sshFrom[0]", "2001:db8::7", /^allows only IPv6 addresses/],
+  ["managers.count", "three", /^is "three"; expected a number$/],
+  ["managers", "3", /^is 3; set the number of managers with `\{ count: 3 \}`$/],
+  ["managers.labels", "tier=web", /expected a map from names to values/],
   ["workers.count", "2", /^name the pool: `workers: \{ web: \{ count: 2 \} \}`$/],
   ["workers", "2", /^is 2; name the pool/],
   ["workers.Web", '{"count": 2}', /lower case/],
-  ["workers.web.volumes.data.size", "100GB", /it takes a number/],
+  ["workers.web.volumes.data.size", "100GB", /expected a number/],
   ["workers.web.volumes.data", "100", /name/],
   ["firewall.sshFrom[0]", "203.0.113.*", /is not a CIDR range/],
   ["firewall.publish[0]", "8080:80", /is not a port such as/],
-  ["firewall.publish[0]", "2377/tcp", /the managers' port/],
+  ["firewall.publish[0]", "2377/tcp", /the swarm's management port/],
   ["firewall.publish[0]", "1-65535", /to the world/],
   ["firewall.inbound[0]", '{"addresses": ["0.0.0.0/0"]}', /is missing; name a port/],
   ["firewall.inbound[0].port", "9000", /did you mean ports\?/],
   ["swarm.autolock", "1", /`true` or `false`/],
   ["dockerVersion", "5:28.5.1-1~debian.12~bookworm", /a version such as/],
   ["dockerMirror", "download.docker.com", /http or https/],
-  ["maintenance", "next week", /is not a word/],
+  ["maintenance", "next week", /is not valid: use at most 64/],
   ["worker.web.count", "2", /did you mean workers\?/],
-  ["managers.replicas", "3", /is not a key of this program; it takes/],
+  ["managers.replicas", "3", /is not a key of this program; the valid keys are/],
 ];
 
 /** Returns the value at a path such as `firewall.sshFrom[0]`. */

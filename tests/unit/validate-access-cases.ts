@@ -8,7 +8,7 @@ const HOST = "bastion.example.com";
 /** Faults in the settings of SSH. */
 export const ACCESS_CASES: Record<string, Case[]> = {
   "SSH's port": [
-    ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; it takes a whole number from 1 to 65535"],
+    ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; expected a whole number from 1 to 65535"],
     ["the Docker API's port", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node"],
     ["the gossip port", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
     [
@@ -25,9 +25,14 @@ export const ACCESS_CASES: Record<string, Case[]> = {
     ],
   ],
   "SSH's user": [
-    ["nobody", { ssh: { user: "" } }, "ssh.user", /^"" is not a user's name: lower case letters/],
-    ["a name with a shell command", { ssh: { user: "me$(reboot)" } }, "ssh.user", /is not a user's name/],
-    ["a name with capitals", { ssh: { user: "Admin" } }, "ssh.user", /is not a user's name/],
+    [
+      "nobody",
+      { ssh: { user: "" } },
+      "ssh.user",
+      /^"" is not a valid user name: use at most 32 lower case letters/,
+    ],
+    ["a name with a shell command", { ssh: { user: "me$(reboot)" } }, "ssh.user", /is not a valid user name/],
+    ["a name with capitals", { ssh: { user: "Admin" } }, "ssh.user", /is not a valid user name/],
   ],
   "a bastion": [
     ["without an address", { ssh: { proxy: { host: "" } } }, "ssh.proxy.host", /^"" is neither an address/],
@@ -37,8 +42,13 @@ export const ACCESS_CASES: Record<string, Case[]> = {
       "ssh.proxy.host",
       /is neither an address nor a hostname$/,
     ],
-    ["with no port", { ssh: { proxy: { host: HOST, port: 0 } } }, "ssh.proxy.port", /^is 0; it takes/],
-    ["with no user", { ssh: { proxy: { host: HOST, user: "" } } }, "ssh.proxy.user", /is not a user's name/],
+    ["with no port", { ssh: { proxy: { host: HOST, port: 0 } } }, "ssh.proxy.port", /^is 0; expected/],
+    [
+      "with no user",
+      { ssh: { proxy: { host: HOST, user: "" } } },
+      "ssh.proxy.user",
+      /is not a valid user name/,
+    ],
     [
       "with the path of a key",
       { ssh: { proxy: { host: HOST, privateKey: "~/.ssh/id" } } },
@@ -49,13 +59,13 @@ export const ACCESS_CASES: Record<string, Case[]> = {
       "with a public key for a private one",
       { ssh: { proxy: { host: HOST, privateKey: publicKey } } },
       "ssh.proxy.privateKey",
-      /^is a public key, where the private one belongs/,
+      /^is a public key, but a private key is required/,
     ],
     [
       "with a private host key",
       { ssh: { proxy: { host: HOST, hostKey: privateKey } } },
       "ssh.proxy.hostKey",
-      /^is a private key, where the public one belongs/,
+      /^is a private key, but a public key is required/,
     ],
   ],
 };

@@ -24,7 +24,7 @@ const identity = (title: string, text: string): Case => [
   { backup: { ...BACKUP, restore: { identity: text } } },
   "backup.restore.identity",
   // The fault does not quote the secret.
-  "has no secret key of age, a line `AGE-SECRET-KEY-1...`",
+  "does not contain an age secret key, which is a line like `AGE-SECRET-KEY-1...`",
 ];
 
 export const BACKUP_CASES: Record<string, Case[]> = {
@@ -38,23 +38,23 @@ export const BACKUP_CASES: Record<string, Case[]> = {
     one("a storage with a path", "endpoint", "https://s3.example.com/x", /is not the https URL/),
     one("no bucket", "bucket", "", `"" is not a bucket's name`),
     one("a prefix that ends in a slash", "prefix", "prod/", /^"prod\/" is not words/),
-    one("no key", "secretAccessKey", "", "is empty, or has spaces"),
-    one("a schedule of two lines", "schedule", "daily\nExecStart=x", /is not a time of systemd's$/),
-    one("a misspelt recipient", "recipient", RECIPIENT.replace(/.$/, "q"), /is not a public key of age/),
-    one("a recipient that is a word", "recipient", "age1", /is not a public key of age/),
+    one("no key", "secretAccessKey", "", "is empty, or contains spaces"),
     one(
-      "the secret key for the public one",
-      "recipient",
-      IDENTITY,
-      /^is the secret key: give the public one/,
+      "a schedule of two lines",
+      "schedule",
+      "daily\nExecStart=x",
+      /is not a schedule in systemd's `OnCalendar` format$/,
     ),
+    one("a misspelt recipient", "recipient", RECIPIENT.replace(/.$/, "q"), /is not an age public key/),
+    one("a recipient that is a word", "recipient", "age1", /is not an age public key/),
+    one("the secret key for the public one", "recipient", IDENTITY, /^is the secret key: use the public key/),
     identity("the public key for the secret one", RECIPIENT),
     identity("a misspelt secret key", IDENTITY.slice(0, -1)),
     [
       "beside autolock",
       { backup: BACKUP, swarm: { autolock: true } },
       "backup",
-      /^stands beside `swarm\.autolock`: Docker cannot restore a swarm that is locked/,
+      /^cannot be combined with `swarm\.autolock`: Docker cannot restore a locked swarm/,
     ],
   ],
 };

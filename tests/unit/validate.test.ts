@@ -31,7 +31,7 @@ test.each(["Demo", "1demo", "demo_1", "demo-", "", "d".repeat(21)])("the name %p
   expect(faultsOf(name, CLUSTER)).toEqual([
     {
       path: "name",
-      reason: `"${name}" cannot start a hostname: lower case letters, digits and hyphens, starting with a letter, at most 20`,
+      reason: `"${name}" cannot start a hostname: use at most 20 lower case letters, digits and hyphens, starting with a letter`,
     },
   ]);
 });
@@ -83,7 +83,7 @@ test("all faults come in one error, and nothing is made", async () => {
   expect(make).toThrow(InvalidArgsError);
   expect(make).toThrow(pulumi.RunError);
   expect(make).toThrow(
-    /^SwarmCluster "Demo": 4 faults in the arguments\n {2}- name: .*\n {2}- managers\.count: .*\n {2}- timeouts\.ssh: .*\n {2}- firewall\.sshFrom\[0\]: .*$/,
+    /^SwarmCluster "Demo": 4 errors in the arguments\n {2}- name: .*\n {2}- managers\.count: .*\n {2}- timeouts\.ssh: .*\n {2}- firewall\.sshFrom\[0\]: .*$/,
   );
   await quiet();
   expect(world.resources).toEqual([]);
@@ -92,7 +92,7 @@ test("all faults come in one error, and nothing is made", async () => {
 test("no resource puts its name in front of the faults", () => {
   const error = new InvalidArgsError("X", [{ path: "a", reason: "is b" }]);
   error.message = `error serializing property "c": ${error.message}`;
-  expect(error.message).toBe("X: one fault in the arguments\n  - a: is b");
+  expect(error.message).toBe("X: 1 error in the arguments\n  - a: is b");
 });
 
 /** Returns the cluster's arguments with other keys, as a program without types may give them. */
@@ -191,7 +191,7 @@ test("Pulumi passes a typo in YAML or Python on to the component, which refuses 
   const made = provider.construct("demo", `${packageName}:index:SwarmCluster`, inputs, {});
   const said = await made.then(String, String);
   await quiet();
-  expect(said).toMatch(/SwarmCluster "demo": one fault in the arguments\n {2}- wrokers: .* workers\?$/);
+  expect(said).toMatch(/SwarmCluster "demo": 1 error in the arguments\n {2}- wrokers: .* workers\?$/);
   expect(world.resources).toEqual([]);
 });
 
@@ -200,7 +200,7 @@ const ssh = { proxy: { host: "192.0.2.9" } };
 const large = `#!/bin/sh\n${"#".repeat(30_000)}`;
 
 test.each<[string, object, object]>([
-  ["publicAddress .* name a bastion", { publicAddress: false }, {}],
+  ["publicAddress .* to a bastion", { publicAddress: false }, {}],
   ["publicAddress .* `reservedIps` needs", { publicAddress: false, reservedIps: true }, { ssh }],
   ["publicAddress .* `ipv6` needs", { publicAddress: false, nodes: { 0: { ipv6: true } } }, { ssh }],
   [
@@ -208,16 +208,20 @@ test.each<[string, object, object]>([
     { publicAddress: false },
     { ssh, swarm: { dataPath: "public" } },
   ],
-  ["data.existing fits one droplet", { count: 2, volumes: { data: { existing: ID } } }, {}],
-  ["data.existing takes the volume as it is", { volumes: { data: { existing: ID, size: 3 } } }, {}],
+  [
+    "data.existing can be attached to only one droplet",
+    { count: 2, volumes: { data: { existing: ID } } },
+    {},
+  ],
+  ["data.existing uses the existing volume as it is", { volumes: { data: { existing: ID, size: 3 } } }, {}],
   ['data.snapshot "monday" is not an id', { volumes: { data: { snapshot: "monday" } } }, {}],
-  ['db.dockerVersion "latest" is none of', { dockerVersion: "latest" }, {}],
+  ['db.dockerVersion "latest" is not one of', { dockerVersion: "latest" }, {}],
   ["db.daemon.raw.live-restore", { daemon: { raw: { "live-restore": true } } }, {}],
-  ["db.cloudInit takes 60\\d+ bytes", { cloudInit: large }, { cloudInit: large }],
+  ["db.cloudInit needs 60\\d+ bytes", { cloudInit: large }, { cloudInit: large }],
   ["reservedIp .* is not an IPv4 address", {}, { reservedIp: "mine" }],
   ["reservedIp is not used", {}, { reservedIp: "192.0.2.1", controlEndpoint: "firstManager" }],
   ["volumeSnapshots.keep is 0", {}, { volumeSnapshots: { token: "t", keep: 0 } }],
-  ["imageCleanup .* turn it off by", {}, { imageCleanup: false }],
+  ["imageCleanup .* turn image cleanup off with", {}, { imageCleanup: false }],
 ])("a pool has this one fault: %s", (fault, pool, args) => {
   const faults = faultsOf("demo", { ...CLUSTER, ...args, workers: { db: { count: 1, ...pool } } });
   expect(faults.map(({ path, reason }) => `${path} ${reason}`)).toEqual([expect.stringMatching(fault)]);
