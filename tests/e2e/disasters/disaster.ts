@@ -9,16 +9,17 @@ export type Config = Readonly<Record<string, unknown>>;
 
 /** An event that stops a swarm, or nearly so, and the documented way back. */
 export interface Disaster {
-  /** A noun phrase, by which the scenario is named. */
+  /** What happens. It is printed if the recovery fails. */
   readonly name: string;
-  /** Configuration in addition to three managers and two workers. */
-  readonly config?: Config;
-  /** Makes the cluster, if `up` alone does not. Returns its configuration from then on. */
-  readonly make?: (world: World, config: Config) => Promise<Config>;
   /** Causes the disaster. */
   readonly strike: (world: World) => Promise<unknown>;
   /** An `up` by a user who has not noticed the disaster, and its error, which names the way back. */
-  readonly unaware?: { readonly changes?: Config; readonly options?: UpOptions; readonly says: RegExp };
+  readonly unaware?: {
+    /** Returns the keys of the configuration that the user edits. */
+    readonly changes?: (config: Config) => Config;
+    readonly options?: UpOptions;
+    readonly says: RegExp;
+  };
   /**
    * Takes the way back, and returns the cluster's configuration from then on.
    * @param said - The log of the `unaware` run.
@@ -28,16 +29,32 @@ export interface Disaster {
   readonly lost?: readonly Kind[];
 }
 
-/** Runs `up` with other settings of the swarm, and returns the new configuration. */
-export async function upWith(
-  world: World,
-  config: Config,
-  swarm: Config,
-  options: UpOptions = {},
-): Promise<Config> {
-  const next = { ...config, swarm: { ...(config.swarm as Config | undefined), ...swarm } };
-  await world.up(next, options);
-  return next;
+/** Disasters that strike the same cluster, one after the other. */
+export interface Series {
+  /** The scenario's name. */
+  readonly name: string;
+  /** Configuration in addition to three managers and two workers. */
+  readonly config?: Config;
+  /** Changes the new cluster before the first disaster. Returns its configuration from then on. */
+  readonly prepare?: (world: World, config: Config) => Promise<Config>;
+  readonly disasters: readonly Disaster[];
+}
+
+/** Returns a configuration with other settings of the swarm. */
+export function withSwarm(config: Config, swarm: Config): Config {
+  return { ...config, swarm: { ...(config.swarm as Config | undefined), ...swarm } };
+}
+
+/** Returns a configuration in which `swarm.generation` is one higher. */
+export function nextGeneration(config: Config): Config {
+  const { generation = 0 } = (config.swarm ?? {}) as { generation?: number };
+  return withSwarm(config, { generation: generation + 1 });
+}
+
+/** Runs `up`, and returns its configuration. */
+export async function apply(world: World, config: Config, options: UpOptions = {}): Promise<Config> {
+  await world.up(config, options);
+  return config;
 }
 
 /** Returns all managers, in the order of their names. */

@@ -3,13 +3,22 @@ import * as assert from "node:assert/strict";
 import { managers } from "../scenarios/configs";
 import { lose } from "../swarm";
 import type { World } from "../world";
-import { type Disaster, managersOf, powerOff, powerOn, upWith } from "./disaster";
+import {
+  apply,
+  type Disaster,
+  managersOf,
+  nextGeneration,
+  powerOff,
+  powerOn,
+  type Series,
+  withSwarm,
+} from "./disaster";
 import { ALL } from "./kept";
 
 /** The error of an `up` that finds droplets gone, and makes new ones. */
 const NAMES_GENERATION = {
   // The new hosts can never join, so the wait is kept short.
-  changes: { timeouts: { join: 15 } },
+  changes: () => ({ timeouts: { join: 15 } }),
   options: { refresh: true },
   says: /raise swarm\.generation by one/,
 } as const;
@@ -18,81 +27,97 @@ const EVERYTHING = {
   swarm: { autolock: true, workerTokenRotation: 1, managerTokenRotation: 1, caRotation: 1 },
 };
 
+const FIRST_SURVIVES: Disaster = {
+  name: "two of three managers are deleted, the first one lives",
+  strike: world => lose(world, "manager-1", "manager-2"),
+  unaware: NAMES_GENERATION,
+  back: (world, config) => apply(world, nextGeneration(config)),
+};
+
+const LAST_SURVIVES: Disaster = {
+  name: "two of three managers are deleted, the first one too",
+  strike: world => lose(world, "manager-0", "manager-1"),
+  unaware: NAMES_GENERATION,
+  async back(world, config) {
+    const refused = await world.upFails(nextGeneration(config));
+    assert.match(refused, /a new swarm is not initialised while manager-2 still runs a swarm/);
+    return apply(world, nextGeneration({ ...config, managers: managers(3, { skip: [0, 1] }) }));
+  },
+};
+
+const LOCKED_SURVIVES: Disaster = {
+  name: "two of three managers are deleted, with autolock",
+  strike: world => lose(world, "manager-1", "manager-2"),
+  unaware: NAMES_GENERATION,
+  async back(world, config) {
+    const next = nextGeneration(config);
+    const { nodeId } = world.node("manager-0");
+    // It is tried twice: if the first try made the engine forget its state, the second one would delete it.
+    for (let tries = 0; tries < 2; tries++) {
+      assert.match(await world.upFails(next), /as swarm\.autolock is on/);
+      const { stdout } = await world.inside(
+        world.node("manager-0"),
+        "docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}'",
+      );
+      assert.equal(stdout.trim(), `active ${nodeId}`);
+    }
+    await lose(world, "manager-0");
+    return apply(world, next, { refresh: true });
+  },
+  lost: ALL,
+};
+
+const NONE_SURVIVES: Disaster = {
+  name: "all three managers are deleted, with Docker API, autolock and rotations",
+  strike: world => lose(world, "manager-0", "manager-1", "manager-2"),
+  unaware: NAMES_GENERATION,
+  back: (world, config) => apply(world, nextGeneration(config)),
+  lost: ALL,
+};
+
+const ONLY_OFF: Disaster = {
+  name: "two of three managers are only off, and the generation is raised",
+  async strike(world) {
+    await powerOff(world, managersOf(world).slice(1));
+    // Until the first manager notices the loss, the swarm seems to work, and a higher generation would change nothing.
+    await world.eventually(60, "the quorum to be lost", async () => {
+      assert.notEqual((await world.inside(world.node("manager-0"), "timeout 5 docker node ls")).code, 0);
+    });
+  },
+  unaware: {
+    changes: config => ({ ...nextGeneration(config), timeouts: { boot: 30 } }),
+    says: /the swarm is not abandoned while manager-1 is off/,
+  },
+  async back(world, config) {
+    await powerOn(world, managersOf(world).slice(1));
+    // `up` waits one minute for a leader. On a slow machine, the boot and the election take longer.
+    await world.eventually(120, "the managers to have a leader again", async () => {
+      assert.equal((await world.inside(world.node("manager-0"), "timeout 5 docker node ls")).code, 0);
+    });
+    // A higher generation changes nothing in a swarm that has its quorum.
+    const before = world.nodes;
+    const next = await apply(world, nextGeneration(config));
+    assert.deepEqual(world.nodes, before);
+    return next;
+  },
+};
+
+const FORCED_BY_HAND: Disaster = {
+  name: "the quorum was lost, and somebody has made the first manager the only one by hand",
+  strike: forceByHand,
+  back: (world, config) => apply(world, withSwarm(config, { reconcile: "again" })),
+};
+
 /** Managers that are gone for good, or only seem to be. */
-export const LOST_MANAGERS: readonly Disaster[] = [
+export const LOST_MANAGERS: readonly Series[] = [
   {
-    name: "two of three managers are deleted, the first one lives",
-    strike: world => lose(world, "manager-1", "manager-2"),
-    unaware: NAMES_GENERATION,
-    back: (world, config) => upWith(world, config, { generation: 1 }),
+    name: "the quorum is recovered after managers were off, after two were deleted, and after a new cluster was forced by hand",
+    disasters: [ONLY_OFF, FIRST_SURVIVES, LAST_SURVIVES, FORCED_BY_HAND],
   },
   {
-    name: "two of three managers are deleted, the first one too",
-    strike: world => lose(world, "manager-0", "manager-1"),
-    unaware: NAMES_GENERATION,
-    async back(world, config) {
-      const refused = await world.upFails({ ...config, swarm: { generation: 1 } });
-      assert.match(refused, /a new swarm is not initialised while manager-2 still serves one/);
-      return upWith(world, { ...config, managers: managers(3, { skip: [0, 1] }) }, { generation: 1 });
-    },
-  },
-  {
-    name: "two of three managers are deleted, with autolock",
-    config: { swarm: { autolock: true } },
-    strike: world => lose(world, "manager-1", "manager-2"),
-    unaware: NAMES_GENERATION,
-    async back(world, config) {
-      const next = { ...config, swarm: { autolock: true, generation: 1 } };
-      const { nodeId } = world.node("manager-0");
-      // It is tried twice: if the first try made the engine forget its state, the second one would delete it.
-      for (let tries = 0; tries < 2; tries++) {
-        assert.match(await world.upFails(next), /as swarm\.autolock is on/);
-        const { stdout } = await world.inside(
-          world.node("manager-0"),
-          "docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}'",
-        );
-        assert.equal(stdout.trim(), `active ${nodeId}`);
-      }
-      await lose(world, "manager-0");
-      return upWith(world, config, { generation: 1 }, { refresh: true });
-    },
-    lost: ALL,
-  },
-  {
-    name: "all three managers are deleted, with Docker API, autolock and rotations",
+    name: "with autolock, the Docker API and rotations, a new swarm is formed after all three managers, or two, were deleted",
     config: EVERYTHING,
-    strike: world => lose(world, "manager-0", "manager-1", "manager-2"),
-    unaware: NAMES_GENERATION,
-    back: (world, config) => upWith(world, config, { generation: 1 }),
-    lost: ALL,
-  },
-  {
-    name: "two of three managers are only off, and the generation is raised",
-    config: { timeouts: { boot: 30 } },
-    async strike(world) {
-      await powerOff(world, managersOf(world).slice(1));
-      // Until the first manager notices the loss, the swarm seems to work, and a higher generation would change nothing.
-      await world.eventually(60, "the quorum to be lost", async () => {
-        assert.notEqual((await world.inside(world.node("manager-0"), "timeout 5 docker node ls")).code, 0);
-      });
-    },
-    unaware: {
-      changes: { swarm: { generation: 1 } },
-      says: /the swarm is not given up while manager-1 is off/,
-    },
-    async back(world, config) {
-      await powerOn(world, managersOf(world).slice(1));
-      // `up` waits one minute for a leader. On a slow machine, the boot and the election take longer.
-      await world.eventually(120, "the managers to have a leader again", async () => {
-        assert.equal((await world.inside(world.node("manager-0"), "timeout 5 docker node ls")).code, 0);
-      });
-      return upWith(world, config, { generation: 1 });
-    },
-  },
-  {
-    name: "the quorum was lost, and somebody has made the first manager the only one by hand",
-    strike: forceByHand,
-    back: (world, config) => upWith(world, config, { reconcile: "again" }),
+    disasters: [NONE_SURVIVES, LOCKED_SURVIVES],
   },
 ];
 

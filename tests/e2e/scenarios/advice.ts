@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { command, hasFile, keeper, withStacks, write } from "../data";
+import { command, hasFile, keeper, write } from "../data";
 import { must } from "../faults/fault";
 import type { Scenario } from "../scenario";
-import { stacks } from "../with-stacks";
+import { stacks, WITH_STACKS } from "../with-stacks";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
@@ -33,37 +33,41 @@ async function nothingIsLost(world: World): Promise<void> {
 
 /** Each of these breaks something on a cluster with data, and does what a message says. */
 export const ADVICE: readonly Scenario[] = [
-  withStacks("advice: what `status` and `up` say about changes by hand loses no data", async world => {
-    await world.up(cluster());
-    await write(world, "shop_db");
-    const [manager, worker] = [world.node("manager-0"), world.node("worker-0")];
+  {
+    name: "advice: what `status` and `up` say about changes by hand loses no data",
+    async run(world) {
+      await world.use(WITH_STACKS);
+      await world.up(cluster());
+      await write(world, "shop_db");
+      const [manager, worker] = [world.node("manager-0"), world.node("worker-0")];
 
-    await must(world, worker, "systemctl stop docker.socket docker.service");
-    await advises(world, /engine that does not answer\.\s+Run `systemctl restart docker` on it/);
-    await must(world, worker, "systemctl restart docker");
-    await nothingIsLost(world);
+      await must(world, worker, "systemctl stop docker.socket docker.service");
+      await advises(world, /engine that does not answer\.\s+Run `systemctl restart docker` on it/);
+      await must(world, worker, "systemctl restart docker");
+      await nothingIsLost(world);
 
-    await world.onControl("docker service rm shop_idle");
-    await advises(
-      world,
-      /shop_idle of the stack shop is gone\.\s+Give its `SwarmStack` another value of `redeploy`/,
-    );
-    const again = { redeploy: "again" };
-    await world.up(cluster({}, again));
+      await world.onControl("docker service rm shop_idle");
+      await advises(
+        world,
+        /shop_idle of the stack shop is gone\.\s+Give its `SwarmStack` another value of `redeploy`/,
+      );
+      const again = { redeploy: "again" };
+      await world.up(cluster({}, again));
 
-    const anew = (address: string) =>
-      `docker swarm leave --force && docker swarm init --advertise-addr ${address} >/dev/null`;
-    await must(world, worker, anew(worker.privateAddress));
-    await advises(
-      world,
-      /worker-0 is in another swarm\.\s+If nothing of that one is needed, set `swarm.reconcile`/,
-    );
-    await world.up(cluster({ reconcile: "first" }, again));
-    await nothingIsLost(world);
+      const anew = (address: string) =>
+        `docker swarm leave --force && docker swarm init --advertise-addr ${address} >/dev/null`;
+      await must(world, worker, anew(worker.privateAddress));
+      await advises(
+        world,
+        /worker-0 is in another swarm\.\s+If nothing of that one is needed, set `swarm.reconcile`/,
+      );
+      await world.up(cluster({ reconcile: "first" }, again));
+      await nothingIsLost(world);
 
-    await must(world, manager, anew(manager.privateAddress));
-    await advises(world, /the managers are in swarm [^]* raise `swarm.generation` by one/);
-    await world.up(cluster({ reconcile: "first", generation: 1 }, again));
-    await nothingIsLost(world);
-  }),
+      await must(world, manager, anew(manager.privateAddress));
+      await advises(world, /the managers are in swarm [^]* raise `swarm.generation` by one/);
+      await world.up(cluster({ reconcile: "first", generation: 1 }, again));
+      await nothingIsLost(world);
+    },
+  },
 ];

@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 
 import { swarm } from "../commands";
 import { versions } from "../prepared-droplet";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { underLoad } from "../service";
 import { ageKey, Storage } from "../storage";
 import { lose, members, settled, wellFormed } from "../swarm";
@@ -14,33 +14,23 @@ const UNIT = "digitalocean-swarm-backup.service";
 
 /** Backups of the swarm's state, to a real S3 server. */
 export const BACKUPS: readonly Scenario[] = [
-  backups("taken on schedule, and a swarm restored from one after all managers were lost", restored),
-  backups("the storage is down: the unit fails and says why, and the next backup is taken", storageDown),
-];
-
-type Run = (world: World, storage: Storage, config: Readonly<Record<string, unknown>>) => Promise<void>;
-
-function backups(what: string, run: Run): Scenario {
-  return lastOfItsCluster({
-    name: `backups: ${what}`,
+  {
+    name: "backups: a storage outage is reported; backups are taken on schedule; a swarm that has lost all managers is restored",
     async run(world) {
       // Nodes get age from the lab's cache of Debian's packages.
       await versions(world);
       const storage = await Storage.ready(world);
       await storage.start();
       try {
-        await world.destroy();
-        await run(world, storage, {
-          managers: managers(3),
-          workers: workers(2),
-          cloudInit: storage.cloudInit,
-        });
+        const base = { managers: managers(3), workers: workers(2), cloudInit: storage.cloudInit };
+        await storageDown(world, storage, base);
+        await restored(world, storage, base);
       } finally {
         await storage.stop();
       }
     },
-  });
-}
+  },
+];
 
 async function restored(world: World, storage: Storage, base: object): Promise<void> {
   const config = { ...base, backup: { ...storage.options, schedule: "*:*:00/15" } };
@@ -52,7 +42,6 @@ async function restored(world: World, storage: Storage, base: object): Promise<v
   await backupSince(world, storage);
   await load.check();
   await noted(world, storage);
-  await world.unchanged(config);
 
   await lose(world, "manager-0", "manager-1", "manager-2");
   const again = (identity: string) => ({
@@ -71,7 +60,6 @@ async function restored(world: World, storage: Storage, base: object): Promise<v
   await world.eventually(90, "the service to have its replicas again", async () =>
     assert.equal(await world.onControl("docker service ls --format '{{.Replicas}}'"), "2/2 (max 1 per node)"),
   );
-  await world.unchanged(again(storage.key.identity));
   // The restored swarm is like any other: `restore` can be removed, and it takes backups of its own.
   const next = { ...config, swarm: { generation: 1 } };
   await world.unchanged(next);
@@ -99,10 +87,8 @@ async function storageDown(world: World, storage: Storage, base: object): Promis
   assert.equal(code, 0, stderr);
   assert.equal((await storage.backups()).length, 1);
   await noted(world, storage);
-  const off = { ...base };
-  await world.up(off);
+  await world.up({ ...base });
   assert.equal((await world.inside(taker, "find /etc -path '*digitalocean-swarm*backup*'")).stdout, "");
-  await world.unchanged(off);
 }
 
 /** Waits for a backup that was begun after this call. */

@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { secured } from "../security/cluster";
-import { gone, wellFormed } from "../swarm";
+import { lose, wellFormed } from "../swarm";
 import { failing, type World } from "../world";
 import { BASE, managers, workers } from "./configs";
 
@@ -15,7 +15,7 @@ function destroy(name: string, prepare: (world: World) => Promise<void>, refresh
   return {
     name,
     async run(world) {
-      await world.up(BASE);
+      await world.ensure(BASE);
       await prepare(world);
       const { log } = await world.destroy({ refresh });
       assert.doesNotMatch(log, /Dial \d+\/|left the swarm/, "destroy opened an SSH connection");
@@ -24,38 +24,34 @@ function destroy(name: string, prepare: (world: World) => Promise<void>, refresh
   };
 }
 
-/** `destroy` never waits for a host, and removes nothing that is protected. */
+/** `destroy` never waits for a host. This scenario ends a group that has a cluster of three managers. */
+export const DESTROY_UNREACHABLE = destroy("destroy succeeds with every host unreachable", async world => {
+  for (const { hostname } of await world.lab.droplets()) await world.lab.act(hostname, "power_off");
+});
+
+/** `destroy` does not need the first manager. This scenario ends a group that has a cluster of three managers. */
+export const DESTROY_AFTER_LOSS = destroy(
+  "destroy --refresh succeeds after one droplet was deleted by hand",
+  world => lose(world, "manager-0"),
+  true,
+);
+
+/** `destroy` removes nothing that is protected. */
 export const DESTROY: readonly Scenario[] = [
-  destroy("destroy with every host unreachable", async world => {
-    for (const { hostname } of await world.lab.droplets()) await world.lab.act(hostname, "power_off");
-  }),
-  destroy(
-    "destroy --refresh after one droplet was deleted by hand",
-    async world => {
-      await world.lab.deleteDroplet(world.node("manager-0").hostname);
-      await gone(world, world.node("manager-0").hostname);
-    },
-    true,
-  ),
-  lastOfItsCluster({
+  {
     name: "with `protect`, a cluster can be edited, and neither a node nor the cluster can be removed",
     async run(world) {
       const api = { ...(await secured(world)), ...SMALL };
       const labelled = { ...SMALL, workers: workers(1, { labels: { tier: "db" } }) };
       await world.upgrade(PROTECTED, { ...api, maintenance: "spring" });
       const before = world.nodes;
-      try {
-        await world.upgrade(PROTECTED, { ...api, dockerApi: { renewal: 1 } });
-        await world.upgrade(PROTECTED, labelled);
-        const without = world.upgrade(PROTECTED, { ...SMALL, workers: workers(0) });
-        assert.match(await failing("up", without), /worker-0.* cannot be deleted/);
-        assert.match(await world.destroyFails(), /because it is protected/);
-      } finally {
-        // This takes the protection off.
-        await world.up(labelled);
-      }
+      await world.upgrade(PROTECTED, { ...api, dockerApi: { renewal: 1 } });
+      await world.upgrade(PROTECTED, labelled);
+      const without = world.upgrade(PROTECTED, { ...SMALL, workers: workers(0) });
+      assert.match(await failing("up", without), /worker-0.* cannot be deleted/);
+      assert.match(await world.destroyFails(), /because it is protected/);
       assert.deepEqual(world.nodes, before);
       await wellFormed(world);
     },
-  }),
+  },
 ];

@@ -1,44 +1,55 @@
 import * as assert from "node:assert/strict";
 
+import { asAsked } from "../asked";
 import { CERTIFICATES } from "../disasters/certificates";
-import type { Config, Disaster } from "../disasters/disaster";
+import type { Config, Disaster, Series } from "../disasters/disaster";
 import { fill, lostOf } from "../disasters/kept";
 import { LOST_MANAGERS } from "../disasters/lost-managers";
+import { say } from "../make-world";
 import type { Scenario } from "../scenario";
 import { serves } from "../service";
 import { settled } from "../swarm";
+import type { World } from "../world";
 import { BASE, workers } from "./configs";
 
-/** All disasters, in the order of docs/troubleshooting.md. */
-const DISASTERS: readonly Disaster[] = [...LOST_MANAGERS, ...CERTIFICATES];
-
-/** Makes a scenario of a disaster: the documented steps must bring the cluster back, with only the expected losses. */
-function survived(disaster: Disaster): Scenario {
+/** Makes a scenario in which one cluster suffers several disasters, and then grows like any other cluster. */
+function survived(series: Series): Scenario {
   return {
-    name: `disaster: ${disaster.name}`,
+    name: `disaster: ${series.name}`,
     async run(world) {
-      const asked: Config = { ...BASE, ...disaster.config };
-      const config = disaster.make ? await disaster.make(world, asked) : asked;
-      if (!disaster.make) await world.up(config);
-      const kept = await fill(world);
-      await disaster.strike(world);
-      const { changes, options, says } = disaster.unaware ?? {};
-      const log = says ? await world.upFails({ ...config, ...changes }, options) : "";
-      if (says) assert.match(log, says);
-      const next = await disaster.back(world, config, log);
+      let config: Config = { ...BASE, ...series.config };
+      await world.up(config);
+      config = (await series.prepare?.(world, config)) ?? config;
+      for (const disaster of series.disasters) {
+        config = await recover(world, disaster, config).catch((error: unknown) => {
+          say(`     in the disaster "${disaster.name}":`);
+          throw error;
+        });
+      }
+      await world.up({ ...config, workers: workers(3) });
       await settled(world);
-      const lost = await lostOf(world, kept);
-      assert.deepEqual(lost, disaster.lost ?? []);
-      if (!lost.includes("services")) await serves(world);
-      // The recovered swarm can grow like any other.
-      const grown = { ...next, workers: workers(3) };
-      await world.up(grown);
-      await settled(world);
-      await world.unchanged(grown);
-      await world.destroy();
-      assert.deepEqual(await world.lab.leftovers(), []);
     },
   };
 }
 
-export const SURVIVED: readonly Scenario[] = DISASTERS.map(survived);
+/**
+ * Causes a disaster, and asserts that the documented steps bring the cluster back with only the expected losses.
+ * @returns the cluster's configuration from then on.
+ */
+async function recover(world: World, disaster: Disaster, config: Config): Promise<Config> {
+  const kept = await fill(world);
+  await disaster.strike(world);
+  const { changes, options, says } = disaster.unaware ?? {};
+  const log = says ? await world.upFails({ ...config, ...changes?.(config) }, options) : "";
+  if (says) assert.match(log, says);
+  const next = await disaster.back(world, config, log);
+  await settled(world);
+  await asAsked(world);
+  const lost = await lostOf(world, kept);
+  assert.deepEqual(lost, disaster.lost ?? []);
+  if (!lost.includes("services")) await serves(world);
+  return next;
+}
+
+/** The disasters of docs/troubleshooting.md. Each scenario needs an account without a cluster. */
+export const SURVIVED: readonly Scenario[] = [...LOST_MANAGERS, ...CERTIFICATES].map(survived);

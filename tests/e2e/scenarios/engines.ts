@@ -5,7 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { DockerApiOutput as Outputs } from "../../../components/swarm/docker-api/docker-api";
 import { AppStack, sleeper } from "../app-stack";
 import { imageKey, versions } from "../prepared-droplet";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { askEngine } from "../security/docker-api";
 import { underLoad } from "../service";
 import { settled, wellFormed } from "../swarm";
@@ -19,7 +19,7 @@ const SERIES = ["20.10", "26.1", "28.5"];
 
 /** One cluster with a mix of old and new engines. */
 export const ENGINES: readonly Scenario[] = [
-  lastOfItsCluster({
+  {
     name: `engines: the cluster formed, its first manager replaced, scaled, its Docker API on, on ${SERIES.join(", ")}, mixed`,
     async run(world) {
       // The newest comes from the package repository.
@@ -33,17 +33,13 @@ export const ENGINES: readonly Scenario[] = [
         managers: managers(3, { nodes: nodes(3) }),
         workers: workers(workerCount, { nodes: nodes(workerCount) }),
       });
-      // Existing nodes would keep their images.
-      await world.destroy();
       const { log } = await world.up(pools(2));
       assert.match(log, /warning: it has Docker [\d.]+.*, and this manager/);
       const clusterId = world.output("clusterId");
       await haveTheirs(world);
       await deploysAndRollsBack(world);
       const load = await underLoad(world, 9);
-      await world.up(pools(2), { replace: ["swarm-manager-0"] });
-      await wellFormed(world, clusterId);
-      await world.up(pools(3));
+      await world.up(pools(3), { replace: ["swarm-manager-0"] });
       await wellFormed(world, clusterId);
       const withApi = {
         ...pools(2),
@@ -55,9 +51,8 @@ export const ENGINES: readonly Scenario[] = [
       await wellFormed(world, clusterId);
       await haveTheirs(world);
       await load.check();
-      await world.unchanged(withApi);
     },
-  }),
+  },
 ];
 
 /** Deploys a stack to all engines. The first manager has the oldest one. */

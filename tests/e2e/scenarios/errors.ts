@@ -12,7 +12,7 @@ import { install, pack } from "../../package/consumer";
 import { sleeper } from "../app-stack";
 import { say } from "../make-world";
 import { type Measured, measured } from "../measured";
-import { ofItsOwnCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { inProject } from "../with-stacks";
 import type { World } from "../world";
 
@@ -59,6 +59,8 @@ const OTHER_VPC: Mistake = {
   message: "asks for a new VPC",
   needsCluster: true,
 };
+/** The mistakes that every program makes in an `up` of the running cluster, instead of a preview. */
+const TRIED_WITH_UP = [MISSING_BUILD, OTHER_VPC];
 const MISTAKES: readonly Mistake[] = [
   { source: "the arguments", edit: { managers: { count: 0 } }, message: "a swarm needs a manager" },
   {
@@ -73,7 +75,7 @@ const MISTAKES: readonly Mistake[] = [
   {
     source: "the ingress's arguments",
     edit: { ingress: { domain: "example.org", dns: "elsewhere" } },
-    message: "DigitalOcean gets one only for a domain in its own DNS",
+    message: "DigitalOcean issues certificates only for domains in its own DNS",
   },
   {
     source: "the ingress on its cluster",
@@ -218,19 +220,22 @@ function figures(runs: readonly Measured[]): string {
 
 async function tryAll(world: World, driver: CliDriver, programs: readonly Program[]): Promise<void> {
   const trials = new Trials(world, driver.place.env);
-  for (const program of programs)
-    for (const mistake of MISTAKES) if (!mistake.needsCluster) await trials.run(program, mistake, "preview");
+  // Every program meets every mistake. Half of the programs meet a mistake before the cluster exists, and the others afterwards.
+  const pairs = programs.flatMap((program, i) =>
+    MISTAKES.map((mistake, j) => ({ program, mistake, isEarly: !mistake.needsCluster && (i + j) % 2 === 0 })),
+  );
+  for (const { program, mistake, isEarly } of pairs)
+    if (isEarly) await trials.run(program, mistake, "preview");
   await world.up(VALID);
-  for (const program of programs)
-    for (const mistake of MISTAKES) await trials.run(program, mistake, "preview");
+  for (const { program, mistake, isEarly } of pairs)
+    if (!isEarly && !TRIED_WITH_UP.includes(mistake)) await trials.run(program, mistake, "preview");
 
   // These programs leave the resources of the stack or of the whole cluster unregistered.
   const state = await driver.exportState();
   const urnsOf = ({ deployment }: typeof state) =>
     (deployment as { resources: { urn: string }[] }).resources.map(({ urn }) => urn);
   for (const program of programs) {
-    for (const mistake of [MISSING_BUILD, OTHER_VPC])
-      await trials.run(program, mistake, "up --yes --skip-preview");
+    for (const mistake of TRIED_WITH_UP) await trials.run(program, mistake, "up --yes --skip-preview");
     const left = urnsOf(await driver.exportState());
     const deleted = urnsOf(state).filter(urn => !left.includes(urn));
     assert.deepEqual(deleted, [], `a failed program in ${program.name} has deleted resources`);
@@ -243,9 +248,11 @@ async function tryAll(world: World, driver: CliDriver, programs: readonly Progra
 }
 
 export const ERRORS: readonly Scenario[] = [
-  ofItsOwnCluster(
-    "errors: each is printed once, in bounded time and memory, and nothing is deleted",
-    async world => {
+  {
+    name: "errors: each is printed once, in bounded time and memory, and nothing is deleted",
+    async run(world) {
+      // This creates the stack and its settings file, which the programs share.
+      await world.destroy();
       const { driver } = world;
       assert.ok(driver instanceof CliDriver);
       const folder = await mkdtemp(path.join(tmpdir(), "errors-"));
@@ -255,5 +262,5 @@ export const ERRORS: readonly Scenario[] = [
         await rm(folder, { recursive: true, force: true });
       }
     },
-  ),
+  },
 ];

@@ -5,8 +5,12 @@ import { gone, settled, wellFormed } from "../swarm";
 import type { OutputNode, World } from "../world";
 import { BASE, managers, workers } from "./configs";
 import { faulty } from "./faulty";
+import { LOST_WHILE_CHANGING } from "./lost-hosts";
 
-/** Scenarios in which something breaks, and the next `up` mends it. */
+const GROWN = { ...BASE, workers: workers(3) };
+const REJOINED = { ...GROWN, swarm: { reconcile: "after-leave" } };
+
+/** Scenarios in which something breaks, and the next `up` repairs it. Most start from the cluster that the previous one leaves. */
 export const FAULTS: readonly Scenario[] = [
   faulty(
     "the first manager's droplet deleted behind Pulumi's back, then up --refresh",
@@ -14,7 +18,6 @@ export const FAULTS: readonly Scenario[] = [
       await world.lab.deleteDroplet(world.node("manager-0").hostname);
       await gone(world, world.node("manager-0").hostname);
       await world.up(BASE, { refresh: true });
-      return undefined;
     },
     { elections: 2 },
   ),
@@ -24,22 +27,41 @@ export const FAULTS: readonly Scenario[] = [
       await world.lab.act(world.node("manager-2").hostname, "reboot");
       await settled(world);
       await world.unchanged(BASE);
-      return undefined;
     },
     // On a cluster that was changed before, this manager may be the leader.
     { elections: 2 },
+  ),
+  LOST_WHILE_CHANGING,
+  faulty("a node whose SSH never answers: a bounded wait, then an error that names the node", async world => {
+    const firewall = { sshFrom: ["192.0.2.1/32"], publish: ["80/tcp", "443/tcp"] };
+    const log = await world.upFails({ ...BASE, firewall, workers: workers(3), timeouts: { ssh: 30 } });
+    // The provider dials as often as fits into `timeouts.ssh`, and makes ten more attempts.
+    assert.match(log, /swarm-worker-2-scripts[^]*after 14 failed attempts/);
+    assert.match(log, /no response to SSH at [\d.]+:22, .* firewall\.sshFrom allows 192\.0\.2\.1\/32/);
+    await world.up(BASE);
+  }),
+  faulty(
+    "the API refuses a droplet, and then SSH is cut after its join took effect: each up says why it fails, and the next one continues",
+    async world => {
+      const message = "creating this/these droplet(s) will exceed your droplet limit";
+      await world.lab.setFault({ method: "POST", path: "^/v2/droplets$", status: 422, message, times: 1 });
+      assert.match(await world.upFails(GROWN), /droplet limit/);
+      await world.lab.clearFaults();
+      const known = new Set(world.nodes.map(node => node.hostname));
+      const [log] = await Promise.all([world.upFails(GROWN), cutOnceJoined(world, known)]);
+      assert.match(log, /swarm-worker-2-join/);
+      await world.up(GROWN);
+    },
   ),
   faulty(
     "a node leaves the swarm by hand: the next up with `reconcile` joins it again",
     async world => {
       const before = world.node("worker-2").nodeId;
       assert.equal((await world.inside(world.node("worker-2"), "docker swarm leave")).code, 0);
-      const config = { ...BASE, workers: workers(3), swarm: { reconcile: "after-leave" } };
-      await world.up(config);
+      await world.up(REJOINED);
       assert.notEqual(world.node("worker-2").nodeId, before);
-      return config;
     },
-    { from: { ...BASE, workers: workers(3) } },
+    { from: GROWN },
   ),
   faulty(
     "a worker that was broken into gives another's node ID: it is named, and takes nobody with it",
@@ -48,39 +70,14 @@ export const FAULTS: readonly Scenario[] = [
       const lie = `#!/bin/sh\necho active false ${victim.nodeId} -\n`;
       const install = `cat > /usr/local/bin/docker <<'END'\n${lie}END\nchmod +x /usr/local/bin/docker`;
       assert.equal((await world.inside(impostor, install)).code, 0);
-      const log = await world.upFails({ ...BASE, workers: workers(3), swarm: { reconcile: "broken-into" } });
+      const log = await world.upFails({ ...GROWN, swarm: { reconcile: "broken-into" } });
       assert.match(log, /worker-2: error: has the node ID of worker-1/);
       const config = { ...BASE, swarm: { reconcile: "broken-into" } };
       await world.up(config);
       assert.equal(world.node("worker-1").nodeId, victim.nodeId);
-      return config;
     },
-    { from: { ...BASE, workers: workers(3) } },
+    { from: REJOINED },
   ),
-  faulty(
-    "the API refuses a droplet (422, droplet limit): a clear error, and the next up completes",
-    async world => {
-      const message = "creating this/these droplet(s) will exceed your droplet limit";
-      await world.lab.setFault({ method: "POST", path: "^/v2/droplets$", status: 422, message, times: 1 });
-      const config = { ...BASE, workers: workers(3) };
-      assert.match(await world.upFails(config), /droplet limit/);
-      await world.lab.clearFaults();
-      await world.up(config);
-      await world.up(BASE);
-      return undefined;
-    },
-  ),
-  faulty("SSH is cut after a join took effect, before it answered: the next up goes on", async world => {
-    const known = new Set(world.nodes.map(node => node.hostname));
-    const cut = cutOnceJoined(world, known);
-    const config = { ...BASE, workers: workers(3) };
-    assert.match(await world.upFails(config), /swarm-worker-2-join/);
-    await cut;
-    await world.up(config);
-    await wellFormed(world);
-    await world.up(BASE);
-    return undefined;
-  }),
   faulty(
     "a join as a manager that fails halfway: the next try joins, and the node that it left is removed",
     async world => {
@@ -90,19 +87,9 @@ export const FAULTS: readonly Scenario[] = [
       assert.match(log, /could not connect to prospective new cluster member/);
       assert.match(log, /removed node \w+, which a failed join had left/);
       await wellFormed(world);
-      return config;
     },
     { from: { ...BASE, managers: managers(1) } },
   ),
-  faulty("a node whose SSH never answers: a bounded wait, then an error that names the node", async world => {
-    const firewall = { sshFrom: ["192.0.2.1/32"], publish: ["80/tcp", "443/tcp"] };
-    const log = await world.upFails({ ...BASE, firewall, workers: workers(3), timeouts: { ssh: 30 } });
-    // The provider dials as often as fits into `timeouts.ssh`, and makes ten more attempts.
-    assert.match(log, /swarm-worker-2-scripts[^]*after 14 failed attempts/);
-    assert.match(log, /nobody answers SSH at [\d.]+:22, .* firewall\.sshFrom lets in 192\.0\.2\.1\/32/);
-    await world.up(BASE);
-    return undefined;
-  }),
 ];
 
 /** Waits for a droplet that is not known yet, and makes it drop its SSH connections once it is in the swarm. */

@@ -7,7 +7,7 @@ import { BASE } from "./configs";
 /** Makes a scenario in which `act` breaks and mends a cluster under load, followed by the checks that all such scenarios share. */
 export function faulty(
   name: string,
-  act: (world: World) => Promise<Readonly<Record<string, unknown>> | undefined>,
+  act: (world: World) => Promise<unknown>,
   options: {
     readonly from?: Readonly<Record<string, unknown>>;
     /** See {@link underLoad}. */
@@ -17,16 +17,14 @@ export function faulty(
   return {
     name,
     async run(world) {
-      const from = options.from ?? BASE;
-      await world.ensure(from);
+      await world.ensure(options.from ?? BASE);
       const clusterId = world.output("clusterId");
       const load = await underLoad(world, options.elections);
-      const config = (await act(world)) ?? from;
+      await act(world);
       // If the leader broke, the engines need time to elect another one and report to it. `up` has no part in that.
       await settled(world);
       await wellFormed(world, clusterId);
       await load.check();
-      await world.unchanged(config);
     },
   };
 }

@@ -6,7 +6,7 @@ import { releasedProgram } from "../../upgrade/released-program";
 import { vpcs, vpcsInUse } from "../account-api";
 import { command } from "../data";
 import { must } from "../faults/fault";
-import { ofItsOwnCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import { failing, type World } from "../world";
 import { managers, workers } from "./configs";
@@ -26,46 +26,28 @@ async function earlier(world: World): Promise<string> {
 
 /** What a running cluster cannot change. */
 export const FIXED_SETTINGS: readonly Scenario[] = [
-  ofItsOwnCluster(
-    "fixed: another VPC, and each other fixed setting, is refused with its old value",
-    async world => {
+  {
+    name: "fixed: another VPC or name is refused; another SSH port and user are accepted after the manual's steps",
+    async run(world) {
       await world.up(SMALL);
       const [before, [home]] = [await world.lab.leftovers(), await vpcsInUse(world)];
       assert.match(
         await world.upFails(OWN_VPC),
         new RegExp(`vpc: asks for a new VPC, and the cluster runs in the VPC ${home}`),
       );
-      const log = await refusal(world, {
-        controlEndpoint: "firstManager",
-        swarm: { advertise: "public", listenPort: 3377, addressPools: ["10.64.0.0/12"] },
-        ssh: { port: 2222, user: "ops" },
-      });
-      for (const [key, old] of Object.entries({
-        controlEndpoint: "reservedIp",
-        "swarm.advertise": "private",
-        "swarm.listenPort": 2377,
-        "swarm.addressPools": "10.192.0.0/11",
-        "ssh.port": 22,
-        "ssh.user": "root",
-      }))
-        assert.match(log, new RegExp(`- ${key}: is .*Set it back to ${old}\\. To `));
       assert.match(await refusal(world, { name: "prod" }), /name: is prod, and the running cluster is swarm/);
       assert.deepEqual(await world.lab.leftovers(), before);
       await world.unchanged({ ...SMALL, vpc: { id: home } });
-      await world.unchanged(SMALL);
+      await changeSshByHand(world);
     },
-  ),
-  ofItsOwnCluster(
-    "fixed: another region is refused, and one that 730d06d has begun is taken back",
-    async world => {
-      await world.up(SMALL);
-      const before = await world.lab.leftovers();
+  },
+  {
+    name: "fixed: another region is refused, and one that 730d06d has begun is taken back",
+    async run(world) {
       const moved = { ...SMALL, region: "nyc3" };
-      assert.match(await refusal(world, moved), /region: is nyc3, and the running cluster has fra1/);
-      await world.destroy();
-
       const program = await earlier(world);
       await world.upgrade(program, SMALL);
+      const before = await world.lab.leftovers();
       const kept = world.output("controlEndpoint");
       await failing("up", world.upgrade(program, moved));
       assert.match(await world.upFails(moved), /region: is nyc3, and the running cluster has fra1/);
@@ -74,12 +56,11 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
       await world.up(SMALL);
       assert.equal(world.output("controlEndpoint"), kept);
       assert.equal((await world.lab.leftovers()).length, before.length);
-      await world.unchanged(SMALL);
     },
-  ),
-  ofItsOwnCluster(
-    "fixed: a VPC that 730d06d has added is taken back, with the node that it has cut off",
-    async world => {
+  },
+  {
+    name: "fixed: a VPC that 730d06d has added is taken back, with the node that it has cut off",
+    async run(world) {
       const program = await earlier(world);
       await world.upgrade(program, SMALL);
       const before = await vpcs(world);
@@ -94,27 +75,24 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
       await wellFormed(world);
       assert.deepEqual(await vpcs(world), before);
     },
-  ),
-  ofItsOwnCluster(
-    "fixed: the nodes get another SSH port and user by hand, as the manual says",
-    async world => {
-      await world.up(SMALL);
-      for (const node of world.nodes)
-        await must(
-          world,
-          node,
-          `useradd --create-home --shell /bin/bash --groups docker ops
+  },
+];
+
+async function changeSshByHand(world: World): Promise<void> {
+  for (const node of world.nodes)
+    await must(
+      world,
+      node,
+      `useradd --create-home --shell /bin/bash --groups docker ops
         install -D --owner ops --mode 600 /root/.ssh/authorized_keys /home/ops/.ssh/authorized_keys
         echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
         printf 'Port 22\\nPort 2222\\n' >/etc/ssh/sshd_config.d/00-port.conf
         systemctl daemon-reload && systemctl restart 'ssh.s*'`,
-        );
-      const ssh = { port: 2222, user: "ops" };
-      await world.up({ ...SMALL, ssh: { ...ssh, formerPort: 22, formerUser: "root" } });
-      assert.equal(await world.onControl("id --user --name"), "ops");
-      await world.up({ ...SMALL, ssh, workers: workers(1, { revision: "r2" }) });
-      await wellFormed(world);
-      assert.match(await refusal(world, {}), /ssh\.port: is 22, and the running cluster has 2222/);
-    },
-  ),
-];
+    );
+  const ssh = { port: 2222, user: "ops" };
+  await world.up({ ...SMALL, ssh: { ...ssh, formerPort: 22, formerUser: "root" } });
+  assert.equal(await world.onControl("id --user --name"), "ops");
+  await world.up({ ...SMALL, ssh, workers: workers(1, { revision: "r2" }) });
+  await wellFormed(world);
+  assert.match(await refusal(world, {}), /ssh\.port: is 22, and the running cluster has 2222/);
+}

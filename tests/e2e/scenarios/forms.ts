@@ -23,11 +23,14 @@ export const FORMS: readonly Scenario[] = [
     },
   },
   {
-    name: "up again: nothing changed",
+    name: "up again changes nothing, and tokens and keys are in no plain output, log, state, ps or history",
     core: true,
     async run(world) {
       await world.ensure();
-      await world.unchanged();
+      const { secretOutputs, log, changes } = await world.up();
+      assert.deepEqual({ ...changes, same: 0 }, { create: 0, update: 0, replace: 0, delete: 0, same: 0 });
+      assert.deepEqual([...secretOutputs].sort(), ["managerToken", "sshPrivateKey", "workerToken"]);
+      assert.deepEqual(await findSecrets(world, { "the log of up": log }), []);
     },
   },
   {
@@ -39,15 +42,6 @@ export const FORMS: readonly Scenario[] = [
       assert.deepEqual({ ...changes, same: 0 }, { create: 0, update: 0, replace: 0, delete: 0, same: 0 });
       // A refresh takes the copied files and folders from the state, which must not make the next `up` change anything.
       await world.unchanged();
-    },
-  },
-  {
-    name: "tokens and keys are secret: in no output, no log, no state, no ps and no history",
-    core: true,
-    async run(world) {
-      const { secretOutputs, log } = await world.up();
-      assert.deepEqual([...secretOutputs].sort(), ["managerToken", "sshPrivateKey", "workerToken"]);
-      assert.deepEqual(await findSecrets(world, { "the log of up": log }), []);
     },
   },
   {
@@ -64,7 +58,6 @@ export const FORMS: readonly Scenario[] = [
         await app.follow("Remove it");
       });
       assert.equal(await world.onControl("docker stack ls --format '{{.Name}}'"), "");
-      await world.unchanged();
     },
   },
   RANDOM_EDITS,

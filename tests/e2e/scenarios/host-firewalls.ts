@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { versions } from "../prepared-droplet";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import { managers, workers } from "./configs";
 
@@ -31,7 +31,7 @@ esac
 
 /** `up` names a node whose own firewall keeps members out, and that firewall. */
 export const HOST_FIREWALLS: readonly Scenario[] = [
-  lastOfItsCluster({
+  {
     name: "stock: new nodes with ufw and firewalld on are named, with their closed ports; opened, the next up goes on",
     async run(world) {
       await versions(world);
@@ -46,7 +46,7 @@ export const HOST_FIREWALLS: readonly Scenario[] = [
       const log = await world.upFails(config);
       const droplets = await world.lab.droplets();
       for (const [i, { named, open }] of FIREWALLS.entries()) {
-        const warning = `worker-${i}: warning: on this host ${named}. It must let the other nodes reach`;
+        const warning = `worker-${i}: warning: on this host ${named}. That firewall must let the other nodes reach`;
         assert.ok(log.includes(warning), log);
         assert.match(log, new RegExp(`worker-${i} \\([0-9.]+\\) 7946/tcp 7946/udp 4789/udp`));
         const hostname = droplets.find(droplet => droplet.hostname.includes(`-worker-${i}-`))?.hostname ?? "";
@@ -55,7 +55,6 @@ export const HOST_FIREWALLS: readonly Scenario[] = [
       }
       await world.up(config);
       await wellFormed(world);
-      await world.unchanged(config);
     },
-  }),
+  },
 ];

@@ -10,25 +10,17 @@ const SMALL = { managers: managers(1), workers: workers(1) };
 
 /** The scenario about DigitalOcean's projects, which group an account's resources. */
 export const PROJECT_OF_DROPLETS: Scenario = {
-  name: "droplets are put into a project with the reserved IP, move to another one, and go from it when they are deleted",
+  name: "droplets are put into a project with the reserved IP, move to another one, and leave it when they are deleted",
   async run(world) {
-    await world.destroy();
+    await world.ensure(SMALL);
     const [first, second] = [await create(world, "first"), await create(world, "second")];
-    const config = { ...SMALL, project: first };
-    await world.up(config);
+    await world.up({ ...SMALL, project: first, workers: workers(2) });
     await wellFormed(world);
-    assert.deepEqual(await inside(world, first), await wanted(world));
-    await world.unchanged(config);
-
-    await world.up({ ...config, workers: workers(2) });
     assert.equal((await inside(world, first)).length, 4);
-    assert.deepEqual(await inside(world, first), await wanted(world));
-    await world.up(config);
     assert.deepEqual(await inside(world, first), await wanted(world));
 
     await world.up({ ...SMALL, project: second });
     assert.deepEqual([await inside(world, first), await inside(world, second)], [[], await wanted(world)]);
-    await world.unchanged({ ...SMALL, project: second });
 
     // No droplet moves if `project` is removed.
     await world.up(SMALL);

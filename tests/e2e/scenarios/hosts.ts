@@ -12,7 +12,7 @@ import { PROJECT_OF_DROPLETS } from "./host-projects";
 const SMALL = { managers: managers(1), workers: workers(1) };
 const FEATURES = { monitoring: true, backups: true, ipv6: true };
 
-/** Scenarios about the settings of hosts. */
+/** Scenarios about the settings of hosts. The first one creates the cluster that they share. */
 export const HOSTS: readonly Scenario[] = [
   {
     name: "a node has monitoring, backups and IPv6 where they are asked for; an edit of them leaves a droplet alone",
@@ -26,15 +26,19 @@ export const HOSTS: readonly Scenario[] = [
     name: "logs of containers are rotated by default, and no engine is started twice for it",
     run: rotated,
   },
-  {
-    name: "more cloud-config is over before a node joins, daemon.json is merged into the image's, and an edit waits",
-    run: extra,
-  },
+  PROJECT_OF_DROPLETS,
+];
+
+/** Scenarios about `cloudInit`. Each begins without a cluster. */
+export const CLOUD_INITS: readonly Scenario[] = [
   {
     name: "a command of one's own that fails at the first boot is the reason that up gives",
     async run(world) {
-      await world.destroy();
-      const log = await world.upFails({ ...SMALL, cloudInit: "#!/bin/sh\necho SECRET\nexit 3\n" });
+      const log = await world.upFails({
+        managers: managers(1),
+        workers: {},
+        cloudInit: "#!/bin/sh\necho SECRET\nexit 3\n",
+      });
       assert.match(
         log,
         /manager-0: error: the host's preparation failed: while running the commands of `cloudInit`: they ended with status 3/,
@@ -45,15 +49,12 @@ export const HOSTS: readonly Scenario[] = [
     },
   },
   {
-    name: "a .bashrc that prints, which bash may read for each command over SSH, keeps no node out",
-    run: chatty,
+    name: "`cloudInit` finishes before a node joins, daemon.json is merged into the image's, a .bashrc may print, and an edit changes no running node",
+    run: extra,
   },
-  PROJECT_OF_DROPLETS,
 ];
 
 async function features(world: World): Promise<void> {
-  // An existing node would keep its features.
-  await world.destroy();
   const config = { ...SMALL, workers: workers(1, FEATURES) };
   await world.up(config);
   await wellFormed(world);
@@ -65,13 +66,11 @@ async function features(world: World): Promise<void> {
   assert.equal(manager.publicIpv6, undefined);
   const addresses = await world.inside(worker, "ip -6 -oneline address show dev eth0 scope global");
   assert.equal(/inet6 (\S+)\//.exec(addresses.stdout)?.[1], worker.publicIpv6);
-  await world.unchanged(config);
 
   const { log, changes } = await world.up(SMALL);
   assert.match(log, /worker-0 keeps monitoring on, not off and ipv6 on, not off: running nodes are not/);
   assert.deepEqual({ ...changes, same: 0 }, { create: 0, update: 1, replace: 0, delete: 0, same: 0 });
   assert.deepEqual(await apiOf(world, worker), { id, features: ["ipv6", "monitoring"] });
-  await world.unchanged(SMALL);
 }
 
 /** Returns the id of a node's droplet, and those of `FEATURES` that the API lists for it. */
@@ -88,7 +87,7 @@ async function apiOf(world: World, node: OutputNode): Promise<{ id: number; feat
 
 /** Checks the guard over IPv6. A container's own host is the nearest one that it reaches, and stands for all others. */
 async function guarded(world: World): Promise<void> {
-  await world.up(SMALL);
+  await world.ensure(SMALL);
   const node = world.node("worker-0");
   const run = async (command: string) => {
     const { code, stdout, stderr } = await world.inside(node, command);
@@ -134,7 +133,7 @@ async function guarded(world: World): Promise<void> {
 }
 
 async function rotated(world: World): Promise<void> {
-  await world.up(SMALL);
+  await world.ensure(SMALL);
   for (const node of world.nodes) {
     const look = async (command: string) => (await world.inside(node, command)).stdout.trim();
     const config = await look(
@@ -160,15 +159,17 @@ write_files:
   - path: /etc/docker/daemon.json
     content: '{"debug": true, "log-driver": "local"}'
   - { path: /etc/extra.txt, permissions: 0640, content: "no" }
+  - { path: /root/.bashrc, content: echo Welcome }
 runcmd:
   - test ! -e /var/lib/digitalocean-swarm/prepared
   - [sh, -c, 'cat /var/lib/digitalocean-swarm/preparing >/etc/ran.txt']
 `;
 
 async function extra(world: World): Promise<void> {
-  await world.destroy();
-  const config = { ...SMALL, cloudInit: CLOUD_INIT, daemon: { labels: { zone: "a" } } };
-  await world.up(config);
+  const first = { ...SMALL, cloudInit: CLOUD_INIT, daemon: { labels: { zone: "a" } } };
+  await world.up(first);
+  const config = { ...first, swarm: { reconcile: "1" } };
+  await upWithPrintingBashrc(world, config);
   await wellFormed(world);
   for (const node of world.nodes) {
     const look = async (command: string) => (await world.inside(node, command)).stdout.trim();
@@ -188,18 +189,13 @@ async function extra(world: World): Promise<void> {
   await world.unchanged({ ...config, cloudInit: "#!/bin/sh\nexit 1\n" });
 }
 
-async function chatty(world: World): Promise<void> {
-  await world.destroy();
-  const cloudInit = "#cloud-config\nwrite_files: [{ path: /root/.bashrc, content: echo Welcome }]\n";
-  await world.up({ ...SMALL, cloudInit });
+/** Runs `up` while bash reads a .bashrc that prints for each command over SSH, and then removes that file. */
+async function upWithPrintingBashrc(world: World, config: Readonly<Record<string, unknown>>): Promise<void> {
   // The host becomes like one that this program did not set up, with its own SFTP.
   const others =
     "sed -i '/SetEnv/d; s/^Subsystem.*/Subsystem sftp internal-sftp/' /etc/ssh/sshd_config{,.d/*}; systemctl restart ssh";
   for (const node of world.nodes) await world.inside(node, others);
   assert.equal(await world.onControl("true"), "Welcome");
-  const config = { ...SMALL, cloudInit, swarm: { reconcile: "1" } };
   await world.up(config);
-  await world.unchanged(config);
   for (const node of world.nodes) await world.inside(node, "rm /root/.bashrc");
-  await wellFormed(world);
 }

@@ -2,19 +2,17 @@ import * as assert from "node:assert/strict";
 
 import { AppStack, sleeper } from "../app-stack";
 import { must } from "../faults/fault";
-import { removeDroplets } from "../prepared-droplet";
 import { onRegistry, privateRegistry } from "../registry";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const UNIT = "digitalocean-swarm-images";
 
 export const IMAGE_CLEANUP: readonly Scenario[] = [
-  lastOfItsCluster({
+  {
     name: "old images are cleaned up, unless they are in use or no registry has them; running nodes get other days; a stack follows a tag",
     async run(world) {
-      await world.destroy();
       const closed = await privateRegistry(world);
       const open = closed.replace(":5000", ":5001");
       // A second registry needs no login, and loses one of its two images later.
@@ -53,11 +51,9 @@ export const IMAGE_CLEANUP: readonly Scenario[] = [
         kept,
         await onWorker(world, `journalctl -u ${UNIT} -o cat`),
       );
-      await world.unchanged(config);
       await followsTag(world, open);
-      await removeDroplets(world, ["registry"]);
     },
-  }),
+  },
 ];
 
 /** Asserts that a removed image is pulled again, and that `redeploy` gives a stack the image that its tag has by now. */
@@ -71,7 +67,6 @@ async function followsTag(world: World, registry: string): Promise<void> {
   await onWorker(world, `docker tag built:1 ${image}; docker push ${image}`);
   await app.up(compose, { redeploy: "again" });
   assert.notEqual(await deployed(), before);
-  await app.destroy();
 }
 
 const onWorker = (world: World, script: string) => must(world, world.node("worker-0"), `set -e; ${script}`);

@@ -102,5 +102,5 @@ const INJECTED: readonly Fault[] = [
   },
 ];
 
-/** Scenarios that change a cluster during a fault. They can run in any order. */
+/** Scenarios that change a cluster during a fault. Joins and leaves alternate, so each starts where the previous one ends. */
 export const STRUCK: readonly Scenario[] = INJECTED.map(struck);

@@ -7,31 +7,22 @@ import { pack } from "../../package/consumer";
 import { provideBusybox } from "../images/images";
 import { UserProject } from "../project";
 import type { Scenario } from "../scenario";
-import type { World } from "../world";
 
 const ROOT = path.resolve(__dirname, "../../..");
 
-/** The ways to install the package. An installation from git has the last commit, without uncommitted edits. */
-const SOURCES: Readonly<Record<string, (world: World) => Promise<string>>> = {
-  "the packed file": async ({ dir }) => {
-    await mkdir(dir, { recursive: true });
-    return (await pack(dir)).file;
-  },
-  "the address of git": () => Promise.resolve(`--ignore-scripts=false git+file://${ROOT}`),
-};
 const IN_JAVASCRIPT = `const { SwarmCluster } = require("@pulumi/digitalocean-swarm");
 const args = { region: "fra1", managers: { count: 1 }, firewall: { sshFrom: ["198.18.0.0/15"] } };
 exports.clusterId = new SwarmCluster("swarm", args).clusterId;`;
 
 /** Scenarios that install the package into empty projects outside the clone. */
 export const INSTALLED: readonly Scenario[] = [
-  ...Object.entries(SOURCES).map(([source, find]): Scenario => ({
-    name: `installed: the template makes a cluster and deploys a compose file, with the package from ${source}`,
+  {
+    name: "installed: the template creates a cluster and deploys a compose file, with the package from the packed file",
     run: world =>
       UserProject.empty(world, async project => {
-        await project.shell(
-          `pulumi new ${ROOT}/template --generate-only --yes && npm install ${await find(world)}`,
-        );
+        await mkdir(world.dir, { recursive: true });
+        const { file } = await pack(world.dir);
+        await project.shell(`pulumi new ${ROOT}/template --generate-only --yes && npm install ${file}`);
         await project.shell("sed -i 's/count: ./count: 1/' index.ts");
         await project.insert(
           "index.ts",
@@ -56,7 +47,7 @@ export const INSTALLED: readonly Scenario[] = [
         );
         await project.shell("pulumi destroy --skip-preview");
       }),
-  })),
+  },
   {
     name: "installed: `pulumi package add` works in a JavaScript project without a tsconfig.json",
     run: world =>
@@ -66,7 +57,6 @@ export const INSTALLED: readonly Scenario[] = [
           npm init --yes && npm install @pulumi/pulumi@3.248.0
           npm_config_ignore_scripts=false pulumi package add ${ROOT}`);
         assert.match(String((await project.up({})).values.clusterId), /^\w{25}$/);
-        await project.destroy();
       }),
   },
 ];

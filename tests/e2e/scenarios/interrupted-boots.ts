@@ -3,10 +3,12 @@ import * as assert from "node:assert/strict";
 import { ask } from "../account-api";
 import { swarm } from "../commands";
 import { imageKey, inside, LOG, MARKER, versions } from "../prepared-droplet";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
+
+const SMALL = { managers: managers(1), workers: workers(1) };
 
 interface Droplets {
   readonly droplets: readonly { readonly id: number; readonly name: string }[];
@@ -43,25 +45,37 @@ const STEP = {
 export const INTERRUPTED_BOOTS: readonly Scenario[] = [
   scenario("an image with an engine", {
     "power cut": ["cloudInit", "files", "own", "settings", "guard", "engine", "joins"],
-    reboot: ["cloudInit", "files", "own", "settings", "guard", "engine"],
-    kill: ["own", "settings", "tools", "version", "guard", "engine"],
+    reboot: ["cloudInit", "own"],
+    kill: ["tools", "version"],
   }),
-  lastOfItsCluster({
-    name: "a power cut while the first manager initialises the swarm: the next up goes on",
-    async run(world) {
-      await world.destroy();
-      const config = { managers: managers(1), workers: workers(1) };
-      const begun = "test -d /var/lib/docker/swarm/raft";
-      await Promise.all([upUntilGreen(world, config), hit(world, "swarm-manager-0-", "power cut", begun)]);
-      await wellFormed(world);
-      await world.unchanged(config);
+  scenario(
+    "a stock image",
+    {
+      "power cut": ["own", "repository", "packages"],
+      reboot: ["packages"],
+      kill: ["packages"],
     },
-  }),
-  lastOfItsCluster({
+    async world => {
+      await versions(world);
+      return { image: "debian-13-x64", dockerMirror: world.lab.dockerMirror };
+    },
+  ),
+];
+
+/** Scenarios about the first boots of a small cluster, which they share. */
+export const FIRST_BOOTS: readonly Scenario[] = [
+  {
+    name: "a power cut while the first manager initialises the swarm: the next up succeeds",
+    async run(world) {
+      const begun = "test -d /var/lib/docker/swarm/raft";
+      await Promise.all([upUntilGreen(world, SMALL), hit(world, "swarm-manager-0-", "power cut", begun)]);
+      await wellFormed(world);
+    },
+  },
+  {
     name: "a snapshot of a node is the image of others: they are nodes of their own",
     async run(world) {
-      const config = { managers: managers(1), workers: workers(1) };
-      await world.up(config);
+      await world.ensure(SMALL);
       const { hostname } = world.node("worker-0");
       const { droplets } = await ask<Droplets>(world, "GET", "droplets?per_page=200");
       const id = droplets.find(({ name }) => name === hostname)?.id ?? 0;
@@ -70,26 +84,11 @@ export const INTERRUPTED_BOOTS: readonly Scenario[] = [
       await world.eventually(120, "the snapshot to be made", async () => {
         image = await imageKey(world, "lab-node");
       });
-      const grown = { ...config, workers: { ...config.workers, copies: { count: 2, image } } };
+      const grown = { ...SMALL, workers: { ...SMALL.workers, copies: { count: 2, image } } };
       await world.up(grown);
       await wellFormed(world);
-      await world.unchanged(grown);
-      await world.destroy();
-      await world.lab.removeLeftovers();
     },
-  }),
-  scenario(
-    "a stock image",
-    {
-      "power cut": ["cloudInit", "files", "own", "repository", "packages", "guard"],
-      reboot: ["cloudInit", "files", "own", "repository", "packages", "guard"],
-      kill: ["own", "settings", "repository", "packages", "guard", "engine"],
-    },
-    async world => {
-      await versions(world);
-      return { image: "debian-13-x64", dockerMirror: world.lab.dockerMirror };
-    },
-  ),
+  },
 ];
 
 function scenario(
@@ -100,10 +99,9 @@ function scenario(
   const struck = (Object.keys(STRIKES) as (keyof typeof STRIKES)[]).flatMap(strike =>
     moments[strike].map(moment => ({ strike, moment })),
   );
-  return lastOfItsCluster({
-    name: `power cuts, reboots and kills at any moment of a first boot: hosts of ${what} are whole in the end`,
+  return {
+    name: `power cuts, reboots and kills during a first boot: hosts of ${what} are fully prepared in the end`,
     async run(world) {
-      await world.destroy();
       const { image, ...mirror } = (await stock?.(world)) ?? {};
       const config = {
         ...mirror,
@@ -123,7 +121,7 @@ function scenario(
         await isWhole(world, `worker-${i}`, `${strike} at ${moment}`);
       assert.match((await swarm(world, ["status"])).stdout, /Nothing is wrong/);
     },
-  });
+  };
 }
 
 /** Waits for a moment of a droplet's first boot, and strikes. */

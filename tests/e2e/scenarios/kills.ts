@@ -9,6 +9,7 @@ import type { Scenario } from "../scenario";
 import { gone, members, unknownDroplets, wellFormed } from "../swarm";
 import type { World } from "../world";
 import { BASE, managers, workers } from "./configs";
+import { DESTROY_UNREACHABLE } from "./destroy";
 import { faulty } from "./faulty";
 
 const GROWN = { ...BASE, workers: workers(3) };
@@ -22,33 +23,40 @@ export const KILLS: readonly Scenario[] = [
     await world.up(GROWN, { refresh: true });
     await wellFormed(world);
     await removeLost(world);
-    await world.up(BASE);
-    return undefined;
   }),
-  faulty("up killed when a host has just joined, then that one replaced: its node goes, too", async world => {
-    await killedWhen(world, GROWN, said => said.includes("worker-2: joining through"));
-    await world.eventually(60, "the host to be in the swarm, as a node without a name", async () => {
-      const nameless = (await members(world)).filter(({ labels }) => !labels["digitalocean-swarm.node"]);
-      assert.deepEqual(
-        nameless.map(({ state }) => state),
-        ["ready"],
+  faulty(
+    "up killed when a host has just joined, and the host is then replaced: its node is removed, too",
+    async world => {
+      await killedWhen(world, { ...BASE, workers: workers(4) }, said =>
+        said.includes("worker-3: joining through"),
       );
-    });
-    await world.driver.cancel();
-    const replaced = { ...BASE, workers: workers(3, { nodes: { "2": { revision: "r2" } } }) };
-    const { log } = await world.up(replaced);
-    assert.match(log, /removed node \w+, whose droplet the program has no more/);
-    await wellFormed(world);
-    return replaced;
-  }),
+      await world.eventually(60, "the host to be in the swarm, as a node without a name", async () => {
+        const nameless = (await members(world)).filter(({ labels }) => !labels["digitalocean-swarm.node"]);
+        assert.deepEqual(
+          nameless.map(({ state }) => state),
+          ["ready"],
+        );
+      });
+      await world.driver.cancel();
+      const replaced = { ...BASE, workers: workers(4, { nodes: { "3": { revision: "r2" } } }) };
+      const { log } = await world.up(replaced);
+      assert.match(log, /removed node \w+, whose droplet the program has no more/);
+      await wellFormed(world);
+    },
+    { from: GROWN },
+  ),
   faulty("up killed during promote, then up again", async world => {
     const grown = { managers: managers(5), workers: workers(2) };
     await killedWhen(world, grown, said => said.includes("swarm-manager-reconcile"));
     // The file backend writes the state atomically, but not the attributes beside it: a kill may leave that file empty.
     assert.ok(world.driver instanceof CliDriver);
     await truncate(`${world.driver.stateFile}.attrs`);
-    return goesOn(world, grown);
+    await world.driver.cancel();
+    await world.up(grown, { refresh: true });
+    await wellFormed(world);
+    assert.deepEqual(await unknownDroplets(world), []);
   }),
+  DESTROY_UNREACHABLE,
 ];
 
 /** Runs `up`, and kills it with SIGKILL as soon as `moment` returns true. */
@@ -70,15 +78,6 @@ async function killedWhen(
   });
   kill.abort();
   await run;
-}
-
-async function goesOn(world: World, config: Readonly<Record<string, unknown>>): Promise<undefined> {
-  await world.driver.cancel();
-  await world.up(config, { refresh: true });
-  await wellFormed(world);
-  assert.deepEqual(await unknownDroplets(world), []);
-  await world.up(BASE);
-  return undefined;
 }
 
 /** Checks that a droplet that the state has lost is named, and that the command shown removes it. */

@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import { command, containerOf, hasFile, keeper, pulumi, withStacks, write } from "../data";
+import { command, containerOf, hasFile, keeper, pulumi, write } from "../data";
 import type { Scenario } from "../scenario";
-import { stacks } from "../with-stacks";
+import { stacks, WITH_STACKS } from "../with-stacks";
 import { managers, workers } from "./configs";
 
 const REFUSING = path.resolve(__dirname, "../programs/refusing-engine.ts");
@@ -13,9 +13,10 @@ const SHOP = stacks({ shop: { compose: { services: { db: keeper("rows") }, volum
 
 /** The state is lost, or Pulumi does not tell it. */
 export const LAST_STATE: readonly Scenario[] = [
-  withStacks(
-    "state: it is lost; the old cluster is named, and its data and address go to a new one",
-    async world => {
+  {
+    name: "state: it is lost; the old cluster is named, and its data and address go to a new one",
+    async run(world) {
+      await world.use(WITH_STACKS);
       await world.up({ ...ALONE, ...SHOP });
       await write(world, "shop_db");
       const [{ hostname }, reservedIp] = [
@@ -38,17 +39,15 @@ export const LAST_STATE: readonly Scenario[] = [
       await world.up({ ...ALONE, reservedIp, ...SHOP });
       await hasFile(world, "shop_db");
       assert.equal(world.output("controlEndpoint"), reservedIp);
-      await world.destroy();
-      await world.lab.removeLeftovers();
     },
-  ),
-  withStacks(
-    "state: the engine refuses to tell it; with the CLI's export all works, and without it data is kept",
-    async world => {
+  },
+  {
+    name: "state: the engine refuses to tell it; with the CLI's export all works, and without it data is kept",
+    async run(world) {
       await world.use(REFUSING);
       const blind = { env: { NO_EXPORT: "1" } };
       const small = { ...ALONE, workers: workers(1) };
-      const warning = /warning: Pulumi does not tell the stack's last state \(unknown stack "refused"/;
+      const warning = /warning: could not read the stack's last state \(unknown stack "refused"/;
       assert.match((await world.up(small, blind)).log, warning);
       assert.equal((await world.up(small, blind)).changes.delete, 0);
       assert.match(
@@ -57,7 +56,7 @@ export const LAST_STATE: readonly Scenario[] = [
       );
       assert.match(
         await world.upFails({ ...small, ...SHOP }, blind),
-        /cannot tell whether the stack shop is another one/,
+        /cannot tell whether the stack shop is an existing stack/,
       );
 
       assert.doesNotMatch((await world.up({ ...ALONE, ...SHOP })).log, warning);
@@ -67,5 +66,5 @@ export const LAST_STATE: readonly Scenario[] = [
       );
       await world.unchanged({ ...ALONE, ...SHOP });
     },
-  ),
+  },
 ];

@@ -12,7 +12,6 @@ export const LOAD_BALANCERS: readonly Scenario[] = [
   {
     name: "a load balancer of the lab: forwards to the droplets that answer, is let in by name, and is found by its domain",
     async run(world) {
-      await world.destroy();
       await ask(world, "POST", "tags", { name: TAG });
       const { id, ip } = await makeBalancer(world, {
         name: TAG,

@@ -31,7 +31,6 @@ export const LOST_HOSTS: readonly Scenario[] = [
     name: "lost hosts, with all that has Commands: the new ones get the addresses of the lost ones, or fresh ones",
     async run(world) {
       const config = { managers: managers(3), workers: workers(1), ...EVERYTHING };
-      await world.destroy();
       await world.up(config);
       const clusterId = world.output("clusterId");
       for (const [victim, sameAddress] of LOSSES) {
@@ -43,8 +42,8 @@ export const LOST_HOSTS: readonly Scenario[] = [
         assert.equal(now === privateAddress, sameAddress, `${victim} had ${privateAddress} and has ${now}`);
         await settled(world);
         await wellFormed(world, clusterId);
-        await world.unchanged(config);
       }
+      await world.unchanged(config);
       const { log } = await world.destroy();
       assert.doesNotMatch(log, /Dial \d+\/|left the swarm/, "destroy opened an SSH connection");
       assert.deepEqual(await world.lab.leftovers(), []);
@@ -52,23 +51,20 @@ export const LOST_HOSTS: readonly Scenario[] = [
   },
 ];
 
-/** Scenarios that change the configuration while a host is gone. */
-export const LOST_WHILE_CHANGING: readonly Scenario[] = [
-  {
-    name: "a lost manager, and in the same up the Docker API is turned on, then off",
-    async run(world) {
-      await world.ensure(BASE);
-      const clusterId = world.output("clusterId");
-      for (const [victim, config] of [
-        ["manager-0", { ...BASE, ...WITH_API }],
-        ["manager-1", BASE],
-      ] as const) {
-        await lose(world, victim);
-        await world.up(config, { refresh: true });
-        await settled(world);
-        await wellFormed(world, clusterId);
-        await world.unchanged(config);
-      }
-    },
+/** The scenario that changes the configuration while a host is gone. */
+export const LOST_WHILE_CHANGING: Scenario = {
+  name: "a lost manager, and in the same up the Docker API is turned on, then off",
+  async run(world) {
+    await world.ensure(BASE);
+    const clusterId = world.output("clusterId");
+    for (const [victim, config] of [
+      ["manager-0", { ...BASE, ...WITH_API }],
+      ["manager-1", BASE],
+    ] as const) {
+      await lose(world, victim);
+      await world.up(config, { refresh: true });
+      await settled(world);
+      await wellFormed(world, clusterId);
+    }
   },
-];
+};

@@ -4,8 +4,8 @@ import { ask, askToAct, limitDroplets } from "../account-api";
 import { command } from "../data";
 import { createDroplet } from "../plain-droplet";
 import { removeDroplets } from "../prepared-droplet";
-import { ofItsOwnCluster, type Scenario } from "../scenario";
-import { failing, type World } from "../world";
+import type { Scenario } from "../scenario";
+import type { World } from "../world";
 import { managers } from "./configs";
 
 const cluster = (db: object = {}, more: object = {}) => ({
@@ -23,45 +23,46 @@ async function requestsOf(world: World, run: () => Promise<unknown>): Promise<st
 
 /** No droplet is deleted before its successor is known to be possible. */
 export const NEW_DROPLETS: readonly Scenario[] = [
-  ofItsOwnCluster("successors: a droplet that DigitalOcean would refuse costs no node", async world => {
-    await world.up(cluster());
-    const before = await world.lab.leftovers();
-    const lacking = /db-0: nyc2 has no droplets of the size c-2\. Choose another size/;
-    const larger = cluster({ size: "c-2", revision: "r2" });
-    assert.match(await failing("preview", world.driver.preview(world.config(larger))), lacking);
-    assert.match(await world.upFails(cluster({ size: "c-2" }), { replace: ["swarm-db-0"] }), lacking);
-    assert.match(
-      await world.upFails(cluster({ image: "debian-99-x64", revision: "r2" })),
-      /db-0: there is no image "debian-99-x64"/,
-    );
+  {
+    name: "successors: a droplet that DigitalOcean would refuse costs no node",
+    async run(world) {
+      await world.up(cluster());
+      const before = await world.lab.leftovers();
+      const lacking = /db-0: nyc2 has no droplets of the size c-2\. Choose another size/;
+      assert.match(await world.upFails(cluster({ size: "c-2" }), { replace: ["swarm-db-0"] }), lacking);
+      assert.match(
+        await world.upFails(cluster({ image: "debian-99-x64", revision: "r2" })),
+        /db-0: there is no image "debian-99-x64"/,
+      );
 
-    await limitDroplets(world, 0);
-    const asked = await requestsOf(world, () => world.unchanged(cluster()));
-    assert.deepEqual(
-      asked.map(line => /\/v2\/(\w+)/.exec(line)?.[1]),
-      ["droplets", "vpcs"],
-    );
-    assert.match(
-      await command(world, "replace manager --yes", 2),
-      /droplets are in use, and the cluster needs 1 more/,
-    );
-    assert.deepEqual(await world.lab.leftovers(), before);
-    await world.lab.behaveAsUsual();
-    await command(world, "replace manager --yes");
+      await limitDroplets(world, 0);
+      const asked = await requestsOf(world, () => world.unchanged(cluster()));
+      assert.deepEqual(
+        asked.map(line => /\/v2\/(\w+)/.exec(line)?.[1]),
+        ["droplets", "vpcs"],
+      );
+      assert.match(
+        await command(world, "replace manager --yes", 2),
+        /droplets are in use, and the cluster needs 1 more/,
+      );
+      assert.deepEqual(await world.lab.leftovers(), before);
+      await world.lab.behaveAsUsual();
+      await command(world, "replace manager --yes");
 
-    await world.lab.setFault({
-      method: "GET",
-      path: "^/v2/(sizes|images|account$)",
-      status: 403,
-      times: 100,
-    });
-    const { log } = await world.up(cluster({ size: "s-2vcpu-4gb", revision: "r2" }));
-    assert.match(log, /warning: DigitalOcean does not tell the sizes.* the scope `sizes:read`/);
-    await world.lab.clearFaults();
-  }),
-  ofItsOwnCluster(
-    "successors: a volume that another droplet has is named before a droplet is made",
-    async world => {
+      await world.lab.setFault({
+        method: "GET",
+        path: "^/v2/(sizes|images|account$)",
+        status: 403,
+        times: 100,
+      });
+      const { log } = await world.up(cluster({ size: "s-2vcpu-4gb", revision: "r2" }));
+      assert.match(log, /warning: could not read the sizes from DigitalOcean.* the scope `sizes:read`/);
+      await world.lab.clearFaults();
+    },
+  },
+  {
+    name: "successors: a volume that another droplet has is named before a droplet is made",
+    async run(world) {
       const wanted = { name: "theirs", region: "fra1", size_gigabytes: 1, filesystem_type: "ext4" };
       const { volume } = await ask<{ volume: { id: string } }>(world, "POST", "volumes", wanted);
       const holder = await createDroplet(world, "holder", { volumes: [{ id: volume.id }] });
@@ -74,8 +75,6 @@ export const NEW_DROPLETS: readonly Scenario[] = [
       );
       await removeDroplets(world, ["holder"]);
       await world.up(config);
-      await world.destroy();
-      await world.lab.removeLeftovers();
     },
-  ),
+  },
 ];

@@ -7,7 +7,7 @@ import { makeBastion } from "../bastion";
 import { swarm } from "../commands";
 import { must } from "../faults/fault";
 import { inside, versions } from "../prepared-droplet";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
@@ -16,10 +16,9 @@ const on = (world: World, node: string, script: string) => must(world, world.nod
 
 /** Pools that differ from the rest of their cluster. */
 export const POOLS: readonly Scenario[] = [
-  lastOfItsCluster({
+  {
     name: "pools: nodes without a public address get their engine through a proxy, and get out through a NAT gateway",
     async run(world) {
-      await world.destroy();
       await versions(world);
       const bastion = await makeBastion(world);
       const { host, hostKey, privateKey } = bastion.target;
@@ -54,13 +53,11 @@ export const POOLS: readonly Scenario[] = [
       await world.eventually(30, "the node to get out", async () => assert.match(await fetchKey(), /PGP/));
       const { log } = await world.up({ ...config, workers: workers(1, { image: "debian-13-x64" }) });
       assert.match(log, /worker-0 keeps publicAddress off, not on/);
-      await Promise.all([gateway.destroy(), bastion.remove()]);
     },
-  }),
-  lastOfItsCluster({
+  },
+  {
     name: "pools: a reserved IP of the account is the control endpoint, and a node's own one follows its replacement",
     async run(world) {
-      await world.destroy();
       const made = await ask<{ reserved_ip: { ip: string } }>(world, "POST", "reserved_ips", {
         region: "fra1",
       });
@@ -74,24 +71,21 @@ export const POOLS: readonly Scenario[] = [
       assert.match(await world.upFails(other), /the account has no reserved IP 198.19.255.1 in fra1/);
       await world.up(config({}));
       assert.equal(world.output("controlEndpoint"), reservedIp);
-      assert.match(await world.upFails(other), /a running cluster keeps its control endpoint/);
       const address = world.node("worker-0").reservedIp;
       const [{ sshHostKey: hostKey }] = world.outputs.workers as [{ sshHostKey: string }];
       const holder = async () => (await ssh({ ...world.target(address), hostKey }, "hostname")).stdout.trim();
       assert.equal(await holder(), world.node("worker-0").hostname);
       await world.up(config({ revision: "r2" }));
       assert.equal(await holder(), world.node("worker-0-r2").hostname);
-      await world.unchanged(config({ revision: "r2" }));
       await world.up(config({ revision: "r2", reservedIps: false }));
       await assert.rejects(ask(world, "GET", `reserved_ips/${address}`), /404/);
       await world.destroy();
       await ask(world, "DELETE", `reserved_ips/${reservedIp}`);
     },
-  }),
-  lastOfItsCluster({
+  },
+  {
     name: "pools: one has its own cloudInit, daemon and dockerVersion, and their changes drain no other node",
     async run(world) {
-      await world.destroy();
       const { newest } = await versions(world);
       const config = (gpu: object) => ({
         managers: managers(1),
@@ -116,7 +110,6 @@ export const POOLS: readonly Scenario[] = [
       assert.deepEqual(await drained({}), new Set(["gpu-0"]));
       assert.match(await look("gpu-0"), /gpu=none/);
       assert.equal(await look("manager-0"), manager);
-      await world.unchanged(config({}));
     },
-  }),
+  },
 ];

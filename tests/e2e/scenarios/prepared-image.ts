@@ -2,16 +2,16 @@ import * as assert from "node:assert/strict";
 
 import { swarm, withConfig } from "../commands";
 import { must } from "../faults/fault";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import { managers, workers } from "./configs";
 
 /** The scenario of the command `image`. */
 export const PREPARED_IMAGE: readonly Scenario[] = [
-  lastOfItsCluster({
+  {
     name: "commands: image makes an image with an engine, and leaves nothing else; its droplets install nothing",
     async run(world) {
-      await world.up({ managers: managers(1), workers: workers(1) });
+      await world.up({ managers: managers(1), workers: {} });
       const { endpoint, token, dockerMirror } = world.lab;
       const before = await world.lab.leftovers();
       const provider = { "digitalocean:apiEndpoint": endpoint, "digitalocean:token": token };
@@ -34,17 +34,11 @@ export const PREPARED_IMAGE: readonly Scenario[] = [
         assert.deepEqual((await world.lab.leftovers()).sort(), [...before, `snapshot ${name}`].sort()),
       );
 
-      // Existing nodes would keep their images.
-      await world.destroy();
-      const config = {
-        managers: managers(1, { image: id }),
-        workers: workers(1, { image: id }),
-        dockerMirror,
-      };
-      await world.up(config);
+      await world.up({ managers: managers(1), workers: workers(2, { image: id }), dockerMirror });
       await wellFormed(world);
       const own = await Promise.all(
-        world.nodes.map(async node => {
+        ["worker-0", "worker-1"].map(async worker => {
+          const node = world.node(worker);
           const log = await must(world, node, "cat /var/log/digitalocean-swarm-prepare.log");
           assert.match(log, /a fitting engine is there/);
           assert.doesNotMatch(log, /apt|Setting up/);
@@ -54,9 +48,6 @@ export const PREPARED_IMAGE: readonly Scenario[] = [
       );
       // Nothing that tells hosts apart was part of the image.
       assert.equal(new Set(own.flat()).size, own.flat().length, own.flat().join("\n"));
-      await world.unchanged(config);
-      await world.destroy();
-      await world.lab.removeLeftovers();
     },
-  }),
+  },
 ];

@@ -8,13 +8,13 @@ import type { OutputNode, World } from "../world";
 
 /** Scenarios with users' own projects, outside the repository. */
 export const PROJECTS: readonly Scenario[] = [
-  ...["yaml", "python"].map((language): Scenario => ({
-    name: `a project in ${{ yaml: "YAML", python: "Python" }[language]} adds the component and brings up a cluster with a page`,
-    run: world =>
-      UserProject.example(world, language, project => comesAndGoes(world, project, `swarm-${language}`)),
-  })),
   {
-    name: "a project in YAML reaches its cluster through a bastion",
+    name: "a project in Python adds the component and brings up a cluster with a page",
+    run: world =>
+      UserProject.example(world, "python", project => comesAndGoes(world, project, "swarm-python")),
+  },
+  {
+    name: "a project in YAML adds the component and brings up a cluster with a page, through a bastion",
     async run(world) {
       const bastion = await makeBastion(world);
       await UserProject.example(world, "yaml", async project => {

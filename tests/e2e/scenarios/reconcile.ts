@@ -5,6 +5,7 @@ import type { Scenario } from "../scenario";
 import { members, settled, wellFormed } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
+import { DESTROY_AFTER_LOSS } from "./destroy";
 import { faulty } from "./faulty";
 
 const GROWN = { managers: managers(3), workers: workers(3) };
@@ -24,7 +25,7 @@ async function demoted(world: World, name: string): Promise<void> {
   });
 }
 
-/** Scenarios in which another value of `swarm.reconcile` undoes changes by hand. */
+/** Scenarios in which another value of `swarm.reconcile` undoes changes by hand. Each starts where the previous one ends. */
 export const RECONCILE: readonly Scenario[] = [
   faulty(
     "a worker and a demoted manager are removed by hand: their hosts join again in their roles with another `reconcile`",
@@ -34,7 +35,6 @@ export const RECONCILE: readonly Scenario[] = [
       for (const { nodeId } of removed) await world.onControl(`docker node rm --force ${nodeId}`);
       await world.up(reconciled("after-removal"));
       for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
-      return reconciled("after-removal");
     },
     { from: GROWN },
   ),
@@ -46,29 +46,25 @@ export const RECONCILE: readonly Scenario[] = [
       const before = world.nodes;
       await world.up(reconciled("roles"), { refresh: true });
       assert.deepEqual(world.nodes, before);
-      return reconciled("roles");
     },
-    { from: GROWN },
+    { from: reconciled("after-removal") },
   ),
   faulty(
     "the first manager demoted by hand: it is a manager again with another `reconcile`",
     async world => {
       await demoted(world, "manager-0");
       await world.up(reconciled("first"));
-      return reconciled("first");
     },
-    { from: GROWN, elections: 2 },
+    { from: reconciled("roles"), elections: 2 },
   ),
   {
     name: "a drain by hand stays when the pool is scaled; another `reconcile` takes it back, with labels of ours",
     async run(world) {
-      await world.ensure(GROWN);
+      await world.ensure(reconciled("first"));
       const drained = world.node("worker-1").nodeId;
       const seen = async () => (await members(world)).find(({ id }) => id === drained);
       await world.onControl(`docker node update --availability drain --label-rm tier ${drained}`);
-      await world.up({ ...GROWN, workers: workers(4) });
-      assert.equal((await seen())?.availability, "drain");
-      await world.up(GROWN);
+      await world.up({ ...reconciled("first"), workers: workers(4) });
       assert.equal((await seen())?.availability, "drain");
       await world.onControl(`docker node update --label-add by-hand=yes ${drained}`);
       await world.up(reconciled("after-maintenance"));
@@ -79,16 +75,17 @@ export const RECONCILE: readonly Scenario[] = [
       );
       await settled(world);
       await wellFormed(world);
-      await world.unchanged(reconciled("after-maintenance"));
     },
   },
   {
     name: "autolock is asked for while a manager is off, which fails, and is taken back: the swarm is not locked",
     async run(world) {
-      await world.ensure(GROWN);
+      const config = reconciled("after-maintenance");
+      await world.ensure(config);
       const off = world.node("manager-2");
       await must(world, off, "systemctl stop docker.socket docker.service");
-      const log = await world.upFails({ ...GROWN, swarm: { autolock: true }, timeouts: { boot: 60 } });
+      const swarm = { ...config.swarm, autolock: true };
+      const log = await world.upFails({ ...config, swarm, timeouts: { boot: 60 } });
       // The swarm shows a node as down only some seconds after it has become unreachable.
       assert.match(
         log,
@@ -96,9 +93,10 @@ export const RECONCILE: readonly Scenario[] = [
       );
       await must(world, off, "systemctl start docker.service");
       await settled(world);
-      await world.up(GROWN);
+      await world.up(config);
       const setting = "docker info --format '{{.Swarm.Cluster.Spec.EncryptionConfig.AutoLockManagers}}'";
       assert.equal(await world.onControl(setting), "false");
     },
   },
+  DESTROY_AFTER_LOSS,
 ];

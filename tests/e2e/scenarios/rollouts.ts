@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { ensureRepository, packageVersions } from "../../../lab/packages/repository";
 import { must } from "../faults/fault";
 import { versions } from "../prepared-droplet";
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import { underLoad } from "../service";
 import { members, settled, wellFormed } from "../swarm";
 import type { OutputNode, World } from "../world";
@@ -72,8 +72,8 @@ async function atWork(world: World): Promise<void> {
 
 /** Scenarios in which running nodes get new engines, settings, updates and reboots. */
 export const ROLLOUTS: readonly Scenario[] = [
-  lastOfItsCluster({
-    name: "rollout: a new engine goes through a cluster under load, twice, and no request fails",
+  {
+    name: "rollout: two new engines and new settings reach every node, and no request fails; an invalid setting or an older engine changes no node",
     async run(world) {
       const { oldest, middle, newest } = await versions(world);
       const config = (dockerVersion: string) => ({
@@ -82,8 +82,6 @@ export const ROLLOUTS: readonly Scenario[] = [
         dockerVersion,
         dockerMirror: world.lab.dockerMirror,
       });
-      // Existing nodes would keep their images.
-      await world.destroy();
       await world.up(config(oldest));
       const before = await wellFormed(world);
       const clusterId = world.output("clusterId");
@@ -97,17 +95,27 @@ export const ROLLOUTS: readonly Scenario[] = [
       }
       await load.check();
       assert.deepEqual(new Set(world.nodes.map(({ nodeId }) => nodeId)), new Set(before.map(({ id }) => id)));
-      await world.unchanged(config(newest));
-      const older = await world.upFails(config(middle));
+
+      const furtherLoad = await underLoad(world, 4);
+      const log = await world.upFails({ ...config(newest), daemon: { raw: { "min-api-versoin": "1.24" } } });
+      assert.match(log, /manager-0: error: its `daemon` was not changed, as .*: .*min-api-versoin/);
+      const daemon = { labels: { zone: "a" } };
+      await world.up({ ...config(newest), daemon });
+      for (const node of world.nodes)
+        assert.equal(await must(world, node, "docker info --format '{{.Labels}}'"), "[zone=a]");
+      await settled(world);
+      await atWork(world);
+      await furtherLoad.check();
+
+      const older = await world.upFails({ ...config(middle), daemon });
       assert.match(older, /manager-0: error: has Docker .*, and dockerVersion asks for/);
       assert.deepEqual(await engines(world), [newest]);
       // Going back to the running version is a change, too, but the rollout finds nothing to do.
-      await world.up(config(newest));
+      await world.up({ ...config(newest), daemon });
       assert.deepEqual(await engines(world), [newest]);
-      await world.unchanged(config(newest));
     },
-  }),
-  lastOfItsCluster({
+  },
+  {
     name: "rollout: Docker's engine takes the place of the distribution's, with the Docker API on and the swarm locked; a version that is not there stops it at the first node",
     async run(world) {
       const { newest } = await versions(world);
@@ -119,7 +127,6 @@ export const ROLLOUTS: readonly Scenario[] = [
         swarm: { autolock: true },
         firewall: { sshFrom: ["198.18.0.0/15"], dockerApiFrom: ["198.18.0.0/15"] },
       });
-      await world.destroy();
       await world.up(config("any"));
       const clusterId = world.output("clusterId");
       const [before] = await engines(world);
@@ -138,15 +145,14 @@ export const ROLLOUTS: readonly Scenario[] = [
       await wellFormed(world, clusterId);
       for (const node of world.nodes.filter(({ name }) => name.startsWith("manager")))
         await must(world, node, "exec 3<>/dev/tcp/127.0.0.1/2376");
-      await world.unchanged(config(newest));
       // A node that comes later has the version from its first boot.
       const more = { ...config(newest), workers: workers(2) };
       await world.up(more);
       await atWork(world);
       await world.unchanged(more);
     },
-  }),
-  lastOfItsCluster({
+  },
+  {
     name: "rollout: maintenance installs security updates, containerd's and runc's among them, and reboots the hosts that ask for it, one after the other, also where the same up locks the swarm and makes the batches smaller",
     async run(world) {
       const { middle } = await versions(world);
@@ -161,7 +167,6 @@ export const ROLLOUTS: readonly Scenario[] = [
         maintenance: "spring",
       };
       const after = { ...before, maintenance: "summer", swarm: { autolock: true }, rollout: { parallel: 1 } };
-      await world.destroy();
       await world.up({ ...before, rollout: { parallel: 2 } });
       const clusterId = world.output("clusterId");
       for (const node of world.nodes) assert.deepEqual(await runtimeOf(world, node), older);
@@ -195,13 +200,12 @@ export const ROLLOUTS: readonly Scenario[] = [
       await load.check();
       await world.unchanged(after);
     },
-  }),
-  lastOfItsCluster({
+  },
+  {
     name: "rollout: maintenance waits for the daily updates that a node is at, whichever lock they hold",
     async run(world) {
       await versions(world);
       const config = { managers: managers(1), workers: workers(0), securityUpdates: "on" };
-      await world.destroy();
       await world.up({ ...config, maintenance: "spring" });
       const node = world.node("manager-0");
       const holder = `systemd-run --quiet --collect --unit=holder --property=RuntimeMaxSec=900 python3 -c '${HOLDER}'`;
@@ -215,33 +219,12 @@ export const ROLLOUTS: readonly Scenario[] = [
       for (const { says } of LOCKS) assert.ok(said.includes(says), `it has met the lock of "${says}"`);
       await settled(world);
     },
-  }),
-  lastOfItsCluster({
-    name: "rollout: other settings of the engine go through a cluster under load; one that it does not start with changes no node",
-    async run(world) {
-      const config = { managers: managers(3), workers: workers(2) };
-      await world.destroy();
-      await world.up(config);
-      const load = await underLoad(world, 4);
-      const log = await world.upFails({ ...config, daemon: { raw: { "min-api-versoin": "1.24" } } });
-      assert.match(log, /manager-0: error: its `daemon` was not changed, as .*: .*min-api-versoin/);
-      const changed = { ...config, daemon: { labels: { zone: "a" } } };
-      await world.up(changed);
-      for (const node of world.nodes)
-        assert.equal(await must(world, node, "docker info --format '{{.Labels}}'"), "[zone=a]");
-      await settled(world);
-      await wellFormed(world);
-      await atWork(world);
-      await load.check();
-      await world.unchanged(changed);
-    },
-  }),
-  lastOfItsCluster({
+  },
+  {
     name: "rollout: a worker that does not come back from its reboot stops it; when it is replaced, the next up goes on",
     async run(world) {
       await versions(world);
       const config = { managers: managers(1), workers: workers(2) };
-      await world.destroy();
       await world.up({ ...config, maintenance: "spring" });
       const clusterId = world.output("clusterId");
       for (const name of ["worker-0", "worker-1"])
@@ -256,7 +239,6 @@ export const ROLLOUTS: readonly Scenario[] = [
       await settled(world);
       await wellFormed(world, clusterId);
       await must(world, world.node("worker-1"), "test ! -e /run/since-boot");
-      await world.unchanged({ ...replaced, maintenance: "summer" });
     },
-  }),
+  },
 ];

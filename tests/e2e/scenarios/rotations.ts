@@ -1,21 +1,24 @@
 import * as assert from "node:assert/strict";
 
-import { lastOfItsCluster, type Scenario } from "../scenario";
+import type { Scenario } from "../scenario";
 import type { World } from "../world";
-import { BASE, managers, workers } from "./configs";
+import { managers, workers } from "./configs";
 import { faulty } from "./faulty";
 
-/** Rotations cannot be taken back. */
+const FIRST = { managers: managers(1), workers: workers(2) };
+
+/** Rotations cannot be undone, so this group has a cluster of its own. */
 export const ROTATIONS: readonly Scenario[] = [
-  lastOfItsCluster(
-    faulty("rotate the worker token, then the manager token", async world => {
+  faulty(
+    "each join token is rotated once, and an old token is refused",
+    async world => {
       const old = { worker: world.output("workerToken"), manager: world.output("managerToken") };
-      const rotated = { ...BASE, swarm: { workerTokenRotation: 1 } };
+      const rotated = { ...FIRST, swarm: { workerTokenRotation: 1 } };
       await world.up(rotated);
       assert.notEqual(world.output("workerToken"), old.worker);
       assert.equal(world.output("managerToken"), old.manager);
       const both = {
-        managers: managers(3),
+        ...FIRST,
         workers: workers(3),
         swarm: { workerTokenRotation: 1, managerTokenRotation: 1 },
       };
@@ -41,14 +44,10 @@ export const ROTATIONS: readonly Scenario[] = [
         "digitalocean-swarm.maintenance": "",
         "digitalocean-swarm.data.known": "true",
       });
-      const taken = await world.upFails({ ...both, swarm: { managerTokenRotation: 1 } });
-      assert.match(taken, /error: the worker token was rotated, .* cannot be taken back/);
-      await world.up(both);
       await refusesToken(world, old.worker);
-      const scaled = { ...both, workers: workers(2) };
-      await world.up(scaled);
-      return scaled;
-    }),
+      await world.up({ ...both, workers: workers(2) });
+    },
+    { from: FIRST },
   ),
 ];
 

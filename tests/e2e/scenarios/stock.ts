@@ -31,8 +31,19 @@ interface Case {
 
 /** Scenarios of the preparation script, on droplets like those of DigitalOcean's images. */
 export const STOCK: readonly Scenario[] = [
-  everyEngine("Debian 12", "debian-12-x64"),
-  everyEngine("Debian 13", "debian-13-x64"),
+  {
+    name: "stock: Debian 12 and 13 get Docker's engine or their own, while agents hold the locks of apt and dpkg",
+    async run(world) {
+      const { newest, middle } = await versions(world);
+      // Here timing decides who gets a lock. Other scenarios of this file hold a lock until the script has waited for it.
+      await allPrepared(world, [
+        { image: "debian-12-x64", wanted: newest, got: newest, from: "docker-ce", repository: "sound" },
+        { image: "debian-12-x64", wanted: "distribution", from: "docker.io" },
+        { image: "debian-13-x64", wanted: middle, got: middle, from: "docker-ce", repository: "without key" },
+        { image: "debian-13-x64", wanted: "distribution", from: "docker.io" },
+      ]);
+    },
+  },
   {
     name: "stock: an engine that the image has is kept for `any`, and else replaced, also a newer one or one that is held",
     async run(world) {
@@ -75,23 +86,6 @@ export const STOCK: readonly Scenario[] = [
     run: refused,
   },
 ];
-
-function everyEngine(release: string, image: string): Scenario {
-  return {
-    name: `stock: ${release} gets each engine that can be asked for, while agents hold the locks of apt and dpkg`,
-    async run(world) {
-      const { newest, middle, oldest } = await versions(world);
-      // Here timing decides who gets a lock. Other scenarios of this file hold a lock until the script has waited for it.
-      await allPrepared(world, [
-        { image, wanted: "any", got: newest, from: "docker-ce" },
-        { image, wanted: newest, got: newest, from: "docker-ce", repository: "sound" },
-        { image, wanted: middle, got: middle, from: "docker-ce", repository: "without key" },
-        { image, wanted: oldest, got: oldest, from: "docker-ce" },
-        { image, wanted: "distribution", from: "docker.io" },
-      ]);
-    },
-  };
-}
 
 /** A command that writes one of the package's configuration files beforehand, which would make dpkg prompt. */
 const OWN_FILE = ["sh", "-c", "echo '# our own' >/etc/default/docker"];

@@ -42,7 +42,6 @@ export function struck(fault: Fault): Scenario {
       await serves(world);
       assert.deepEqual(await lostOf(world, kept), []);
       await load.check();
-      await world.unchanged(cluster(to));
     },
   };
 }

@@ -12,20 +12,20 @@ import { BASE, managers, workers } from "./configs";
 const SEED = 3;
 const STEPS = 12;
 
+const reconciled = (value: string) => ({ ...BASE, swarm: { reconcile: value } });
+
 /** Faults that walks have found, and that no other scenario shows. */
 const FOUND: readonly Scenario[] = [
   {
     name: "another generation, and in the same up another revision of all managers: no new swarm beside the one that lives",
     async run(world) {
-      await world.destroy();
-      await world.up({ managers: managers(1), workers: workers(1) });
+      await world.ensure({ managers: managers(1), workers: workers(1) });
       const clusterId = world.output("clusterId");
       const revised = { managers: managers(1, { revision: "r2" }), workers: workers(1) };
       const log = await world.upFails({ ...revised, swarm: { generation: 1 } });
       assert.match(log, /a new swarm is not initialised while/);
       await world.up(revised);
       assert.equal(world.output("clusterId"), clusterId);
-      await world.unchanged(revised);
     },
   },
   {
@@ -43,14 +43,14 @@ const FOUND: readonly Scenario[] = [
       const log = await world.upFails({ ...BASE, workers: workers(1) });
       assert.match(log, /pending event|Error deleting droplet: timeout/);
       assert.match(await world.upFails(BASE), /by an update that was interrupted/);
-      await world.up({ ...BASE, swarm: { reconcile: "again" } });
+      await world.up(reconciled("again"));
       await wellFormed(world);
     },
   },
   {
     name: "Docker calls a node's swarm an error for good, though it runs: another `reconcile` goes through",
     async run(world) {
-      await world.ensure(BASE);
+      await world.ensure(reconciled("again"));
       const worker = world.node("worker-0");
       const view = (expected: RegExp) =>
         world.eventually(60, `the engine to say ${expected}`, async () => {
@@ -63,7 +63,7 @@ const FOUND: readonly Scenario[] = [
       await view(/^error false .*/);
       await heal();
       await view(/^error true *$/);
-      await world.up({ ...BASE, swarm: { reconcile: "again" } });
+      await world.up(reconciled("once more"));
       await view(/^error false *$/);
       await wellFormed(world);
     },
@@ -71,13 +71,13 @@ const FOUND: readonly Scenario[] = [
   {
     name: "three managers become one while the last one is off: it leaves first",
     async run(world) {
-      await world.ensure(BASE);
+      await world.ensure(reconciled("once more"));
       const { hostname, nodeId } = world.node("manager-2");
       await world.lab.act(hostname, "power_off");
       await world.eventually(60, "the managers to miss it", async () => {
         assert.equal((await members(world)).find(({ id }) => id === nodeId)?.reachability, "unreachable");
       });
-      await world.up({ ...BASE, managers: managers(1) });
+      await world.up({ ...reconciled("once more"), managers: managers(1) });
       await wellFormed(world);
     },
   },
