@@ -1,6 +1,6 @@
 /**
- * Lets one more address log in for a while, such as that of a CI runner. The rule is in a second firewall, whose rules
- * DigitalOcean adds to those of the cluster's own. So Pulumi's state stays as it is.
+ * Temporarily opens SSH to one more address, such as a CI runner's. The rule goes into a separate firewall, so Pulumi's
+ * state does not change. DigitalOcean combines the rules of that firewall with those of the cluster's firewall.
  */
 import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -30,10 +30,10 @@ const firewallOf = (tag: string): string => `${tag}-access`;
 export function addAccess(program: Command, source: () => Source): void {
   const access = program
     .command("access")
-    .description("opens SSH to one more address, such as a CI runner's");
+    .description("temporarily opens SSH to one more IP address, such as a CI runner's");
   access
     .command("allow")
-    .description("opens SSH to an address until `access revoke`, in place of the one that was allowed before")
+    .description("opens SSH to an address until `access revoke`; replaces the previously allowed address")
     .argument("<address>", "one IP address")
     .action(async (written: string) => {
       const address = written.trim();
@@ -50,11 +50,11 @@ export function addAccess(program: Command, source: () => Source): void {
     });
   access
     .command("revoke")
-    .description("closes what `access allow` has opened")
+    .description("removes the firewall rule that `access allow` added")
     .action(async () => {
       const { api, tags } = await accountOf(source());
       await revoke(api, tags);
-      process.stdout.write("No address is allowed beyond the cluster's own firewall.\n");
+      process.stdout.write("Temporary SSH access is revoked. Only the cluster's own firewall rules apply.\n");
     });
 }
 
@@ -73,10 +73,11 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
     await sleep(1000);
     firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");
   }
-  // A droplet that is off may hold this up, and the deployment may be the one that replaces it.
+  // Only warn: a powered-off droplet can keep the firewall from being applied, and the deployment that needs this access
+  // may be about to replace that droplet.
   if (firewall.status !== "succeeded")
     process.stderr.write(
-      `warning: DigitalOcean has not applied the firewall ${firewall.name} to all nodes (its status is "${firewall.status}"), so some may not answer\n`,
+      `warning: DigitalOcean has not applied the firewall ${firewall.name} to all nodes (its status is "${firewall.status}"), so SSH to some nodes may fail\n`,
     );
 }
 

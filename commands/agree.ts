@@ -2,11 +2,12 @@ import { createInterface } from "node:readline/promises";
 
 import { CommandFailed } from "./process";
 
-/** Asks the user whether to go on. @throws CommandFailed without a terminal. */
+/** Asks the user for confirmation. @throws CommandFailed if stdin is not a terminal. */
 export async function agree(): Promise<boolean> {
-  if (!process.stdin.isTTY) throw new CommandFailed("nobody can be asked here: add `--yes`");
+  if (!process.stdin.isTTY)
+    throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await terminal.question("Go on? (yes/no) ");
+  const answer = await terminal.question("Continue? (yes/no) ");
   terminal.close();
   return answer.trim().toLowerCase() === "yes";
 }

@@ -2,7 +2,7 @@
 import type { AccountDroplet } from "../components/account/checks";
 import { CommandFailed, messageOf } from "./process";
 
-/** An answer of the API, which may be an error. */
+/** A response of the API, which may be an error response. */
 export interface Answer {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
@@ -16,7 +16,7 @@ interface Droplet {
   readonly volume_ids: readonly string[];
 }
 
-/** The longest wait for an answer, in ms. */
+/** The timeout of each request, in ms. */
 const PATIENCE = 30_000;
 
 /** Calls DigitalOcean's API with the token of one account. */
@@ -28,9 +28,9 @@ export class Api {
   ) {}
 
   /**
-   * Sends a request and returns the answer, even if it is an error.
+   * Sends a request and returns the response, even if its status is an error.
    * @param path - The part of the URL after `/v2/`.
-   * @throws CommandFailed if there is no answer.
+   * @throws CommandFailed if the API does not respond.
    */
   public async ask(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<Answer> {
     const url = new URL(`/v2/${path}`, this.endpoint).href;
@@ -49,23 +49,23 @@ export class Api {
     } catch (error) {
       const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
       throw new CommandFailed(
-        `${url} does not answer (${messageOf(cause)}): look at this machine's way to the internet`,
+        `${url} does not respond (${messageOf(cause)}): check this machine's internet connection`,
       );
     }
   }
 
-  /** Gets something. @returns the field `key` of the answer. @throws CommandFailed if the API refuses. */
+  /** Gets a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async get<T>(path: string, key: string): Promise<T> {
-    return this.wanted(await this.ask("GET", path), `tell about ${path}`, key) as T;
+    return this.wanted(await this.ask("GET", path), `get ${path}`, key) as T;
   }
 
-  /** Gets something that may be gone. @returns the field `key` of the answer. @throws CommandFailed if the API refuses. */
+  /** Like `get`, but returns `undefined` if the resource does not exist. */
   public async find<T>(path: string, key: string): Promise<T | undefined> {
     const answer = await this.ask("GET", path);
-    return answer.status === 404 ? undefined : (this.wanted(answer, `tell about ${path}`, key) as T);
+    return answer.status === 404 ? undefined : (this.wanted(answer, `get ${path}`, key) as T);
   }
 
-  /** Lists the account's droplets. @throws CommandFailed if the API refuses. */
+  /** Lists the account's droplets. @throws CommandFailed on an error response. */
   public async droplets(): Promise<AccountDroplet[]> {
     return (await this.list<Droplet>("droplets", "droplets")).map(one => ({
       id: String(one.id),
@@ -76,18 +76,18 @@ export class Api {
     }));
   }
 
-  /** Creates something. @returns the field `key` of the answer. @throws CommandFailed if the API refuses. */
+  /** Creates a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async make<T>(path: string, body: object, key: string): Promise<T> {
-    return this.wanted(await this.ask("POST", path, body), `make ${path}`, key) as T;
+    return this.wanted(await this.ask("POST", path, body), `create ${path}`, key) as T;
   }
 
-  /** Deletes something, which may be gone already. @throws CommandFailed if the API refuses. */
+  /** Deletes a resource, unless it is already deleted. @throws CommandFailed on an error response. */
   public async remove(path: string): Promise<void> {
     const answer = await this.ask("DELETE", path);
-    if (answer.status !== 404) this.wanted(answer, `delete ${path}, which is there still`);
+    if (answer.status !== 404) this.wanted(answer, `delete ${path}, which still exists`);
   }
 
-  /** Gets all pages of a list, which is the field `key` of each answer. @throws CommandFailed if the API refuses. */
+  /** Gets all pages of a list. `key` is the response field with the items. @throws CommandFailed on an error response. */
   public async list<T>(path: string, key: string): Promise<T[]> {
     const found: T[] = [];
     for (let page = 1; ; page++) {

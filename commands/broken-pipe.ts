@@ -1,6 +1,6 @@
 /**
- * Ignores a broken pipe: it is not an error if a reader ends early, as in `digitalocean-swarm status | head`. The file of the
- * same name at the top of the repository does this for the other command lines, and is not in the package.
+ * Ignores EPIPE on stdout and stderr, because the reader of a pipe may exit early, as in `digitalocean-swarm status |
+ * head`.
  */
 for (const stream of [process.stdout, process.stderr]) {
   stream.on("error", (error: NodeJS.ErrnoException) => {

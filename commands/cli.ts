@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** `digitalocean-swarm`: looks after the cluster of a stack. docs/commands.md says what each command is for. */
+/** The `digitalocean-swarm` CLI, which inspects and manages the cluster of a Pulumi stack. See docs/commands.md. */
 import "./broken-pipe";
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -41,11 +41,11 @@ import { unlock } from "./unlock";
 import { addVolumes } from "./volumes/commands";
 import { loadsOf, moveToSuccessors, offerOf } from "./volumes/follow";
 
-/** Exit status of a command that did its work and found something wrong. */
+/** Exit status of a command that ran and found a problem. */
 const WRONG = 1;
-/** Exit status of a command that could not do its work. */
+/** Exit status of a command that could not run to completion. */
 const COULD_NOT = 2;
-/** The pause between two looks of `status --watch`, in ms. */
+/** The pause between two refreshes of `status --watch`, in ms. */
 const REDRAW_MS = 5000;
 
 interface Json {
@@ -58,29 +58,38 @@ interface ImageFlags extends Omit<ImageOptions, "region"> {
 }
 
 const say = (text: string) => void process.stdout.write(text);
-/** Prints a result: as JSON with `--json`, else as the text that `textFor` makes of it. */
+/** Prints a result as JSON with `--json`, and otherwise as text formatted by `textFor`. */
 const show = <T>({ json }: Json, result: T, textFor: (result: T) => string) =>
   say(json ? `${JSON.stringify(result, null, 2)}\n` : textFor(result));
 const JSON_FLAG = ["--json", "print JSON"] as const;
 const CONFIG_FLAG = [
   "--config <file>",
-  "a file with the output of `pulumi config --json --show-secrets`, in place of the stack's configuration",
+  "read the configuration from a file with the output of `pulumi config --json --show-secrets`",
 ] as const;
 
 function count(text: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("It takes a whole number from 1 up.");
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("It must be a whole number of at least 1.");
   return Number(text);
 }
 
 const program = new Command("digitalocean-swarm")
-  .description("Looks after the Docker Swarm of a Pulumi stack.")
+  .description("Inspects and manages the Docker Swarm of a Pulumi stack.")
   .enablePositionalOptions()
   .exitOverride()
-  .option("--stack <name>", "a stack of the project in this directory; by default the one that is selected")
-  .option("--outputs <file>", "a file with the stack's outputs in JSON, or - for stdin, in place of a stack");
+  .option(
+    "--stack <name>",
+    "the Pulumi stack to use, from the project in this directory; by default the selected stack",
+  )
+  .option(
+    "--outputs <file>",
+    "read the stack's outputs from a JSON file (- for stdin) instead of from Pulumi",
+  );
 const source = () => program.opts<Source>();
 const clusterOf = async (): Promise<Cluster> => readCluster(await readOutputs(source()));
-/** Reads the cluster with the droplets that only its state has. A file of outputs comes without a state. */
+/**
+ * Reads the cluster, including droplets that are in the stack's state but not in its outputs. With `--outputs`, no state is
+ * available.
+ */
 async function clusterAndState(): Promise<{ cluster: Cluster; state: readonly StateResource[] }> {
   const [cluster, state] = await Promise.all([
     clusterOf(),
@@ -92,9 +101,9 @@ const wholeCluster = async (): Promise<Cluster> => (await clusterAndState()).clu
 
 program
   .command("status")
-  .description("shows all nodes, and says what is wrong and what helps")
+  .description("shows nodes, services and data, and reports each problem with its fix")
   .option(...JSON_FLAG)
-  .option("--watch", "look again every few seconds, until Ctrl-C")
+  .option("--watch", "refresh every few seconds, until Ctrl-C")
   .action(async (options: Json & { readonly watch?: boolean }) => {
     const cluster = await clusterOf();
     const askAccount = accountOf(cluster, source());
@@ -103,7 +112,7 @@ program
         const [seen, account] = await Promise.all([look(cluster, ssh), askAccount()]);
         const [ports, urls] = await Promise.all([askPorts(cluster, seen), checkUrls(seen)]);
         const report = reportOn(cluster, seen, new Date(), account, ports, urls);
-        // Clears the screen only now, when there is something new to show.
+        // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
         if (options.watch && !options.json) say("\u001b[2J\u001b[H");
         show(options, report, textOf);
         process.exitCode = report.healthy ? 0 : report.looked ? WRONG : COULD_NOT;
@@ -114,9 +123,9 @@ program
 
 program
   .command("ssh")
-  .description("opens a shell on a node, or runs a command there")
-  .argument("[node]", "its name: web-1; by default a manager")
-  .argument("[command...]", "in place of a shell")
+  .description("opens a shell on a node, or runs a command on it")
+  .argument("[node]", "the node's name, such as web-1; by default a manager")
+  .argument("[command...]", "the command to run instead of a shell")
   .passThroughOptions()
   .action(async (name: string | undefined, command: readonly string[]) => {
     const cluster = await wholeCluster();
@@ -129,11 +138,11 @@ addTaskCommands(program, wholeCluster);
 program
   .command("context")
   .description(
-    "makes a Docker context of the cluster, or brings it up to date: docker --context NAME node ls",
+    "creates or updates a Docker context for the cluster, for use as in: docker --context NAME node ls",
   )
   .argument("[name]", "the context's name", "swarm")
-  .option("--tls", "over TLS, with the output `dockerApi`, in place of SSH")
-  .option("--remove", "remove it, and the key that was kept for it")
+  .option("--tls", "connect over TLS instead of SSH, using the stack output `dockerApi`")
+  .option("--remove", "remove the context and its stored SSH key")
   .action(async (name: string, { tls, remove }: { readonly tls?: boolean; readonly remove?: boolean }) => {
     if (remove) await removeContext(name);
     else await (tls ? makeTlsContext : makeSshContext)(await clusterOf(), name);
@@ -146,7 +155,7 @@ program
 
 program
   .command("unlock")
-  .description("unlocks all managers that are locked, as after a power cut")
+  .description("unlocks all locked managers, for example after a power cut")
   .option(...JSON_FLAG)
   .action(async (options: Json) => {
     const cluster = await clusterOf();
@@ -164,10 +173,10 @@ program
 
 program
   .command("doctor")
-  .description("says what keeps a cluster from being made, or what is wrong with one that is there")
+  .description("checks the prerequisites for creating a cluster, and diagnoses an existing cluster")
   .option(...JSON_FLAG)
   .option(...CONFIG_FLAG)
-  .option("--address <address>", "by which this machine reaches the internet; by default a service is asked")
+  .option("--address <address>", "this machine's public IP address; by default it is looked up online")
   .action(async (options: Json & DoctorOptions) => {
     const checks = await doctor(source(), options);
     show(options, checks, checksText);
@@ -176,20 +185,21 @@ program
 
 program
   .command("topology")
-  .description("draws the cluster as it is: Mermaid for a README, or an SVG picture")
-  .option("--svg", "print SVG in place of Mermaid")
+  .description("draws the current services and nodes, as a Mermaid diagram or an SVG image")
+  .option("--svg", "print SVG instead of Mermaid")
   .option(...JSON_FLAG)
   .action(async (options: Json & { readonly svg?: boolean }) => {
     const cluster = await clusterOf();
     const { swarm } = await Ssh.within(cluster, ssh => lookAtSwarm(cluster, ssh));
-    if ("fault" in swarm) throw new CommandFailed(`no manager could tell about the swarm: ${swarm.fault}`);
+    if ("fault" in swarm)
+      throw new CommandFailed(`no manager could report the swarm's state: ${swarm.fault}`);
     show(options, topologyOf(cluster, swarm.view), options.svg ? svg : mermaid);
   });
 
 program
   .command("bundle")
-  .description("prints logs and states of all nodes for a report of a bug, without secrets")
-  .option("--lines <count>", "the last lines of each log", count, 1000)
+  .description("prints the logs and state of all nodes for a bug report, with secrets masked")
+  .option("--lines <count>", "the number of lines from the end of each log", count, 1000)
   .option(...CONFIG_FLAG)
   .action(async ({ lines, config }: { readonly lines: number; readonly config?: string }) => {
     say(await bundle(await readOutputs(source()), await readConfig(source(), config), lines));
@@ -197,26 +207,36 @@ program
 
 program
   .command("replace")
-  .description("replaces a pool or a node by `pulumi up --replace`, batch after batch; run again, it goes on")
-  .argument("<pool|node>", "web, or web-1")
-  .option("--parallel <count>", "workers at a time; managers go one by one", count, 1)
-  .option("--yes", "do not ask")
+  .description(
+    "replaces the droplets of a pool or node in batches with `pulumi up --replace`; run it again to resume",
+  )
+  .argument("<pool|node>", "a pool such as web, or a node such as web-1")
+  .option(
+    "--parallel <count>",
+    "the number of workers to replace at a time; managers are always replaced one at a time",
+    count,
+    1,
+  )
+  .option("--yes", "do not ask for confirmation")
   .action(
     async (target: string, { parallel, yes }: { readonly parallel: number; readonly yes?: boolean }) => {
       const plan = await planOf(await clusterOf(), source(), target);
-      if (plan.begun) say("What was begun is finished first, by `pulumi up`.\n");
+      if (plan.begun) say("First, `pulumi up` finishes the interrupted replacement.\n");
       batchesOf(plan.nodes, parallel).forEach((batch, i) => {
         say(`${i + 1}. replace ${batch.map(({ name }) => name).join(", ")}\n`);
       });
       const { cluster, state } = await clusterAndState();
-      // The control endpoint may be the dead node that is to be replaced. `pulumi up` guards data in any case.
+      // Continue if this query fails: the control endpoint may point to the dead node that is being replaced. `pulumi up`
+      // still refuses to remove a node with data.
       const loads = await loadsOf(cluster, state, plan.nodes).catch((error: unknown) => {
-        say(`It is not known whether they have data: ${messageOf(error)}\n`);
+        say(`Could not check whether these nodes have data: ${messageOf(error)}\n`);
         return [];
       });
       for (const load of loads) say(`   ${offerOf(state, load)}\n`);
       if (loads.length > 0)
-        say("`pulumi up` first refuses to remove a node with data, and runs again after the move.\n");
+        say(
+          "Expect `pulumi up` to refuse to remove a node with data. This command then moves the data and runs `pulumi up` again.\n",
+        );
       if (!yes && !(await agree())) throw new CommandFailed("nothing was replaced");
       await replace(plan, source(), parallel, async nodes => {
         const now = await clusterAndState();
@@ -231,10 +251,13 @@ addAccess(program, source);
 
 program
   .command("image")
-  .description("makes an image that has the Docker engine, for droplets that boot sooner")
-  .option("--region <slug>", "where clusters may have it; by default the region of the stack's configuration")
-  .option("--size <slug>", "the smallest droplet that is to have it", "s-1vcpu-1gb")
-  .option("--from <slug>", "a distribution's image", DEFAULT_IMAGE)
+  .description("creates a droplet image with Docker preinstalled, so that new nodes are ready sooner")
+  .option(
+    "--region <slug>",
+    "the region to create the image in; by default the region in the stack's configuration",
+  )
+  .option("--size <slug>", "the smallest droplet size that will use the image", "s-1vcpu-1gb")
+  .option("--from <slug>", "the distribution image to start from", DEFAULT_IMAGE)
   .option("--docker-version <version>", "a version such as 28.5.1, `any`, or `distribution`", "any")
   .option("--docker-mirror <url>", "a mirror of Docker's package repository", DOCKER_MIRROR)
   .option(...JSON_FLAG)
@@ -246,15 +269,15 @@ program
     const api = new Api(wanted.token ?? "", wanted.endpoint);
     const report = (line: string) => void process.stderr.write(`${line}\n`);
     const made = await makeImage(api, { ...options, region: where }, report);
-    show(options, made, ({ id, name }) => `${name} is ready: give a pool the image "${id}"\n`);
+    show(options, made, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
   });
 
 program
   .command("orphans")
-  .description("names droplets that have the cluster's tag and that the stack does not know")
+  .description("lists droplets that have the cluster's tag but are not in the stack's state")
   .option(...JSON_FLAG)
-  // This command takes the flag, too, because `npm run orphans -- --stack NAME` puts it after the command's name.
-  .option("--stack <name>", "likewise, also after the command's name")
+  // `--stack` is also accepted here, because `npm run orphans -- --stack NAME` puts it after the command's name.
+  .option("--stack <name>", "the Pulumi stack to use; the same as the global option")
   .action(async (options: Json & Pick<Source, "stack">) => {
     const of = { ...source(), ...options };
     const { token = "", endpoint } = wantedOf(await readConfig(of));
@@ -266,7 +289,9 @@ program
 
 program
   .command("take-back")
-  .description("undoes a replacement of the control endpoint or the VPC that an earlier version has begun")
+  .description(
+    "cancels a pending replacement of the reserved IP or the VPC, started by an earlier version of this package",
+  )
   .action(async () => say(await takeBack(source())));
 
 program.parseAsync().catch((error: unknown) => {

@@ -2,7 +2,7 @@ import type { OpenPortsOutput } from "../components/network/ports";
 import type { NodeOutput } from "../components/nodes/node";
 import { CommandFailed } from "./process";
 
-/** A host that SSH goes through. */
+/** A jump host for SSH connections to the nodes. */
 export interface Bastion {
   readonly host: string;
   readonly port: number;
@@ -16,7 +16,7 @@ export interface Bastion {
 export interface Cluster {
   /** The managers, then the workers. */
   readonly nodes: readonly NodeOutput[];
-  /** Droplets of the cluster that the state has and the outputs lack, as after an `up` that failed. */
+  /** Droplets of the cluster that are in the stack's state but not in its outputs, as after a failed `pulumi up`. */
   readonly unlisted?: readonly NodeOutput[];
   /** An address that leads to a manager. */
   readonly controlEndpoint: string;
@@ -47,10 +47,10 @@ type Values = Readonly<Record<string, unknown>>;
 const HIDDEN = "[secret]";
 
 /**
- * Finds a cluster in a stack's outputs. A program may give them other names, and may nest them. So each value is found by the
- * name that `SwarmCluster` has for it, or by its shape.
+ * Finds a cluster in a stack's outputs. A program may rename or nest the outputs, so each value is found either by its name
+ * in `SwarmCluster` or by its shape.
  *
- * @throws CommandFailed if outputs are missing, with the names of all of them, or if there are several clusters.
+ * @throws CommandFailed if outputs are missing (the message lists them), or if the outputs describe several clusters.
  */
 export function readCluster(outputs: Values): Cluster {
   const objects: readonly object[] = objectsIn(outputs);
@@ -70,7 +70,7 @@ export function readCluster(outputs: Values): Cluster {
   const twice = nodes.find(({ name }, i) => nodes.findIndex(node => node.name === name) < i);
   if (twice)
     throw new CommandFailed(
-      `these are outputs of several clusters: there are two nodes "${twice.name}". Give those of one cluster by \`--outputs\``,
+      `the outputs describe several clusters: two nodes are named "${twice.name}". Pass the outputs of one cluster with \`--outputs\``,
     );
   const door = doorOf(find("dockerHost", /^ssh:\/\//));
   const controlEndpoint = find("controlEndpoint") ?? door?.host;
@@ -83,11 +83,11 @@ export function readCluster(outputs: Values): Cluster {
   ];
   if (!controlEndpoint || !privateKey || missing.length > 0)
     throw new CommandFailed(
-      `these outputs of a cluster are missing: ${missing.join(", ")}. Export what \`SwarmCluster\` has by these names from your program, then \`pulumi up\``,
+      `these outputs of a cluster are missing: ${missing.join(", ")}. Export these properties of \`SwarmCluster\` from your program, then run \`pulumi up\``,
     );
   if (privateKey === HIDDEN)
     throw new CommandFailed(
-      "these outputs have no secrets: make the file by `pulumi stack output --json --show-secrets`",
+      "the secrets in these outputs are masked: create the file with `pulumi stack output --json --show-secrets`",
     );
   const port = plain.map(object => object.sshPort).find(value => typeof value === "number");
   return {
@@ -104,23 +104,28 @@ export function readCluster(outputs: Values): Cluster {
   };
 }
 
-/** Finds the bastion by its name, or else by its shape. The output `access` has that shape, but leads to the control endpoint. */
+/**
+ * Finds the bastion by its output name, or else by its shape. The output `access` has the same shape, and is recognised by
+ * its host, which is the control endpoint.
+ */
 function bastionIn(objects: readonly object[], controlEndpoint: string): Bastion | undefined {
   const named: readonly object[] = objectsIn((objects as Values[]).map(one => one.sshProxy ?? one.proxy));
   return named.find(isLogin) ?? objects.filter(isLogin).find(({ host }) => host !== controlEndpoint);
 }
 
-/** Returns all nodes that can be logged in to. */
+/** Returns all nodes that SSH can connect to, including droplets that the stack's outputs lack. */
 export function hostsOf({ nodes, unlisted = [] }: Cluster): NodeOutput[] {
   return [...nodes, ...unlisted];
 }
 
-/** Finds a node by its name or hostname. @throws CommandFailed if there is none, with the names of all nodes. */
+/** Finds a node by its name or hostname. @throws CommandFailed if no node matches. The message lists all nodes. */
 export function nodeOf(cluster: Cluster, name: string): NodeOutput {
   const nodes = hostsOf(cluster);
   const found = nodes.find(node => node.name === name || node.hostname === name);
   if (found) return found;
-  throw new CommandFailed(`there is no node "${name}"; there are ${nodes.map(node => node.name).join(", ")}`);
+  throw new CommandFailed(
+    `there is no node "${name}"; the nodes are ${nodes.map(node => node.name).join(", ")}`,
+  );
 }
 
 /** The names of the outputs that are not secret. */
@@ -128,8 +133,8 @@ const OPEN =
   /^(clusterId|controlEndpoint|dockerHost|sshUser|sshHostKey|tag|firewallId|vpcId|vpcRange|host|ca|certificate)$/;
 
 /**
- * Returns all texts in a stack's outputs, except those that are known not to be secret. What a program exports besides its
- * cluster may be secret, too.
+ * Returns all strings in a stack's outputs, except those known not to be secret. Outputs that do not belong to the cluster
+ * are included, because they may be secret too.
  */
 export function secretsIn(outputs: Values): string[] {
   return objectsIn(outputs)
@@ -140,7 +145,10 @@ export function secretsIn(outputs: Values): string[] {
     .filter(value => typeof value === "string");
 }
 
-/** Returns all objects in a value, the outer ones first. Their keys become camel case: programs in Python export `node_id`. */
+/**
+ * Returns all objects nested in a value, outer objects first. Converts keys to camel case, because Python programs export
+ * names such as `node_id`.
+ */
 function objectsIn(value: unknown): Values[] {
   if (typeof value !== "object" || value === null) return [];
   if (Array.isArray(value)) return value.flatMap(objectsIn);
@@ -153,7 +161,7 @@ function objectsIn(value: unknown): Values[] {
   return [own, ...Object.values(own).flatMap(objectsIn)];
 }
 
-/** Returns whether an object has a text under each of these keys. An empty text does not count: it is neither an address nor a key. */
+/** Returns whether an object has a non-empty string under each of these keys. */
 function has(object: object, ...keys: readonly string[]): boolean {
   return keys.every(key => isText((object as Values)[key]));
 }

@@ -1,13 +1,13 @@
-/** Reads a stack's configuration by `pulumi config`, or from a file. */
+/** Reads a stack's configuration with `pulumi config`, or from a file. */
 import { parse, pulumi, readGiven, type Source } from "./outputs";
 
-/** The values by their keys. A key has its namespace: `digitalocean-swarm:region`. */
+/** The configuration values by key. Keys include their namespace, as in `digitalocean-swarm:region`. */
 export type Config = Readonly<Record<string, ConfigEntry>>;
 
 export interface ConfigEntry {
-  /** A text, or an object or array if the value is structured. */
+  /** A string, or an object or array if the value is structured. */
   readonly value: unknown;
-  /** Whether any part of it is secret. */
+  /** Whether any part of the value is secret. */
   readonly secret: boolean;
 }
 
@@ -18,7 +18,9 @@ interface Printed {
   readonly secret: boolean;
 }
 
-/** @param file - A file with the output of `pulumi config --json --show-secrets`, in place of a stack. `-` is stdin. */
+/**
+ * @param file - A file with the output of `pulumi config --json --show-secrets`, read instead of the stack. `-` is stdin.
+ */
 export async function readConfig(source: Source, file?: string): Promise<Config> {
   const printed =
     file === undefined ? await pulumi(source, ["config", "--json", "--show-secrets"]) : await readGiven(file);

@@ -1,4 +1,4 @@
-/** Makes and removes Docker contexts, with which `docker --context NAME` acts on the cluster. */
+/** Creates and removes Docker contexts, with which `docker --context NAME` connects to the cluster. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import * as path from "node:path";
@@ -7,10 +7,10 @@ import type { Cluster, DockerApi } from "./cluster";
 import { CommandFailed, run } from "./process";
 import { CONTROL, writeSshFiles } from "./ssh-files";
 
-/** The user's `~/.ssh`, as far as the contexts need it. */
+/** Manages the files that Docker contexts need in the user's `~/.ssh`. */
 class SshHome {
   private readonly config: string;
-  /** Has a subdirectory for each context, with the private key, the hosts' keys and a configuration of `ssh`. */
+  /** A directory with one subdirectory per context, which holds the private key, the host keys and an SSH configuration. */
   private readonly contexts: string;
 
   public constructor(home: string) {
@@ -25,7 +25,7 @@ class SshHome {
   public add(cluster: Cluster, name: string): void {
     writeSshFiles(path.join(this.contexts, name), cluster, `${name}-`);
     const text = existsSync(this.config) ? readFileSync(this.config, "utf8") : "";
-    // The line goes to the top, because lines below a `Host` apply to that host only.
+    // Put the `Include` line first, because lines below a `Host` line apply to that host only.
     if (!text.includes(this.include)) this.write(this.include + text);
   }
 
@@ -36,7 +36,7 @@ class SshHome {
     this.write(readFileSync(this.config, "utf8").replace(this.include, ""));
   }
 
-  /** The line of the user's configuration that includes those of all contexts. */
+  /** The line in `~/.ssh/config` that includes the SSH configurations of all contexts. */
   private get include(): string {
     return `Include "${this.contexts}/*/config"\n`;
   }
@@ -47,8 +47,8 @@ class SshHome {
 }
 
 /**
- * Creates or updates a context over SSH. Docker calls the system's own `ssh`. So the key has to stay on this machine, and the
- * user's configuration of `ssh` has to include the context's.
+ * Creates or updates a context that connects over SSH. Docker runs the system's `ssh`, so the private key has to stay on
+ * this machine, and `~/.ssh/config` has to include the context's SSH configuration.
  *
  * @param home - The directory that has the user's `.ssh`.
  */
@@ -70,7 +70,7 @@ export async function makeTlsContext({ dockerApi }: Cluster, name: string): Prom
   checkName(name);
   if (!dockerApi)
     throw new CommandFailed(
-      "the stack has no output `dockerApi`: the Docker API is served where `firewall.dockerApiFrom` has your address. Leave `--tls` out for a context over SSH",
+      "the stack has no output `dockerApi`: the Docker API is served over TLS only if `firewall.dockerApiFrom` is set. Add your address to it, or omit `--tls` to connect over SSH",
     );
   const dir = mkdtempSync(path.join(tmpdir(), "swarm-tls-"));
   try {
@@ -108,6 +108,6 @@ async function docker(...args: readonly string[]): Promise<void> {
 function checkName(name: string): void {
   if (!/^[a-z0-9][a-z0-9_.-]+$/i.test(name))
     throw new CommandFailed(
-      `"${name}" cannot be a context's name: it takes letters, digits, "-", "_" and "."`,
+      `"${name}" cannot be a context's name: use only letters, digits, "-", "_" and "."`,
     );
 }

@@ -1,6 +1,6 @@
 /**
- * Finds droplets that have the cluster's tag and are not in the stack's state. A `pulumi up` that is killed while DigitalOcean
- * creates a droplet leaves one. It costs money and is not a node.
+ * Finds droplets that have the cluster's tag but are not in the stack's state. Such a droplet is left behind if `pulumi up`
+ * is killed while DigitalOcean creates it. The droplet is billed, but is not a node of the swarm.
  */
 import type { Api } from "./api";
 import { CommandFailed } from "./process";
@@ -15,7 +15,7 @@ export interface Orphan {
 }
 
 /**
- * @param resources - All resources of the state. A droplet that is still to be deleted is not an orphan.
+ * @param resources - All resources of the state. A droplet that is pending deletion is not an orphan.
  * @throws CommandFailed if the state has no cluster.
  */
 export async function findOrphans(api: Api, resources: readonly StateResource[]): Promise<Orphan[]> {
@@ -38,9 +38,9 @@ export function orphansText(orphans: readonly Orphan[], { endpoint }: Pick<Api, 
   const found = orphans
     .map(
       ({ id, name, tag }) =>
-        `${name} (${id}) has the tag ${tag} and is unknown to the stack. If a killed \`pulumi up\` has left it, remove it with:\n` +
+        `${name} (${id}) has the tag ${tag} and is unknown to the stack. If a killed \`pulumi up\` left it behind, remove it with:\n` +
         `  curl -X DELETE -H "Authorization: Bearer $DIGITALOCEAN_TOKEN" ${endpoint}/v2/droplets/${id}\n`,
     )
     .join("");
-  return `${found}Keep a droplet that you have given the tag yourself, or that \`status\` finds in the swarm: the state may be older than it.\nWhile \`pulumi up\` runs, a droplet that it is just making is named here, too: look again when it is over.\n`;
+  return `${found}Do not remove a droplet that you tagged yourself, or that \`status\` finds in the swarm: Pulumi's state may be out of date.\nA droplet that a running \`pulumi up\` is creating is listed too: check again after that run has finished.\n`;
 }

@@ -1,4 +1,4 @@
-/** Reads the outputs of a stack by `pulumi stack output`, or from a file. */
+/** Reads the outputs of a stack with `pulumi stack output`, or from a file. */
 import { readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 
@@ -8,15 +8,15 @@ import { CommandFailed, messageOf, run } from "./process";
 export interface Source {
   /** The name of a stack of the project in this directory. @default the stack that is selected */
   readonly stack?: string;
-  /** A file with the output of `pulumi stack output --json --show-secrets`, in place of a stack. `-` is stdin. */
+  /** A file with the output of `pulumi stack output --json --show-secrets`, read instead of a stack. `-` is stdin. */
   readonly outputs?: string;
 }
 
-/** Pulumi does not ask for the passphrase if another program reads its output. */
+/** Pulumi does not prompt for the passphrase when its output is piped, so this message tells the user how to provide it. */
 const NO_PASSPHRASE =
-  "Pulumi lacks the passphrase of the stack's secrets. Run `read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`, type it, and run this again";
+  "Pulumi lacks the passphrase of the stack's secrets. Run `read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`, type the passphrase, and run this command again";
 
-/** Reads all outputs by name. Secret ones are in clear text. */
+/** Reads all outputs by name, with secrets in clear text. */
 export async function readOutputs(source: Source): Promise<Readonly<Record<string, unknown>>> {
   const { outputs: file } = source;
   if (file === undefined)
@@ -48,7 +48,7 @@ export async function pulumi(
   if (code !== 0) {
     const todo = stderr.includes("PULUMI_CONFIG_PASSPHRASE")
       ? NO_PASSPHRASE
-      : "run this in the directory of the Pulumi project, and name the stack by --stack";
+      : "run this in the directory of the Pulumi project, and select the stack with --stack";
     throw new CommandFailed(`\`pulumi ${args.join(" ")}\` failed; ${todo}:\n${stderr.trim()}`);
   }
   return stdout;
@@ -58,7 +58,7 @@ export async function pulumi(
  * Parses the JSON that a command of Pulumi has printed.
  * @param from - The source of the JSON, for the error message.
  * @param printed - The command that prints such JSON, for the error message.
- * @throws CommandFailed if it is no JSON.
+ * @throws CommandFailed if the text is not a JSON object.
  */
 export function parse(
   json: string,
@@ -72,5 +72,5 @@ export function parse(
     value = undefined;
   }
   if (typeof value === "object" && value !== null) return value as Record<string, unknown>;
-  throw new CommandFailed(`${from} is no JSON: it takes what \`${printed}\` prints`);
+  throw new CommandFailed(`${from} is not valid JSON: expected the output of \`${printed}\``);
 }

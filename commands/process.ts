@@ -6,7 +6,7 @@ import {
   type SpawnOptions,
 } from "node:child_process";
 
-/** An error that the user can mend. It is shown without a stack trace. */
+/** An error that the user can fix. It is shown without a stack trace. */
 export class CommandFailed extends Error {
   public override readonly name = "CommandFailed";
 }
@@ -16,12 +16,12 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The signals that ask a process to end. */
+/** The signals that ask a process to terminate. */
 export const ENDINGS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * Runs `act` so that it can clean up after itself if this process is asked to end, for example by Ctrl-C.
- * @param act - Gets a signal, which is then aborted with a `CommandFailed`.
+ * Runs `act`, and lets it clean up if this process is asked to terminate, for example by Ctrl-C.
+ * @param act - Receives a signal that is aborted with a `CommandFailed` on termination.
  */
 export async function interruptible<T>(act: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
@@ -34,7 +34,7 @@ export async function interruptible<T>(act: (signal: AbortSignal) => Promise<T>)
   }
 }
 
-/** The programs that run now. They are ended when this process exits. */
+/** The running child processes. They are killed when this process exits. */
 const running = new Set<ChildProcess>();
 process.once("exit", () => {
   for (const child of running) child.kill();
@@ -42,7 +42,7 @@ process.once("exit", () => {
 
 /** The result of a program. */
 export interface Result {
-  /** The exit status; `null` if a signal ended the program. */
+  /** The exit status; `null` if a signal killed the program. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -70,7 +70,7 @@ export function run(
     const got = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     child.stdout?.on("data", (chunk: Buffer) => got.stdout.push(chunk));
     child.stderr?.on("data", (chunk: Buffer) => got.stderr.push(chunk));
-    // The program may end before it has read all of stdin.
+    // Ignore write errors: the program may exit before it has read all of stdin.
     child.stdin?.on("error", () => undefined);
     child.stdin?.end(stdin);
     const timer = setTimeout(() => {
@@ -101,18 +101,18 @@ export function runHere(
   });
 }
 
-/** Starts a program whose stdin and stdout the caller uses. {@link ended} reads its stderr. */
+/** Starts a program whose stdin and stdout the caller uses. {@link waitForExit} reads its stderr. */
 export function startPiped(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
   const child = start(program, args, { stdio: "pipe" }) as ChildProcessWithoutNullStreams;
-  // The program may end before it has read all of stdin.
+  // Ignore write errors: the program may exit before it has read all of stdin.
   child.stdin.on("error", () => undefined);
   return child;
 }
 
-/** How a program has ended. */
+/** The exit status and stderr of a program. */
 export type Ending = Pick<Result, "code" | "stderr">;
 
-/** Waits for a program to end. Of a long stderr it keeps the beginning. */
+/** Waits for a program to exit. Returns its exit status and the first 4000 characters of its stderr. */
 export function ended(child: ChildProcessWithoutNullStreams): Promise<Ending> {
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(0, 4000)));
@@ -122,7 +122,7 @@ export function ended(child: ChildProcessWithoutNullStreams): Promise<Ending> {
   });
 }
 
-/** Calls `act` for each item, for at most `most` of them at a time. The results have the order of the items. */
+/** Calls `act` for each item, with at most `most` calls running at a time. The results are in the order of the items. */
 export async function eachOf<T, R>(
   items: readonly T[],
   most: number,
@@ -145,7 +145,7 @@ function start(program: string, args: readonly string[], options: SpawnOptions):
 
 function notStarted(program: string, error: NodeJS.ErrnoException): Error {
   return error.code === "ENOENT"
-    ? new CommandFailed(`there is no \`${program}\` on PATH: install it, then run this again`)
+    ? new CommandFailed(`there is no \`${program}\` on PATH: install it, then run this command again`)
     : error;
 }
 

@@ -1,11 +1,11 @@
 /** Removes secrets from texts that are shown to others. */
 
-/** The text in place of a secret. */
+/** The text that replaces a secret. */
 export const REDACTED = "[secret]";
-/** The least length of a value that is removed. Shorter ones are part of too many ordinary words. */
+/** The minimum length of a secret that is masked. Shorter values occur in too many ordinary words. */
 const SHORTEST = 6;
 
-/** Patterns of texts that are always secret. The first group of each is not removed. */
+/** Patterns of text that is always secret. The first capture group of each pattern is a prefix that stays visible. */
 const SHAPES = [
   // Join tokens and unlock keys of a swarm.
   /()SWM(?:TKN|KEY)-[\w+/=-]+/g,
@@ -22,12 +22,12 @@ const SHAPES = [
 ];
 
 /**
- * Returns a function that removes secrets from a text: all that match one of the patterns, and the given values. It finds a
- * value also if it is quoted for JSON or a shell, encoded for a URL or in base64, or split into lines.
+ * Returns a function that masks the given secrets, and any text that matches one of `SHAPES`. A secret is also found if it
+ * is quoted for JSON or a shell, URL-encoded, base64-encoded, or split into lines.
  */
 export function redactor(secrets: readonly string[]): (text: string) => string {
   const forms = new Set(secrets.flatMap(formsOf).filter(form => form.length >= SHORTEST));
-  // The longest come first, as one may be a part of another.
+  // Replace the longest secrets first, because one secret may contain another.
   const sorted = [...forms].sort((one, other) => other.length - one.length);
   return text => {
     const known = sorted.reduce((result, form) => result.replaceAll(form, REDACTED), text);
@@ -35,7 +35,7 @@ export function redactor(secrets: readonly string[]): (text: string) => string {
   };
 }
 
-/** Returns all texts and numbers in a value of any shape, without the keys of objects. */
+/** Returns all strings and numbers nested in a value, without the keys of objects. */
 export function textsIn(value: unknown): string[] {
   if (typeof value === "string") return [value];
   if (typeof value === "number") return [String(value)];
@@ -50,7 +50,7 @@ function formsOf(secret: string): string[] {
     JSON.stringify(text).slice(1, -1),
     text.replaceAll("'", `'\\''`),
     encodeURIComponent(text),
-    // The last characters are left out, as they depend on the text that follows the secret.
+    // Drop the end of the base64 form, because it depends on the text that follows the secret.
     Buffer.from(text).toString("base64").replace(/=+$/, "").slice(0, -1),
   ]);
 }

@@ -8,8 +8,8 @@ import { CommandFailed, messageOf, runHere } from "./process";
 import { DROPLET, readState, type StateResource } from "./state";
 
 /**
- * A file with the droplets that are to be replaced. It is in the directory of the Pulumi project until all of them are, so that
- * the next run can continue one that was interrupted.
+ * The file that lists the droplets to replace. It stays in the directory of the Pulumi project until all droplets are
+ * replaced, so that an interrupted run can be resumed.
  */
 export const PLAN_FILE = ".digitalocean-swarm-replace.json";
 
@@ -31,7 +31,8 @@ export interface Plan {
 }
 
 /**
- * Returns the rest of a plan that was begun for this target, or a new plan. `all` has the nodes that are done, too.
+ * Returns the remainder of an unfinished plan for this target, or a new plan. `all` includes the nodes that are already
+ * replaced.
  * @throws CommandFailed if a plan for another target or stack is not finished.
  */
 export async function planOf(
@@ -43,13 +44,13 @@ export async function planOf(
   const resources = await readState(source);
   if (begun && begun.target !== target)
     throw new CommandFailed(
-      `the replacement of ${begun.target} was begun and is not over: run \`replace ${begun.target}\` first, or remove ${PLAN_FILE}`,
+      `the replacement of ${begun.target} is unfinished: run \`replace ${begun.target}\` first, or remove ${PLAN_FILE}`,
     );
   if (begun) {
     const [stack, present] = [begun.nodes[0], resources[0]].map(stackOf);
     if (stack !== present)
       throw new CommandFailed(
-        `the replacement of ${target} was begun in the stack ${stack} and is not over: run \`--stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
+        `the replacement of ${target} in the stack ${stack} is unfinished: run \`--stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
       );
     return { target, nodes: leftOf(begun.nodes, resources), all: begun.nodes, begun: true };
   }
@@ -71,13 +72,15 @@ export function newPlan(
     ofPool.length > 0 ? ofPool : nodes.filter(({ name, hostname }) => [name, hostname].includes(target));
   if (chosen.length === 0) {
     const names = new Set([...nodes.map(({ pool }) => pool), ...nodes.map(({ name }) => name)]);
-    throw new CommandFailed(`there is no pool and no node "${target}"; there are ${[...names].join(", ")}`);
+    throw new CommandFailed(
+      `there is no pool and no node "${target}"; choose one of ${[...names].join(", ")}`,
+    );
   }
   return chosen.map(({ name, role, dropletId = "" }) => {
     const droplet = resources.find(({ type, id }) => type === DROPLET && id === dropletId);
     if (!droplet)
       throw new CommandFailed(
-        `the stack has no droplet of ${name}: run \`pulumi up --refresh\`, then this again`,
+        `the stack has no droplet of ${name}: run \`pulumi up --refresh\`, then run this command again`,
       );
     return { name, role, dropletId, urn: droplet.urn };
   });
@@ -107,7 +110,7 @@ export function batchesOf(nodes: readonly Replacement[], parallel: number): Repl
  * Replaces the nodes of a plan, batch after batch.
  *
  * @param moveData - Moves the data of nodes to their successors, after an `up` has failed. Returns whether there was any.
- * @throws CommandFailed at the first `pulumi up` that fails. Its message says how to go on.
+ * @throws CommandFailed at the first `pulumi up` that fails. The message says how to resume.
  */
 export async function replace(
   { target, nodes, all, begun }: Awaited<ReturnType<typeof planOf>>,
@@ -118,9 +121,11 @@ export async function replace(
   const which = stack === undefined ? [] : ["--stack", stack];
   const up = async (what: string, batch: readonly Replacement[]): Promise<void> => {
     const flags = batch.flatMap(({ urn }) => ["--replace", urn]);
-    // The program cannot see these flags. It asks the account about the successors before a droplet is deleted.
+    // The Pulumi program cannot see `--replace` flags, so pass it the droplet IDs. It checks that the account can create
+    // the successors before any droplet is deleted.
     const env = { [REPLACED_DROPLETS]: batch.map(({ dropletId }) => dropletId).join(" ") };
-    // Ctrl-C reaches Pulumi, too, which first finishes what it has begun. This process waits for that.
+    // Ctrl-C also reaches Pulumi, which finishes its running operations before it exits. Keep this process alive until
+    // then.
     const interrupted = new AbortController();
     const stay = () => interrupted.abort();
     process.on("SIGINT", stay);
@@ -136,12 +141,12 @@ export async function replace(
       }));
     if (hasMoved) return up(what, []);
     throw new CommandFailed(
-      `${what} failed, and nothing more is replaced. Mend it, then run \`replace ${target}\` again: it goes on there${why}`,
+      `${what} failed, so no further nodes were replaced. Fix the error, then run \`replace ${target}\` again to resume${why}`,
     );
   };
   if (!begun) writeFileSync(PLAN_FILE, JSON.stringify({ target, nodes } satisfies Plan));
   // The run that was interrupted may have left a new droplet that has not joined the swarm yet.
-  else await up("the `up` that finishes what was begun", []);
+  else await up("the `pulumi up` that finishes the interrupted replacement", []);
   for (const batch of batchesOf(nodes, parallel))
     await up(`the replacement of ${batch.map(({ name }) => name).join(", ")}`, batch);
   rmSync(PLAN_FILE);

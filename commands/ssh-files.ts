@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { loginAddress } from "../components/nodes/node";
 import { type Bastion, type Cluster, hostsOf } from "./cluster";
 
-/** The name for the manager that the control endpoint leads to. It can be used in place of a node's name. */
+/** The SSH alias of the manager behind the control endpoint. It is accepted wherever SSH accepts a node's name. */
 export const CONTROL = "control-endpoint";
 const BASTION = "bastion";
 
@@ -24,8 +24,8 @@ interface Host {
 /**
  * Writes `config`, `known_hosts` and the private keys into a directory that only this user can read.
  *
- * @param dir - It is created if it is missing.
- * @param prefix - The beginning of each host's name. It keeps the hosts of several clusters apart in one configuration.
+ * @param dir - The directory, which is created if it is missing.
+ * @param prefix - A prefix for each host's alias, which keeps the hosts of several clusters apart in one SSH configuration.
  * @returns the path of the configuration, for `ssh -F`.
  */
 export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): string {

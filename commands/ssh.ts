@@ -19,8 +19,9 @@ export class Ssh {
   ) {}
 
   /**
-   * Runs `act` with SSH. Meanwhile the private key is in a temporary directory, which is removed at the end, also after Ctrl-C.
-   * @param signal - Says that the caller handles Ctrl-C itself. Without it, Ctrl-C ends the process.
+   * Runs `act` with SSH access to the cluster. The private key is written to a temporary directory, which is removed
+   * afterwards, even after Ctrl-C.
+   * @param signal - Pass a signal if the caller handles Ctrl-C itself. Otherwise Ctrl-C exits the process.
    */
   public static async within<T>(
     cluster: Cluster,
@@ -49,7 +50,7 @@ export class Ssh {
    * @param host - A node's name, or `CONTROL`.
    * @param args - The script's arguments, `$1` and so on.
    * @param options - `stdin` is sent after the script, which can read it.
-   * @throws Error if there is no connection, or if the time is over. Its message is the last line of stderr.
+   * @throws Error if the connection fails or the script times out. The message is the last line of stderr.
    */
   public async bash(
     host: string,
@@ -81,7 +82,7 @@ export class Ssh {
     return runHere("ssh", [hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
   }
 
-  /** Returns the arguments of `ssh` for a program. */
+  /** Returns the `ssh` arguments that run a program on a host as root. */
   private asRoot(host: string, words: readonly string[]): string[] {
     const sudo = this.user === "root" ? [] : ["sudo", "-n"];
     return ["-F", this.config, host, [...sudo, ...words].map(quote).join(" ")];

@@ -1,4 +1,4 @@
-/** Reads the state of a stack by `pulumi stack export`. */
+/** Reads the state of a stack with `pulumi stack export`. */
 import { pulumi, type Source } from "./outputs";
 
 /** A resource in the state, with the fields that are used here. */
@@ -7,9 +7,9 @@ export interface StateResource {
   readonly type: string;
   readonly parent?: string;
   readonly id?: string;
-  /** Whether it was replaced and is still to be deleted. */
+  /** Whether the resource was replaced and is pending deletion. */
   readonly delete?: boolean;
-  /** Whether Pulumi only reads it, and never deletes it. */
+  /** Whether Pulumi only reads the resource, and never deletes it. */
   readonly external?: boolean;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
@@ -28,7 +28,10 @@ export function resourcesOf(state: string): readonly StateResource[] {
   return deployment?.resources ?? [];
 }
 
-/** Returns the tags of the stack's clusters. The program may have other tags, which droplets outside the clusters have, too. */
+/**
+ * Returns the tag of each cluster in the stack. Ignores the program's other tags, which droplets outside the clusters may
+ * have too.
+ */
 export function tagsIn(resources: readonly StateResource[]): string[] {
   return resources
     .filter(({ type, urn }) => type === TAG && urn.includes("digitalocean-swarm:index:Network$"))

@@ -1,14 +1,15 @@
 /**
- * Undoes a replacement of the control endpoint or the VPC that an earlier version has begun, after an edit of `region` or
- * `vpc.range`. Pulumi has then made a new one, and would delete the one that is in use with the next `up` that succeeds.
+ * Cancels a pending replacement of the reserved IP or the VPC. After an edit of `region` or `vpc.range`, earlier versions
+ * of this package created the new resource and marked the old one for deletion. The next successful `pulumi up` would
+ * delete the old resource although it is still in use.
  */
 import { pulumi, type Source } from "./outputs";
 import { DROPLET, type StateResource } from "./state";
 
 /**
- * Swaps each such pair of resources in a state, so that Pulumi keeps the old one and deletes the new one.
+ * Swaps the old and the new resource of each pending replacement in a state, so that Pulumi keeps the old resource.
  *
- * @returns What is kept, a line each.
+ * @returns One line for each resource that is kept.
  */
 export function swapBack(resources: readonly StateResource[]): string[] {
   const present = resources.filter(one => !one.delete);
@@ -36,13 +37,13 @@ export function swapBack(resources: readonly StateResource[]): string[] {
   });
 }
 
-/** Edits the state of a stack, and returns what to tell the user. Its secrets stay encrypted. */
+/** Edits the state of a stack, and returns a message for the user. The secrets in the state stay encrypted. */
 export async function takeBack(source: Source): Promise<string> {
   const state = JSON.parse(await pulumi(source, ["stack", "export"])) as {
     deployment?: { resources?: StateResource[] };
   };
   const kept = swapBack(state.deployment?.resources ?? []);
-  if (kept.length === 0) return "No replacement of a reserved IP or a VPC was begun. Nothing was changed.\n";
+  if (kept.length === 0) return "No replacement of a reserved IP or a VPC is pending. Nothing was changed.\n";
   await pulumi(source, ["stack", "import"], JSON.stringify(state));
   return `${kept.join("\n")}\n`;
 }

@@ -1,4 +1,4 @@
-/** `logs` and `exec`: a service by its name, on whatever node it runs. */
+/** The `logs` and `exec` commands, which find a service by name on whichever nodes it runs. */
 import { Command } from "commander";
 
 import type { Cluster } from "./cluster";
@@ -8,9 +8,9 @@ import { CommandFailed } from "./process";
 import { Ssh } from "./ssh";
 import { liveTasks, stackOf } from "./status/facts";
 
-const SERVICE = "shop_web, or web if only one stack has such a service";
+const SERVICE = "a service such as shop_web, or just web if only one stack has such a service";
 
-/** Returns the service of this name. @throws CommandFailed with the names that there are. */
+/** Returns the service with this name. @throws CommandFailed if no service or several services match. */
 export function serviceIn({ services }: SwarmView, name: string): EngineService {
   const named = (all: readonly EngineService[]) =>
     all
@@ -28,7 +28,7 @@ export function serviceIn({ services }: SwarmView, name: string): EngineService 
   );
 }
 
-/** Returns the node and the container of a task that runs: that of the first replica, or one on a certain node. */
+/** Returns the node and container of a running task: the first replica, or the first replica on the node `on`. */
 export function containerOf(
   cluster: Cluster,
   swarm: SwarmView,
@@ -49,7 +49,7 @@ export function containerOf(
   );
 }
 
-/** Returns the services that names stand for. A name that no service has may be that of a stack. */
+/** Resolves names to services. A name that matches a stack and no service selects all services of that stack. */
 export function servicesIn(swarm: SwarmView, names: readonly string[]): EngineService[] {
   const found = names.flatMap(name => {
     const isService = swarm.services.some(
@@ -68,13 +68,17 @@ interface ExecOptions {
 
 const withExecOptions = (command: Command): Command =>
   command
-    .option("--node <name>", "the node of the task; by default that of the first replica")
-    .option("-u, --user <user>", "a name or an ID in the container; by default the service's own user")
+    .option("--node <name>", "the node of the task; by default the first replica's node")
+    .option(
+      "-u, --user <user>",
+      "the user name or ID to run as in the container; by default the service's own user",
+    )
     .passThroughOptions();
 
 /**
- * Splits the words after the service into options and the command. After the command's first word, `--user` belongs to the command,
- * as in `psql --user shop`. So does `--node`, unless it ends the line, names a node of the cluster, and no `--` came before.
+ * Splits the arguments after the service name into options and the command. Options after the command's first word belong
+ * to the command, as in `psql --user shop`. The exception is a trailing `--node` that names a node of the cluster, unless
+ * the arguments contain `--`.
  */
 export function splitCommand(
   words: readonly string[],
@@ -88,7 +92,7 @@ export function splitCommand(
   return { options: { ...parser.opts(), node }, command: command.slice(0, end) };
 }
 
-/** Adds both commands. Each fails if Docker's own does. */
+/** Adds the `logs` and `exec` commands. Each fails if the Docker command that it runs fails. */
 export function addTaskCommands(program: Command, clusterOf: () => Promise<Cluster>): void {
   async function withSwarm(
     act: (ssh: Ssh, swarm: SwarmView, cluster: Cluster) => Promise<number>,
@@ -96,7 +100,8 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
     const cluster = await clusterOf();
     process.exitCode = await Ssh.within(cluster, async ssh => {
       const { swarm } = await lookAtSwarm(cluster, ssh);
-      if ("fault" in swarm) throw new CommandFailed(`no manager could tell about the swarm: ${swarm.fault}`);
+      if ("fault" in swarm)
+        throw new CommandFailed(`no manager could report the swarm's state: ${swarm.fault}`);
       return act(ssh, swarm.view, cluster);
     });
   }
@@ -105,24 +110,25 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
     .command("logs")
     .description("prints the logs of services or of a stack, from all nodes")
     .argument("<service|stack...>", `${SERVICE}, or shop for all services of that stack`)
-    .option("-f, --follow", "go on until Ctrl-C")
-    .option("-n, --tail <count>", "the last lines of each task, or `all`", "100")
-    .option("--since <time>", "only what is newer: 10m, or 2026-01-02T13:00:00")
-    .option("-t, --timestamps", "with the time of each line")
+    .option("-f, --follow", "keep printing new lines until Ctrl-C")
+    .option("-n, --tail <count>", "the number of lines from the end of each task's log, or `all`", "100")
+    .option("--since <time>", "only lines newer than this, such as 10m, or 2026-01-02T13:00:00")
+    .option("-t, --timestamps", "show the time of each line")
     .action((names: readonly string[], options: Readonly<Record<string, string | boolean>>) =>
       withSwarm((ssh, swarm) => {
         const flags = Object.entries(options).map(([key, value]) => `--${key}=${value}`);
         const ids = servicesIn(swarm, names).map(({ ID }) => ID);
-        // Docker takes one service at a time, and begins each line with the name of its task.
+        // `docker service logs` accepts only one service, so run it once per service. It prefixes each line with the task's
+        // name.
         const each = `echo ${ids.join(" ")} | xargs -n 1 -P ${options.follow ? 0 : 1} "$@" || exit 1`;
         return ssh.attach(swarm.from, ["sh", "-c", each, "sh", "docker", "service", "logs", ...flags], false);
       }),
     );
 
   withExecOptions(program.command("exec"))
-    .description("opens a shell in a task of a service, or runs a command there")
+    .description("opens a shell in a task of a service, or runs a command in it")
     .argument("<service>", SERVICE)
-    .argument("[command...]", "in place of a shell")
+    .argument("[command...]", "the command to run instead of a shell")
     .action((name: string, words: readonly string[], leading: ExecOptions) =>
       withSwarm((ssh, swarm, cluster) => {
         const { options, command } = splitCommand(
@@ -131,7 +137,8 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
         );
         const { node: on, user } = { ...leading, ...options };
         const { node, id } = containerOf(cluster, swarm, serviceIn(swarm, name), on);
-        // A terminal would change the bytes of `pg_dump >file`.
+        // Allocate a terminal only if nothing is redirected, because a terminal would corrupt output such as `pg_dump
+        // >file`.
         const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
         const flags = [isTerminal ? "-it" : "-i", ...(user === undefined ? [] : [`--user=${user}`])];
         const shell = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];

@@ -1,9 +1,15 @@
-/** Finds droplets of a cluster that its outputs lack. After an `up` that was refused, these have the old node or the new one. */
+/**
+ * Finds droplets that are in the stack's state but not in its outputs. After a refused `pulumi up`, the outputs list only
+ * one of a replaced node's two droplets.
+ */
 import type { NodeOutput } from "../components/nodes/node";
 import type { Cluster } from "./cluster";
 import { DROPLET, type StateResource } from "./state";
 
-/** Returns the cluster with those droplets as `unlisted`. One whose name another node has goes by its hostname. */
+/**
+ * Returns the cluster with `unlisted` filled in. An unlisted droplet is named by its hostname if a listed node has its
+ * name.
+ */
 export function withUnlisted(cluster: Cluster, state: readonly StateResource[]): Cluster {
   const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
   const droplets = state.filter(({ type }) => type === DROPLET);

@@ -7,11 +7,11 @@ export interface Unlocked {
   readonly name: string;
   /** `unlocked`, or `active` if it was not locked. */
   readonly state?: string;
-  /** Why it could not be unlocked. */
+  /** Why the manager could not be unlocked. */
   readonly fault?: string;
 }
 
-/** Unlocks a manager. The key comes on stdin, where `ps` does not show it. */
+/** Unlocks a manager. The key is passed on stdin, so that `ps` does not show it. */
 const SCRIPT = `main() {
   state=$(docker info --format '{{.Swarm.LocalNodeState}}' </dev/null) || exit 1
   case $state in
@@ -32,7 +32,7 @@ export async function unlock(cluster: Cluster, ssh: Ssh): Promise<Unlocked[]> {
   const { unlockKey, nodes } = cluster;
   if (unlockKey === undefined)
     throw new CommandFailed(
-      "the stack has no output `unlockKey`: only a swarm with `swarm.autolock` is locked",
+      "the stack has no output `unlockKey`: managers are only locked if `swarm.autolock` is on",
     );
   const managers = nodes.filter(({ role }) => role === "manager");
   return eachOf(managers, managers.length, async ({ name }) => {

@@ -228,7 +228,7 @@ export const CHANGES: readonly Change[] = [
     name: "a volume's labels",
     from: volume(null),
     to: volume({ labels: { a: "1" } }),
-    says: /warning: nodes that have the volume \w+ keep its labels/,
+    says: /warning: nodes that have the volume \w+ keep the labels/,
   },
   {
     name: "a volume becomes external",

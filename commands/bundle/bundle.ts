@@ -14,8 +14,8 @@ const AT_A_TIME = 12;
 const SECONDS = 300;
 
 /**
- * Collects the status, the configuration and the logs of a cluster in one text. Known secrets are removed from it, and all that
- * has the form of a secret.
+ * Collects the status, the configuration and the logs of a cluster in one text. Masks the stack's known secrets, and
+ * anything that looks like a secret.
  * @param lines - The number of lines from the end of each log.
  */
 export async function bundle(
@@ -48,6 +48,6 @@ async function collect(ssh: Ssh, name: string, lines: number): Promise<string> {
     const { stdout, stderr } = await ssh.bash(name, SCRIPT, [String(lines)], { seconds: SECONDS });
     return stdout + stderr;
   } catch (error) {
-    return `nothing: ${messageOf(error)}`;
+    return `could not collect logs: ${messageOf(error)}`;
   }
 }

@@ -12,7 +12,7 @@ import { keyFaults } from "../../components/ssh/keys";
 import type { Answer, Api } from "../api";
 import type { Wanted } from "./wanted";
 
-/** The API's paths for the resources that a cluster has by default, each with the scope that it needs. */
+/** The API paths of the resources that every cluster creates, each with the token scope that it needs. */
 const MADE = {
   tags: "tag",
   "account/keys": "ssh_key",
@@ -29,9 +29,9 @@ interface Account {
 }
 
 /**
- * Checks whether the cluster can be made in this account. It changes nothing there.
+ * Checks whether the cluster can be created in this account, without changing the account.
  *
- * @param tag - The cluster's tag, if a first `up` has begun.
+ * @param tag - The cluster's tag, if an unfinished first `pulumi up` has already created it.
  */
 export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Promise<Check[]> {
   const { status, body } = await api.ask("GET", "account");
@@ -39,7 +39,7 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
     return [
       {
         what: "DigitalOcean refuses the API token",
-        todo: "Make one that may read and write at https://cloud.digitalocean.com/account/api/tokens, then `pulumi config set --secret digitalocean:token`",
+        todo: "Create a token with read and write access at https://cloud.digitalocean.com/account/api/tokens, then run `pulumi config set --secret digitalocean:token`",
       },
     ];
   const account = body.account as Account | undefined;
@@ -62,8 +62,8 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
 }
 
 /**
- * Checks what the token may create, by requests without content. They create nothing: the API refuses them with 403 if the token
- * lacks the right, and otherwise as incomplete.
+ * Checks the token's create scopes by sending empty POST requests. These create nothing: the API responds with 403 if the
+ * token lacks the scope, and otherwise rejects the request as incomplete.
  */
 async function checkRights(api: Api, { extras }: Wanted): Promise<Check[]> {
   const answers = await Promise.all(
@@ -73,7 +73,7 @@ async function checkRights(api: Api, { extras }: Wanted): Promise<Check[]> {
   );
   const forbidden = answers.filter(([, status]) => status === 403).map(([scope]) => scope);
   return forbidden.length === 0
-    ? [{ what: "the token may make what a cluster consists of" }]
+    ? [{ what: "the token may create all resources of the cluster" }]
     : [
         {
           what: `the token lacks these scopes: ${forbidden.join(", ")}`,
@@ -87,14 +87,14 @@ async function checkPlaces(api: Api, { region, sizes, images }: Wanted): Promise
   const ofImages = images.map(async name => {
     const path = `images/${encodeURIComponent(name)}`;
     const image = await api.find<{ regions: string[]; min_disk_size: number }>(path, "image");
-    // No image is in a region that does not exist.
+    // If the region or a size is invalid, check only that the image exists, to avoid a second error about the same region.
     const where = ofSizes.some(({ todo }) => todo) ? undefined : region;
     return checkImage(name, image && { regions: image.regions, minDiskSize: image.min_disk_size }, where);
   });
   return [...ofSizes, ...(await Promise.all(ofImages))];
 }
 
-/** Checks whether a new cluster has room in the account, and is the only one of its name. */
+/** Checks that a new cluster fits within the account's limits, and that no other cluster has the same name. */
 async function checkLimits(
   api: Api,
   account: Account,
@@ -120,7 +120,7 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
   if (faults.length > 0)
     return faults.map(({ path, reason }) => ({
       what: `${path} ${reason}`,
-      todo: "Mend it in the configuration",
+      todo: "Correct this value in the configuration",
     }));
   const keys = await api.list<{ id: number; fingerprint: string; public_key: string }>(
     "account/keys",
@@ -132,8 +132,8 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
     return own
       ? [
           {
-            what: "the account has the key of `ssh.publicKey` already, and takes a key once",
-            todo: `Name it by \`ssh.existingKey: ${own.id}\` in place of \`publicKey\`, unless this stack has put it there`,
+            what: "the account already has the key in `ssh.publicKey`, and DigitalOcean rejects duplicate keys",
+            todo: `Set \`ssh.existingKey: ${own.id}\` instead of \`publicKey\`, unless this stack uploaded the key`,
           },
         ]
       : [];
@@ -144,7 +144,7 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
     : [
         {
           what: "the account has no key that `ssh.existingKey` names",
-          todo: "`doctl compute ssh-key list` shows them",
+          todo: "`doctl compute ssh-key list` lists the account's keys",
         },
       ];
 }

@@ -1,6 +1,6 @@
 import type { Check } from "../../components/account/checks";
 
-/** Formats checks with one line for each. Below a check that failed, another line says what helps. */
+/** Formats one line per check. A failed check gets a second line with the fix. */
 export function checksText(checks: readonly Check[]): string {
   return checks
     .map(({ what, todo, isWarning }) =>

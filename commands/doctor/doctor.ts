@@ -15,9 +15,9 @@ import { wantedOf } from "./wanted";
 
 /** The options of `doctor`. */
 export interface DoctorOptions {
-  /** A file with the configuration in JSON, in place of the stack's. */
+  /** A JSON file with the configuration, read instead of the stack's configuration. */
   readonly config?: string;
-  /** The address by which this machine reaches the internet. @default a service on the internet is asked */
+  /** This machine's public IP address. @default looked up online */
   readonly address?: string;
 }
 
@@ -28,8 +28,8 @@ export async function doctor(source: Source, options: DoctorOptions): Promise<Ch
     return [...machine, ...(await checkStack(source, options))];
   } catch (error) {
     if (!(error instanceof CommandFailed)) throw error;
-    // The checks of this machine are shown, too, as they may have found the reason.
-    return [...machine, { what: "the rest could not be looked at", todo: error.message }];
+    // Keep the results for this machine, because they may explain the error.
+    return [...machine, { what: "the remaining checks could not run", todo: error.message }];
   }
 }
 
@@ -47,18 +47,18 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     : [
         {
           what: "there is no API token",
-          todo: "`pulumi config set --secret digitalocean:token` asks for it",
+          todo: "Run `pulumi config set --secret digitalocean:token`, which prompts for the token",
         },
       ];
   return [
     ...account,
-    // With a bastion, it is not this machine that connects to the nodes.
+    // With a bastion, the nodes see the bastion's address, so this machine's address is not checked.
     ...(wanted.ssh.proxy || !wanted.sshFrom ? [] : await checkAddress(wanted.sshFrom, address)),
     ...(cluster ? await checkCluster(cluster, source) : []),
   ];
 }
 
-/** Reads the cluster from the stack's outputs. Returns `undefined` if `pulumi up` has not made one yet. */
+/** Reads the cluster from the stack's outputs. Returns `undefined` if `pulumi up` has not created a cluster yet. */
 async function clusterThere(source: Source, isFile: boolean): Promise<Cluster | undefined> {
   if (isFile && source.outputs === undefined) return undefined;
   const outputs = await readOutputs(source);

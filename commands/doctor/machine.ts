@@ -5,18 +5,18 @@ import { isIn } from "../../components/network/cidr";
 import { deadAgent } from "../../components/ssh/agent";
 import { messageOf, run } from "../process";
 
-/** The versions of Node.js that all dependencies accept. `engines` in package.json has the same. */
+/** The versions of Node.js that all dependencies support. Keep in sync with `engines` in package.json. */
 const GOOD_NODE = /^(20\.(19|[2-9]\d)|22\.(1[3-9]|[2-9]\d)|(2[4-9]|[3-9]\d)\.\d+)\./;
-/** The oldest Pulumi CLI that replaces a node when its `revision` changes. Pulumi.yaml has the same. */
+/** The oldest Pulumi CLI that replaces a node when its `revision` changes. Keep in sync with Pulumi.yaml. */
 const LEAST_PULUMI = "3.208.0";
-/** Answers with the address that a request comes from. */
+/** A web service that responds with the caller's public IP address. */
 const ADDRESS_SERVICE = "https://api.ipify.org";
 
 /** Checks whether this machine has what `pulumi up` needs. */
 export async function checkMachine(): Promise<Check[]> {
   const { node } = process.versions;
-  // Other versions from 20 on mostly work, though npm warns of them.
-  const old = { todo: "Install 20.19, 22.13, 24 or a later one", isWarning: parseInt(node) >= 20 };
+  // Other Node.js versions from 20 on usually work, although npm warns about them.
+  const old = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };
   return [
     { what: `Node.js is ${node}`, ...(GOOD_NODE.test(node) ? {} : old) },
     await checkPulumi(),
@@ -29,15 +29,15 @@ export async function checkMachine(): Promise<Check[]> {
 }
 
 /**
- * Checks whether `firewall.sshFrom` lets this machine in.
- * @param address - The address by which it reaches the internet. If it is missing, `ADDRESS_SERVICE` is asked.
+ * Checks whether `firewall.sshFrom` includes this machine's address.
+ * @param address - This machine's public IP address. By default it is requested from `ADDRESS_SERVICE`.
  */
 export async function checkAddress(sshFrom: readonly string[], address?: string): Promise<Check[]> {
   if (sshFrom.length === 0)
     return [
       {
-        what: "`firewall.sshFrom` is empty, and so nobody can make the cluster",
-        todo: `\`pulumi config set --path 'firewall.sshFrom[0]' "$(curl -s ${ADDRESS_SERVICE})/32"\``,
+        what: "`firewall.sshFrom` is empty, so Pulumi cannot connect to the nodes to set up the cluster",
+        todo: `Run \`pulumi config set --path 'firewall.sshFrom[0]' "$(curl -s ${ADDRESS_SERVICE})/32"\``,
       },
     ];
   const own = address ?? (await ownAddress());
@@ -46,21 +46,21 @@ export async function checkAddress(sshFrom: readonly string[], address?: string)
       {
         what: own
           ? `"${own}" is not an IP address, so \`firewall.sshFrom\` was not checked`
-          : `${ADDRESS_SERVICE} did not answer, so \`firewall.sshFrom\` was not checked`,
-        todo: "Give the address by which this machine reaches the internet: `--address`",
+          : `${ADDRESS_SERVICE} did not respond, so \`firewall.sshFrom\` was not checked`,
+        todo: "Pass this machine's public IP address with `--address`",
       },
     ];
   return isIn(own, sshFrom)
     ? [{ what: `\`firewall.sshFrom\` has this machine's address, ${own}` }]
     : [
         {
-          what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, and not this machine's address, ${own}`,
-          todo: `Add ${own}/32`,
+          what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, but not this machine's address, ${own}`,
+          todo: `Add ${own}/32 to \`firewall.sshFrom\``,
         },
       ];
 }
 
-/** Asks `ADDRESS_SERVICE` for the address by which this machine reaches the internet. */
+/** Requests this machine's public IP address from `ADDRESS_SERVICE`. */
 export async function ownAddress(): Promise<string | undefined> {
   try {
     const response = await fetch(ADDRESS_SERVICE, { signal: AbortSignal.timeout(10_000) });
@@ -77,7 +77,7 @@ async function checkPulumi(): Promise<Check> {
   return isOld
     ? {
         ...check,
-        todo: `Install ${LEAST_PULUMI} or newer: this one replaces no node whose \`revision\` changes`,
+        todo: `Install ${LEAST_PULUMI} or newer: this version does not replace a node when its \`revision\` changes`,
       }
     : check;
 }

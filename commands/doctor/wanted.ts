@@ -1,10 +1,10 @@
-/** Reads from the stack's configuration which cluster is to be made. */
+/** Reads the settings of the desired cluster from the stack's configuration. */
 import type { SwarmIngressArgs } from "../../components/ingress/args";
 import { DEFAULT_IMAGE, DEFAULT_SIZE } from "../../components/nodes/args";
 import { CLUSTER } from "../../components/table";
 import type { Config } from "../config";
 
-/** The settings that `doctor` checks before there is a cluster. A field is missing if its value is not known. */
+/** The settings that `doctor` checks before a cluster exists. A field is missing if its value is not known. */
 export interface Wanted {
   /** DigitalOcean's API token. Secret. */
   readonly token?: string;
@@ -14,11 +14,11 @@ export interface Wanted {
   readonly region?: string;
   readonly sizes: readonly string[];
   readonly images: readonly string[];
-  /** The number of droplets that are to be made. It is 0 if the cluster exists. */
+  /** The number of droplets to create; 0 if the cluster exists. */
   readonly droplets: number;
-  /** How many of them are managers. */
+  /** The number of managers among the droplets to create. */
   readonly managers: number;
-  /** The API's paths for what the cluster creates beyond the default, each with the scope that it needs. */
+  /** The API paths of the optional resources that this cluster creates, each with the token scope that it needs. */
   readonly extras: Readonly<Record<string, string>>;
   /** The number of reserved IPs that a new cluster creates. */
   readonly reservedIps: number;
@@ -44,8 +44,8 @@ interface Pool extends Machine {
 }
 
 /**
- * Reads the keys that this package's own program and its template have. The project's name, with which a key begins, does not
- * matter.
+ * Reads the configuration keys that this package's own program and its template use. Ignores the project name that prefixes
+ * each key.
  */
 export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): Wanted {
   const own: Readonly<Record<string, unknown>> = Object.fromEntries(
@@ -58,8 +58,8 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
     (pool): pool is Pool => typeof pool === "object" && pool !== null,
   );
   const firewall = own.firewall as { readonly sshFrom?: readonly string[] } | undefined;
-  // `managers` shows that this is the configuration of the package's own program, where a missing `sshFrom` is an empty one.
-  // Another program may have the addresses in its code.
+  // A `managers` key means that the configuration is for the package's own program, which treats a missing `sshFrom` as
+  // empty. Other programs may set the addresses in code, so for them `sshFrom` is unknown.
   const sshFrom = firewall?.sshFrom ?? own.sshFrom ?? (own.managers === undefined ? undefined : []);
   return {
     token:
@@ -93,7 +93,7 @@ function extrasOf(ingress: Partial<SwarmIngressArgs>): Wanted["extras"] {
   };
 }
 
-/** Returns the sizes or the images of all nodes, as the program reads them. */
+/** Returns the distinct size or image slugs of all nodes, normalised as the Pulumi program normalises them. */
 function slugsIn(pools: readonly Pool[], key: keyof Machine, byDefault: string): string[] {
   const all = pools.flatMap(pool => [
     pool[key] ?? byDefault,
@@ -106,7 +106,7 @@ function nodesIn(pools: readonly Pool[]): number {
   return pools.reduce((sum, { count = 0 }) => sum + Number(count), 0);
 }
 
-/** Returns CIDR ranges as the program reads them: a single address is a range of one. */
+/** Normalises CIDR ranges as the Pulumi program does: a single address becomes a range with only that address. */
 function rangesOf(written: unknown): string[] {
   const form = CLUSTER.firewall.keys?.sshFrom?.each?.form ?? String;
   return String(written)

@@ -18,9 +18,9 @@ const BOOT_SECONDS = 300;
 /** The longest wait for an action. DigitalOcean needs some minutes for a snapshot. */
 const ACTION_SECONDS = 1800;
 
-/** Creates droplets and makes snapshots of them, by DigitalOcean's API. */
+/** Creates droplets and takes snapshots of them through DigitalOcean's API. */
 export class Droplets {
-  /** @param signal - Ends all waiting when it is aborted. */
+  /** @param signal - Cancels all waits when it is aborted. */
   public constructor(
     private readonly api: Api,
     private readonly signal: AbortSignal,
@@ -31,7 +31,7 @@ export class Droplets {
     return (await this.api.make<Droplet>("droplets", request, "droplet")).id;
   }
 
-  /** Waits until a new droplet has a public address, and returns that. */
+  /** Waits until a new droplet has a public address, and returns the address. */
   public address(id: number): Promise<string> {
     return this.waitFor("the droplet to have an address", BOOT_SECONDS, async () => {
       const { networks } = await this.api.get<Droplet>(`droplets/${id}`, "droplet");
@@ -39,16 +39,19 @@ export class Droplets {
     });
   }
 
-  /** Switches a droplet off and makes a snapshot of it. Run `sync` on it before, as it may be switched off without a shutdown. */
+  /**
+   * Powers a droplet off and takes a snapshot. Run `sync` on the droplet first, because its power is cut if the shutdown
+   * fails.
+   */
   public async snapshot(id: number, name: string): Promise<Snapshot> {
     if (!(await this.act(id, { type: "shutdown" }))) await this.act(id, { type: "power_off" });
     const done = await this.act(id, { type: "snapshot", name });
     const made = done && (await this.api.list<Snapshot>(`droplets/${id}/snapshots`, "snapshots"))[0];
-    if (!made) throw new CommandFailed("DigitalOcean could not make the snapshot: run this again");
+    if (!made) throw new CommandFailed("DigitalOcean could not take the snapshot: run this command again");
     return made;
   }
 
-  /** Calls `look` every few seconds until it returns a value. @throws CommandFailed if that takes longer than `seconds`. */
+  /** Calls `probe` every few seconds until it returns a value. @throws CommandFailed if that takes longer than `seconds`. */
   public async waitFor<T>(what: string, seconds: number, look: () => Promise<T | undefined>): Promise<T> {
     const end = Date.now() + seconds * 1000;
     while (Date.now() < end) {
@@ -57,14 +60,14 @@ export class Droplets {
       if (found !== undefined) return found;
       await sleep(PAUSE_MS);
     }
-    throw new CommandFailed(`waited ${seconds} s for ${what}`);
+    throw new CommandFailed(`timed out after ${seconds} s waiting for ${what}`);
   }
 
-  /** Starts an action on a droplet and waits for its end. @returns whether it succeeded. */
+  /** Starts an action on a droplet and waits until the action finishes. @returns whether it succeeded. */
   private async act(droplet: number, action: { readonly type: string; readonly name?: string }) {
     const actions = `droplets/${droplet}/actions`;
     const { id } = await this.api.make<{ id: number }>(actions, action, "action");
-    const status = await this.waitFor(`the droplet's ${action.type} to end`, ACTION_SECONDS, async () => {
+    const status = await this.waitFor(`the droplet's ${action.type} to finish`, ACTION_SECONDS, async () => {
       const now = await this.api.get<{ status: string }>(`${actions}/${id}`, "action");
       return now.status === "in-progress" ? undefined : now.status;
     });

@@ -1,4 +1,4 @@
-/** Makes an image that has the Docker engine, so that droplets made from it install nothing. */
+/** Creates a droplet image with Docker preinstalled, so that nodes created from the image have nothing to install. */
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -18,7 +18,7 @@ export interface ImageOptions {
   readonly region: string;
   /** The slug of a droplet size. Droplets that use the image need a disk that is at least as large. */
   readonly size: string;
-  /** The slug of a distribution's image, which the new one is based on. */
+  /** The slug of the distribution image to start from. */
   readonly from: string;
   /** The version of the Docker engine, as in `SwarmClusterArgs`. */
   readonly dockerVersion: string;
@@ -26,7 +26,7 @@ export interface ImageOptions {
   readonly dockerMirror: string;
 }
 
-/** An image that was made. It belongs to the account. */
+/** A finished image: a snapshot in the DigitalOcean account. */
 export interface MadeImage {
   /** The value for the `image` of a pool. */
   readonly id: string;
@@ -38,14 +38,14 @@ export interface MadeImage {
 type Say = (line: string) => void;
 
 const CLEAN = readFileSync(path.join(__dirname, "scripts", "clean.sh"), "utf8");
-/** Prints the result of the preparation, or its present step if it is not over. */
+/** A shell command that prints the result of provisioning the host, or the current step if provisioning is still running. */
 const LOOK = "cd /var/lib/digitalocean-swarm && { cat prepared || cat preparing; } 2>/dev/null";
 const HOST = "image";
 const PREPARE_SECONDS = 900;
 
 /**
- * Creates a droplet, prepares it like that of a node, and makes a snapshot of it. The droplet is deleted at the end, also after
- * an error.
+ * Creates a droplet, provisions it like a node, and takes a snapshot of it. Deletes the droplet afterwards, even after an
+ * error.
  * @param say - Is called with a line for each step.
  * @throws CommandFailed with the step that failed and the reason.
  */
@@ -55,16 +55,16 @@ export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<Ma
   const host = generatePrivateKey("ed25519");
   return interruptible(async signal => {
     const droplets = new Droplets(api, signal);
-    // If a droplet has no key of the account, DigitalOcean lets nobody log in until root has a new password.
+    // A droplet created without one of the account's SSH keys requires a new root password before anybody can log in.
     const account = { name, public_key: login.toPublic().toString("ssh") };
     const key = await api.make<{ id: number }>("account/keys", account, "ssh_key");
     try {
-      say(`making the droplet ${name}: ${options.from}, ${options.size} in ${options.region}`);
+      say(`creating the droplet ${name}: ${options.from}, ${options.size} in ${options.region}`);
       const id = await droplets.make({ ...requestFor(options, host), name, ssh_keys: [key.id] });
       try {
         const cluster = clusterOf(await droplets.address(id), host, login);
         const version = await Ssh.within(cluster, ssh => prepare(ssh, droplets, say), signal);
-        say("making the snapshot, which takes some minutes");
+        say("taking the snapshot, which needs several minutes");
         const made = await droplets.snapshot(id, `docker-${version}-${options.from}`);
         return { id: String(made.id), name: made.name, region: options.region };
       } finally {
@@ -105,7 +105,7 @@ function clusterOf(address: string, host: PrivateKey, login: PrivateKey): Cluste
 }
 
 /**
- * Turns an error of SSH into a line of progress, because a droplet does not answer while it boots.
+ * Turns an SSH error into a progress message, because SSH is expected to fail while a droplet boots.
  * @throws CommandFailed if `ssh` is not installed.
  */
 function whyNot(error: unknown): string {
@@ -113,7 +113,7 @@ function whyNot(error: unknown): string {
   return `waiting for SSH: ${messageOf(error)}`;
 }
 
-/** Waits until the host is prepared, and removes what must not be in an image. @returns the version of the Docker engine. */
+/** Waits until the host is provisioned, then removes its host-specific files. @returns the version of the Docker engine. */
 async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> {
   let last = "";
   await droplets.waitFor("the Docker engine to be installed", PREPARE_SECONDS, async () => {

@@ -1,23 +1,25 @@
-/** The answers of the Docker engine's API, with the fields that are used here: https://docs.docker.com/reference/api/engine/ */
+/**
+ * Docker Engine API responses, limited to the fields that the commands use: https://docs.docker.com/reference/api/engine/
+ */
 
-/** The answer to `/info`. */
+/** The response of `/info`. */
 export interface EngineInfo {
   readonly ServerVersion: string;
-  /** The commit from which its containerd was built. Empty if a distribution built it. */
+  /** The commit from which the engine's containerd was built. Empty for a Linux distribution's build. */
   readonly ContainerdCommit?: { readonly ID: string };
   readonly Swarm?: {
     /** `active`, `inactive`, `pending`, `error` or `locked`. */
     readonly LocalNodeState: string;
     readonly NodeID?: string;
     readonly ControlAvailable?: boolean;
-    /** The members of the managers' raft. */
+    /** The managers that are members of the Raft group. */
     readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
     readonly Error?: string;
     readonly Cluster?: { readonly ID: string; readonly RootRotationInProgress?: boolean } | null;
   };
 }
 
-/** A node in the answer to `/nodes`. */
+/** A node in the response of `/nodes`. */
 export interface EngineNode {
   readonly ID: string;
   readonly Spec: {
@@ -26,20 +28,20 @@ export interface EngineNode {
     readonly Labels?: Readonly<Record<string, string>> | null;
   };
   readonly Description: {
-    /** Missing until the node has reported. */
+    /** Missing until the node has sent its description to the managers. */
     readonly Hostname?: string;
     readonly Engine?: { readonly EngineVersion?: string };
     readonly Resources?: { readonly NanoCPUs?: number; readonly MemoryBytes?: number };
   };
   readonly Status: { readonly State: "ready" | "down" | "unknown" | "disconnected"; readonly Addr?: string };
-  /** Missing if the node does not take part in the managers' raft. */
+  /** Missing if the node is not a member of the managers' Raft group. */
   readonly ManagerStatus?: {
     readonly Leader?: boolean;
     readonly Reachability: "reachable" | "unreachable" | "unknown";
   } | null;
 }
 
-/** A service in the answer to `/services?status=true`. */
+/** A service in the response of `/services?status=true`. */
 export interface EngineService {
   readonly ID: string;
   readonly Spec: {
@@ -47,10 +49,10 @@ export interface EngineService {
     readonly Labels?: Readonly<Record<string, string>> | null;
     readonly TaskTemplate?: {
       readonly ContainerSpec?: { readonly Image?: string };
-      /** When a task that has ended is started again. @default "any" */
+      /** When Swarm restarts a task that has exited. @default "any" */
       readonly RestartPolicy?: { readonly Condition?: "any" | "on-failure" | "none" };
     };
-    /** Has one key, the kind of the service. The tasks of jobs end by themselves. */
+    /** Has exactly one key, which is the service's mode. The tasks of the two job modes run to completion. */
     readonly Mode: Partial<Record<"Replicated" | "Global" | "ReplicatedJob" | "GlobalJob", object>>;
   };
   readonly Endpoint?: { readonly Ports?: readonly EnginePort[] | null };
@@ -67,12 +69,12 @@ export interface EnginePort {
   readonly PublishMode?: "ingress" | "host";
 }
 
-/** The answer to `/networks/ID`. */
+/** The response of `/networks/ID`. */
 export interface EngineNetwork {
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }
 
-/** A task in the answer to `/tasks`. */
+/** A task in the response of `/tasks`. */
 export interface EngineTask {
   readonly ServiceID: string;
   readonly NodeID?: string;

@@ -1,10 +1,10 @@
-/** Reads the ports on which the containers of a host listen, as look.sh prints them. */
+/** Parses the listening sockets of a host's containers from the output of inspect.sh. */
 
-/** A socket that waits for clients. */
+/** A listening socket. */
 export interface Listener {
   readonly protocol: string;
   readonly port: number;
-  /** Whether only the container itself reaches it. */
+  /** Whether the socket is bound to a loopback address, which is only reachable from inside the container. */
   readonly isLoopback: boolean;
 }
 
@@ -14,7 +14,9 @@ export interface TaskView {
   readonly listeners: readonly Listener[];
 }
 
-/** 127.0.0.0/8, also inside an IPv6 address, and ::1. The kernel prints each four bytes with the last one first. */
+/**
+ * Matches 127.0.0.0/8 (also IPv4-mapped) and ::1 in /proc/net/tcp, which prints each group of four bytes in reverse order.
+ */
 const LOOPBACK = /^((0{16}FFFF0000)?.{6}7F|0{24}01000000)$/;
 
 /** @param text - For each container `SERVICE tcp:ADDRESS:PORT ...;`, in hexadecimal as in /proc/net/tcp. */

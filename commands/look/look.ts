@@ -15,74 +15,78 @@ import { tasksIn, type TaskView } from "./listeners";
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",
   "../volumes/scripts/inventory.sh",
-  "scripts/look.sh",
+  "scripts/inspect.sh",
 ]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))
   .join("");
-/** The longest wait for a host's answers. A manager without a leader needs 20 s for each question to say so. */
+/** The timeout for inspecting one host. On a manager without a leader, each Docker API request needs 20 s to fail. */
 const SECONDS = 120;
-/** The number of hosts that are asked at the same time. */
+/** The number of hosts that are inspected in parallel. */
 const AT_A_TIME = 24;
 
 /** The state of the swarm, as one of its managers knows it. */
 export interface SwarmView {
-  /** The name of the manager that answered, or `CONTROL`. */
+  /** The name of the manager that responded, or `CONTROL`. */
   readonly from: string;
   readonly clusterId: string;
   readonly nodes: readonly EngineNode[];
   readonly services: readonly EngineService[];
-  /** The tasks that are to run. */
+  /** The tasks whose desired state is `running`. */
   readonly tasks: readonly EngineTask[];
   /** The range of the ingress network: `10.192.0.0/20`. Missing if somebody removed the network. */
   readonly ingress?: string;
-  /** Where data is, and what the checks of a deployment find. */
+  /** Which nodes have data, and the results of the post-deployment checks. */
   readonly data: Seen<DataView>;
-  /** The time by which there must be another backup: two turns of the schedule after the last one. Missing without backups. */
+  /**
+   * When the next backup counts as overdue: at the second scheduled run after the last backup. Missing if backups are off.
+   */
   readonly backupDue?: Date;
-  /** The same for the snapshots of volumes. */
+  /** When the next volume snapshots count as overdue. Missing if snapshots are off. */
   readonly snapshotsDue?: Date;
 }
 
 /** The state of a host, as it was found over SSH. */
 export interface HostView {
-  /** Missing if the Docker engine does not answer. */
+  /** Missing if the Docker engine does not respond. */
   readonly engine?: EngineInfo;
-  /** The size of the file system that Docker is on, and the free part of it. */
+  /** The total and free space of the file system that Docker stores its data on. */
   readonly disk: Share;
-  /** The same for the file system that Docker's volumes are on. */
+  /** The total and free space of the file system that Docker's volumes are on. */
   readonly volumesDisk: Share;
-  /** Its block volumes. One that is not mounted has no share. */
+  /** The host's block volumes. `share` is missing for a volume that is not mounted. */
   readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
-  /** The size of the memory, and the part that programs can still use. */
+  /** The total and the available memory. */
   readonly memory: Share;
-  /** The containers of its tasks. */
+  /** The containers of the tasks on this host. */
   readonly tasks: readonly TaskView[];
   readonly inventory: Inventory;
-  /** The host's fault, as the end of a sentence about it. Empty if it is whole. */
+  /**
+   * What is missing from the host's provisioning, worded to follow the node's name. Empty if the host is fully provisioned.
+   */
   readonly lacking: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
   readonly certificate?: { readonly from: Date; readonly to: Date };
 }
 
-/** The whole and the free part of something: bytes of a disk or of memory, or addresses of a network. */
+/** The total and the free amount of a resource: bytes of a disk or of memory, or addresses of a network. */
 export interface Share {
   readonly total: number;
   readonly free: number;
 }
 
-/** A view, or the reason why there is none. */
+/** The result of an inspection, or the reason why the inspection failed. */
 export type Seen<View> = { readonly view: View } | { readonly fault: string };
 
-/** All that was found out about a cluster. */
+/** The results of inspecting a cluster's swarm and hosts. */
 export interface Look {
   readonly swarm: Seen<SwarmView>;
-  /** The reason why the control endpoint did not answer. Missing if it did. */
+  /** Why the control endpoint did not respond. Missing if it responded. */
   readonly controlFault?: string;
   /** The hosts by the names of their nodes. */
   readonly hosts: ReadonlyMap<string, Seen<HostView>>;
 }
 
-/** Looks at the swarm and at the hosts at the same time. Each connection to a host ends after `SECONDS` at the latest. */
+/** Inspects the swarm and the hosts in parallel. Each connection to a host times out after `SECONDS`. */
 export async function look(cluster: Cluster, ssh: Ssh): Promise<Look> {
   const [swarm, hosts] = await Promise.all([
     lookAtSwarm(cluster, ssh),
@@ -91,7 +95,7 @@ export async function look(cluster: Cluster, ssh: Ssh): Promise<Look> {
   return { ...swarm, hosts: new Map(hosts) };
 }
 
-/** Asks the control endpoint about the swarm. If it does not answer, all managers are asked. */
+/** Queries the swarm's state through the control endpoint. If that fails, queries all managers directly. */
 export async function lookAtSwarm(cluster: Cluster, ssh: Ssh): Promise<Pick<Look, "swarm" | "controlFault">> {
   const first = await seen(askManager(cluster, ssh, CONTROL));
   if ("view" in first) return { swarm: first };
@@ -103,14 +107,14 @@ export async function lookAtSwarm(cluster: Cluster, ssh: Ssh): Promise<Pick<Look
 async function askManager(cluster: Cluster, ssh: Ssh, from: string): Promise<SwarmView> {
   const told = fieldsIn(await ask(ssh, from, "swarm"));
   const engine = json(told, "info") as EngineInfo | undefined;
-  if (!engine?.Swarm) throw new Error("its Docker engine does not answer");
+  if (!engine?.Swarm) throw new Error("its Docker engine does not respond");
   const { LocalNodeState: state, ControlAvailable, Cluster } = engine.Swarm;
-  if (state === "locked") throw new Error("it is locked");
-  if (!ControlAvailable) throw new Error(`it is not a manager of a swarm (state: ${state})`);
+  if (state === "locked") throw new Error("the manager is locked");
+  if (!ControlAvailable) throw new Error(`the node is not a manager of a swarm (state: ${state})`);
   const list = (name: string): readonly unknown[] => {
     const answer = json(told, name) as readonly unknown[] | { readonly message: string } | undefined;
     if (answer && !("message" in answer)) return answer;
-    const message = answer?.message ?? "its Docker engine does not answer";
+    const message = answer?.message ?? "its Docker engine does not respond";
     throw new Error(message.includes("leader") ? "the swarm has no leader" : message);
   };
   const due = told.get("backup-due");

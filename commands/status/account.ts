@@ -1,4 +1,4 @@
-/** Finds what somebody has changed in DigitalOcean's console, by a comparison of the account with the stack's state. */
+/** Detects changes made in DigitalOcean's console by comparing the account with the stack's state. */
 import { inOtherVpc, withoutTag } from "../../components/account/checks";
 import { clusterIn, type LastCluster } from "../../components/last-state/cluster";
 import { byUrn, LastState } from "../../components/last-state/read";
@@ -12,7 +12,7 @@ import { CommandFailed } from "../process";
 import { readState, type StateResource } from "../state";
 import type { Finding } from "./finding";
 
-/** The findings in the account, or the reason why it was not looked at. */
+/** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountLook {
   readonly findings: readonly Finding[];
   readonly unasked?: string;
@@ -20,9 +20,11 @@ export interface AccountLook {
 
 const REFRESH = "Run `pulumi up --refresh`";
 const NEW_ADDRESS =
-  "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which makes another one. Point your DNS records to that";
+  "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
-/** Returns a function that looks at the account. A file of outputs comes without a token and a state, and finds nothing. */
+/**
+ * Returns a function that checks the account. With `--outputs` there is no API token or state, so it returns no findings.
+ */
 export function accountOf(cluster: Cluster, source: Source): () => Promise<AccountLook> {
   let stack: Promise<[Wanted, readonly StateResource[]]> | undefined;
   return async () => {
@@ -58,13 +60,15 @@ async function lookAtAccount(
   if (droplets.size === 0)
     return {
       findings: [],
-      unasked: "the token's account has none of the droplets: they are gone, or in another account",
+      unasked:
+        "the token's account has none of the droplets: they were deleted, or belong to another account",
     };
   const [home] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
   const ofNodes = cluster.nodes.map(async ({ name: node, dropletId = "" }): Promise<Finding[]> => {
     const droplet = droplets.get(dropletId);
     const finding = (what: string, todo: string) => ({ about: node, what, todo });
-    if (!droplet) return [finding(`the droplet of ${node} was deleted`, `${REFRESH}: it makes a new one`)];
+    if (!droplet)
+      return [finding(`the droplet of ${node} was deleted`, `${REFRESH} to create a new droplet`)];
     if (droplet.vpcId !== home) return [{ about: node, ...inOtherVpc(node) }];
     const lacking = last.notes
       .get(`${name}-${node}`)
@@ -74,7 +78,7 @@ async function lookAtAccount(
         const volume = `the block volume ${resource.slice(name.length + 1)}`;
         return (await api.find(`volumes/${id}`, "volume"))
           ? finding(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
-          : finding(`${volume} of ${node} was deleted`, `${REFRESH}: it names the ways to a new one`);
+          : finding(`${volume} of ${node} was deleted`, `${REFRESH}, which explains how to get a new volume`);
       }),
     );
   });
@@ -100,7 +104,7 @@ async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<F
   ];
 }
 
-/** @param droplets - Those of the cluster that exist, by their ids. */
+/** @param droplets - The cluster's existing droplets, by ID. */
 async function ofAddresses(
   { addresses }: LastCluster,
   api: Api,
@@ -115,7 +119,7 @@ async function ofAddresses(
       return [{ about: ip, what: `the reserved IP ${ip} of ${node} was deleted`, todo: NEW_ADDRESS }];
     if (String(found.droplet?.id) === dropletId || !droplets.has(dropletId)) return [];
     const what = `the reserved IP ${ip} of ${node} leads to ${found.droplet?.name ?? "no droplet"}`;
-    return [{ about: ip, what, todo: `${REFRESH}: it gives the address back to ${node}` }];
+    return [{ about: ip, what, todo: `${REFRESH} to assign the address back to ${node}` }];
   });
   return (await Promise.all(findings)).flat();
 }

@@ -9,15 +9,15 @@ import type { Copy } from "../volumes/view";
 import { isShort, percentUsed, stackOf } from "./facts";
 import type { Finding } from "./finding";
 
-/** The least part of a block volume that must be free. */
+/** The fraction of a block volume that must be free. */
 const LEAST_FREE = 0.1;
 
-/** Returns all copies of data; none if the manager could not tell. */
+/** Returns all copies of data, or an empty list if the manager could not report them. */
 export function copiesOf({ data }: SwarmView): readonly Copy[] {
   return "view" in data ? data.view.copies : [];
 }
 
-/** Returns the volumes of the hosts that have answered. */
+/** Returns the volumes of the hosts that responded. */
 export function inventoriesOf({ nodes }: Cluster, { hosts }: Look): Inventories {
   return new Map(
     nodes.flatMap(({ name, hostname }) => {
@@ -27,7 +27,7 @@ export function inventoriesOf({ nodes }: Cluster, { hosts }: Look): Inventories 
   );
 }
 
-/** Returns the anonymous volumes with files; none if the manager could not tell which services matter. */
+/** Returns the anonymous volumes that contain files, or an empty list if the manager could not report on the services. */
 export function anonymousOf(cluster: Cluster, look: Look): AnonymousVolume[] {
   const data = "view" in look.swarm ? look.swarm.view.data : look.swarm;
   return "view" in data ? anonymousVolumes(data.view, inventoriesOf(cluster, look)) : [];
@@ -57,11 +57,11 @@ export function ofAnonymous(cluster: Cluster, look: Look): Finding[] {
       "-",
     );
     const mount = stack
-      ? `add \`- ${key}:${path}\` to its \`volumes\`, and \`${key}:\` to those of the file`
+      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\``
       : `run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
     return {
       about: service,
-      what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty one`,
+      what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,
       todo: `To keep them, run ${save} and \`digitalocean-swarm volumes import ${stack ? `${stack}_` : ""}${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then ${mount}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
     };
   });
@@ -73,14 +73,14 @@ export function ofBlockVolumes(about: string, { mounts }: HostView): Finding[] {
     if (!share)
       return {
         about,
-        what: `${folder} of ${about} is not mounted: its services do not get their data`,
+        what: `${folder} of ${about} is not mounted: the services that use this block volume cannot read their data`,
         todo: `Attach the volume if it was detached, and reboot the droplet. Docker then starts after ${folder} is mounted`,
       };
     if (!isShort(share, LEAST_FREE)) return [];
     return {
       about,
       what: `${folder} of ${about} is ${percentUsed(share)} full`,
-      todo: `Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs $(findmnt --noheadings --output SOURCE ${folder})\` on it`,
+      todo: `Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs $(findmnt --noheadings --output SOURCE ${folder})\` on ${about}`,
     };
   });
 }
@@ -94,8 +94,8 @@ export function ofData({ data }: SwarmView): Finding[] {
       about: name,
       what: `${services.join(", ")} waits for ${name}, whose node is gone`,
       todo: copies.some(copy => copy.name === name && copy.state === "current")
-        ? `If one of the copies above is the right one, choose it: \`digitalocean-swarm volumes move ${name} NODE\``
-        : `Restore it by \`digitalocean-swarm volumes import ${name}\`, or add it to \`deleteData\` to begin with an empty one`,
+        ? `If one of the copies above is the correct data, select it by its node: \`digitalocean-swarm volumes move ${name} NODE\``
+        : `Restore the data with \`digitalocean-swarm volumes import ${name}\`, or add it to \`deleteData\` to start with an empty volume`,
     })),
     ...copies.flatMap(ofCopy),
   ];
@@ -107,7 +107,7 @@ function ofCopy({ name, hostname, services, state, mayBeDeleted }: Copy): Findin
       {
         about: name,
         what: `the services of ${name} are stopped while it is copied`,
-        todo: `If no \`volumes\` command runs any more, start them: \`digitalocean-swarm volumes move ${name} ${hostname}\``,
+        todo: `If no \`volumes\` command is still running, start the services again: \`digitalocean-swarm volumes move ${name} ${hostname}\``,
       },
     ];
   if (!mayBeDeleted || services.length === 0) return [];
@@ -115,12 +115,12 @@ function ofCopy({ name, hostname, services, state, mayBeDeleted }: Copy): Findin
     {
       about: name,
       what: `${name} is in use, and \`deleteData\` lets any edit delete it`,
-      todo: "Take it out of `deleteData`, and run `pulumi up`",
+      todo: "Remove it from `deleteData`, and run `pulumi up`",
     },
   ];
 }
 
-/** Returns how full the file system of a copy is: `12 %`. Empty if its host does not answer. */
+/** Returns the usage of the file system that holds a copy, such as `12 %`. Empty if the host does not respond. */
 export function fullnessOf({ name }: Copy, node: string | undefined, { hosts }: Look): string {
   const host = hosts.get(node ?? "");
   if (!host || "fault" in host) return "";

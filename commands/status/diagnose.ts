@@ -1,4 +1,4 @@
-/** Finds what is wrong with a cluster. For this it compares what the program wants with what was found. */
+/** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { HostView, Look, Seen, SwarmView } from "../look/look";
@@ -7,13 +7,14 @@ import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, s
 import type { Finding } from "./finding";
 import { ofChecks, ofStacks } from "./services";
 
-/** The least part that must be free, or for a certificate, the least part of its lifetime that must be left. */
+/** A problem is reported below these fractions of free capacity or, for a certificate, of remaining lifetime. */
 const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;
 
 /**
- * Returns all that is wrong. Problems of the swarm as a whole come first.
+ * Returns all problems of the cluster. Problems of the swarm as a whole come first.
  *
- * @param ofAccount - What was changed in the console. Its effects on a node or an address are not named again.
+ * @param ofAccount - Changes made in DigitalOcean's console. Problems that these cause on a node or an address are not
+ * reported a second time.
  */
 export function diagnose(
   cluster: Cluster,
@@ -31,8 +32,8 @@ export function diagnose(
       ...ofAccount,
       {
         about: "swarm",
-        what: `this machine gets into no host (${silent[0]})`,
-        todo: "`digitalocean-swarm doctor` says whether `firewall.sshFrom` has your address. If it has, look whether the droplets are on",
+        what: `this machine cannot connect to any node over SSH (${silent[0]})`,
+        todo: "`digitalocean-swarm doctor` checks whether `firewall.sshFrom` has your address. If it does, check that the droplets are powered on",
       },
     ];
   return [
@@ -44,7 +45,7 @@ export function diagnose(
     ...cluster.nodes
       .filter(({ name }) => !explained.has(name))
       .flatMap(node => {
-        const host = look.hosts.get(node.name) ?? { fault: "nobody asked it" };
+        const host = look.hosts.get(node.name) ?? { fault: "the host was not inspected" };
         const findings =
           "fault" in host
             ? []
@@ -74,10 +75,10 @@ function ofSwarm(
     return [
       {
         about,
-        what: `no manager could tell about the swarm: ${swarm.fault}`,
+        what: `no manager could report the swarm's state: ${swarm.fault}`,
         todo: [...hosts.values()].some(isLocked)
           ? "Unlock the managers: `digitalocean-swarm unlock`"
-          : "More than half of the managers must be up and reach each other: see what is said of them here. If they are gone for good, raise `swarm.generation` by one",
+          : "More than half of the managers must be up and reach each other: fix the problems reported for each manager. If the managers are permanently lost, raise `swarm.generation` by one",
       },
     ];
   const { view } = swarm;
@@ -85,8 +86,8 @@ function ofSwarm(
     return [
       {
         about,
-        what: `the managers are in swarm ${view.clusterId}, and the program has ${clusterId}`,
-        todo: "If you have raised `swarm.generation`, run `pulumi up` to its end. Otherwise somebody has made a new swarm by hand: to go on with that one, raise `swarm.generation` by one",
+        what: `the managers are in swarm ${view.clusterId}, but the stack's outputs have swarm ${clusterId}`,
+        todo: "If you have raised `swarm.generation`, run `pulumi up` until it succeeds. Otherwise somebody has created a new swarm by hand: to keep using that swarm, raise `swarm.generation` by one",
       },
     ];
   if (controlFault === undefined) return [];
@@ -98,26 +99,28 @@ function ofSwarm(
       what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlFault}`,
       todo: isSound
         ? 'The first manager works, so the reserved IP was moved or deleted: see "Changes in the console" in docs/troubleshooting.md'
-        : "`pulumi up` needs it. Do what is said of the first manager here",
+        : "`pulumi up` needs the control endpoint. Fix the problem reported for the first manager",
     },
   ];
 }
 
 const MISSED = {
-  backup: "two turns of the backups' schedule went by without a backup",
-  snapshots: "two turns of the snapshots' schedule went by without a snapshot of each volume",
+  backup: "the last two scheduled backups were missed",
+  snapshots: "the last two scheduled runs did not take a snapshot of each volume",
 };
 
 function ofBackups(swarm: SwarmView, kind: keyof typeof MISSED, now: Date): Finding[] {
   const due = swarm[`${kind}Due`];
   if (!due || now <= due) return [];
   const last = backupOf(swarm, kind);
-  const state = last ? `the last one is ${span(now.getTime() - last.getTime())} old` : "none is known";
+  const state = last
+    ? `the last success was ${span(now.getTime() - last.getTime())} ago`
+    : "no success is recorded";
   return [
     {
       about: "swarm",
       what: `${MISSED[kind]}: ${state}`,
-      todo: `\`journalctl -u digitalocean-swarm-${kind}\` on the managers names the reason`,
+      todo: `\`journalctl -u digitalocean-swarm-${kind}\` on the managers shows the reason`,
     },
   ];
 }
@@ -131,7 +134,7 @@ function ofIngress(swarm: SwarmView): Finding[] {
     {
       about: "swarm",
       what: `the ingress network, ${swarm.ingress}, is ${percentUsed(share)} full`,
-      todo: "Make a larger one before published services need more tasks: docs/networking.md says how",
+      todo: "Create a larger ingress network before published services need more tasks: docs/networking.md says how",
     },
   ];
 }
@@ -144,54 +147,60 @@ function ofNode(
   const finding = (what: string, todo: string): Finding[] => [{ about: name, what: `${name} ${what}`, todo }];
   const seen = swarm?.nodes.find(({ ID }) => ID === nodeId);
   if (isLocked(host))
-    return finding("is locked since its engine was started", "Unlock it: `digitalocean-swarm unlock`");
+    return finding(
+      "is locked because its Docker engine has restarted",
+      "Unlock it: `digitalocean-swarm unlock`",
+    );
   if (swarm && !seen)
     return finding(
-      `is not in the swarm${"fault" in host ? `, and its host does not answer: ${host.fault}` : ""}`,
-      "Set `swarm.reconcile` to another value and run `pulumi up`: a host that is there joins again. Where the host is gone, run `pulumi up --refresh`",
+      `is not in the swarm${"fault" in host ? `, and its host does not respond: ${host.fault}` : ""}`,
+      "Set `swarm.reconcile` to another value and run `pulumi up`: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
     );
   const isDown = seen !== undefined && seen.Status.State !== "ready";
   const hasData = swarm && copiesOf(swarm).some(copy => copy.nodeId === nodeId && copy.holdsNode);
   if ("fault" in host)
     return isDown || !swarm
       ? finding(
-          `is down: its host does not answer (${host.fault})`,
+          `is down: its host does not respond (${host.fault})`,
           !swarm
-            ? "Switch its droplet on: no node can be replaced while no manager answers"
+            ? "Power on its droplet: no node can be replaced while no manager responds"
             : hasData
-              ? "Switch its droplet on: it has data that no other node has"
-              : `Switch its droplet on, or replace it: \`digitalocean-swarm replace ${name}\``,
+              ? "Power on its droplet: it has data that no other node has"
+              : `Power on its droplet, or replace it: \`digitalocean-swarm replace ${name}\``,
         )
       : finding(
-          `does not answer SSH (${host.fault}), and is ready in the swarm`,
-          "Look whether `firewall.sshFrom` has your address, and at sshd on the host",
+          `does not respond to SSH (${host.fault}), but is ready in the swarm`,
+          "Check that `firewall.sshFrom` has your address, and that sshd runs on the host",
         );
   if (!host.view.engine)
-    return finding("has a Docker engine that does not answer", "Run `systemctl restart docker` on it");
+    return finding(
+      "has a Docker engine that does not respond",
+      "Run `systemctl restart docker` on that node",
+    );
   const { LocalNodeState: state, NodeID: own } = host.view.engine.Swarm ?? {};
-  const rejoin = "`swarm.reconcile` to another value and run `pulumi up`: it joins again";
+  const rejoin = "`swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin";
   if (isDown && state === "inactive") return finding("has left the swarm", `Set ${rejoin}`);
   if (isDown && state === "active" && own && !swarm?.nodes.some(({ ID }) => ID === own))
-    return finding("is in another swarm", `If nothing of that one is needed, set ${rejoin}`);
+    return finding("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
   if (isDown)
     return finding(
-      `is ${seen.Status.State} in the swarm, and its host is up`,
-      "Look at `journalctl -u docker` on it: the managers and the node must reach each other",
+      `is ${seen.Status.State} in the swarm, but its host is up`,
+      "Check `journalctl -u docker` on that node: the managers and the node must reach each other",
     );
   if (seen && seen.Spec.Role !== role)
     return finding(
-      `is a ${seen.Spec.Role}, and the program wants a ${role}`,
+      `is a ${seen.Spec.Role}, but the program wants a ${role}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`",
     );
   if (seen?.ManagerStatus && seen.ManagerStatus.Reachability !== "reachable")
     return finding(
-      "is not reached by the other managers",
-      "Look whether its 2377/tcp is open to them, and at `journalctl -u docker` on it",
+      "is unreachable for the other managers",
+      "Check that the other managers can connect to its port 2377/tcp, and check `journalctl -u docker` on that node",
     );
   return [];
 }
 
-/** Returns whether a host has a manager that waits for its unlock key, as after each start of its engine. */
+/** Returns whether a host is a locked manager. With autolock, a manager needs the unlock key after each start of Docker. */
 function isLocked(host: Seen<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }
@@ -202,31 +211,31 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
   if (lacking !== "")
     note(
       `${about} ${lacking}`,
-      "Set `swarm.reconcile` to another value and run `pulumi up`: what is missing is done, or the error says why not",
+      "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
     );
   if (isShort(disk, LEAST.disk))
     note(
       `the disk of ${about} is ${percentUsed(disk)} full`,
-      "Make room: `docker system df` on it shows what takes it, and `docker image prune` removes images without a name",
+      "Free some space on that node: `docker system df` shows what uses it, and `docker image prune` removes untagged images",
     );
   if (isShort(memory, LEAST.memory))
     note(
       `the memory of ${about} is ${percentUsed(memory)} full`,
-      "Give services limits, or the pool a larger `size` and another `revision`",
+      "Set memory limits on the services, or give the pool a larger `size` and a new `revision`",
     );
   if (certificate) {
     const [from, to] = [certificate.from.getTime(), certificate.to.getTime()];
-    // Docker normally renews a certificate long before this.
+    // Docker normally renews a node certificate long before so little of its lifetime is left.
     if (to - now.getTime() < LEAST.certificate * (to - from))
       note(
-        `the certificate of ${about} ${to < now.getTime() ? "has ended" : "is about to end"} and was not renewed`,
-        "Run `systemctl restart docker` on it; if that does not help, replace it",
+        `the certificate of ${about} ${to < now.getTime() ? "has expired" : "is about to expire"} and was not renewed`,
+        "Run `systemctl restart docker` on that node; if that does not help, replace the node",
       );
   }
   return findings;
 }
 
-/** Finds managers that the swarm describes as another node: https://github.com/moby/moby/issues/46167. */
+/** Finds managers for which the swarm shows another node's description: https://github.com/moby/moby/issues/46167. */
 function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
     const shown = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
@@ -262,19 +271,19 @@ function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
         return {
           about,
           what: `${about} is no longer in the program, and has data: ${held.join(", ")}`,
-          todo: `Move it, as in \`digitalocean-swarm volumes move ${held[0]} NODE\`, then run \`pulumi up\``,
+          todo: `Move the data, as in \`digitalocean-swarm volumes move ${held[0]} NODE\`, then run \`pulumi up\``,
         };
       if (node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined)
         return {
           about,
-          what: `${about} is in the swarm (${node.Status.State}), and not in the outputs: a \`pulumi up\` has not ended`,
-          todo: "Run `pulumi up`: it goes on, or says why it cannot. If the node is still there then, set `swarm.reconcile` to another value",
+          what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a \`pulumi up\` has not finished`,
+          todo: "Run `pulumi up`, which continues or reports why it cannot. If the node is still reported afterwards, set `swarm.reconcile` to another value",
         };
       const remove = `docker node rm --force ${node.ID}`;
       return {
         about,
-        what: `${about} is in the swarm (${node.Status.State}, ID ${node.ID}), and not in the program`,
-        todo: `If nobody needs it or its volumes, remove it: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
+        what: `${about} is in the swarm (${node.Status.State}, ID ${node.ID}), but not in the program`,
+        todo: `If nobody needs this node or its volumes, remove the node: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
       };
     });
 }

@@ -3,11 +3,11 @@ import type { Cluster } from "../cluster";
 import type { EngineNode, EngineService, EngineTask } from "../look/engine-objects";
 import type { Look, Share, SwarmView } from "../look/look";
 
-/** The managers' raft. The swarm can only be changed while more than half of the voters are reachable. */
+/** The managers' Raft group. The swarm can only be changed while more than half of the voters are reachable. */
 export interface Raft {
   readonly voters: number;
   readonly reachable: number;
-  /** The number of managers that may still fail. Below 0 there is no quorum. */
+  /** How many more managers can fail without losing the quorum. Negative if the quorum is already lost. */
   readonly mayFail: number;
 }
 
@@ -19,7 +19,9 @@ export function raftOf({ nodes }: SwarmView, removed: number): Raft {
   return { voters, reachable, mayFail: reachable - (Math.floor(voters / 2) + 1) };
 }
 
-/** Returns the managers that were removed, and have joined the raft again. `leader` is the node that lists them. */
+/**
+ * Returns managers that were removed from the swarm but have rejoined the Raft group. `leader` is the node that lists them.
+ */
 export function removedVoters(
   { nodes }: Cluster,
   swarm: SwarmView,
@@ -35,8 +37,8 @@ export function removedVoters(
 }
 
 /**
- * Returns how many tasks a service runs, and how many it is to run, as the checks of a deployment count them. If those could not
- * run, the engine's numbers are used, in which no service but a job is ever done.
+ * Returns a service's running and desired task counts, as the post-deployment checks count them. If those checks could not
+ * run, falls back to Docker's counts, in which only the tasks of a job can count as completed.
  */
 export function taskCounts(service: EngineService, swarm: SwarmView): { running: number; desired: number } {
   const { Spec, ServiceStatus } = service;
@@ -45,7 +47,7 @@ export function taskCounts(service: EngineService, swarm: SwarmView): { running:
   const { RunningTasks = 0, DesiredTasks = 0 } = ServiceStatus ?? {};
   if ("ReplicatedJob" in Spec.Mode || "GlobalJob" in Spec.Mode)
     return { running: RunningTasks, desired: RunningTasks };
-  // The swarm goes on counting the tasks of a node that is down.
+  // Docker's `RunningTasks` includes tasks on nodes that are down, so count the live tasks instead.
   return { running: liveTasks(service, swarm).length, desired: DesiredTasks };
 }
 
@@ -64,8 +66,8 @@ export function stackOf({ Spec }: EngineService): string | undefined {
 }
 
 /**
- * Counts the addresses of the ingress network. Each node uses one, and so do each service that publishes a port there and each
- * task of such a service.
+ * Counts the total and free addresses of the ingress network. One address is used by each node, by each service that
+ * publishes a port through the routing mesh, and by each task of such a service.
  */
 export function ingressOf({ ingress = "/32", nodes, services }: SwarmView): Share {
   const published = services.filter(({ Endpoint }) =>
@@ -80,7 +82,7 @@ export function ingressOf({ ingress = "/32", nodes, services }: SwarmView): Shar
   return { total, free: total - used };
 }
 
-/** Returns the time of the last backup of the swarm's state, or of the last snapshots of all volumes, if a node has noted one. */
+/** Returns the time of the last swarm backup, or of the last snapshots of all volumes, if a node label records that time. */
 export function backupOf({ nodes }: SwarmView, kind: "backup" | "snapshots"): Date | undefined {
   const times = nodes
     .map(({ Spec }) => Date.parse(Spec.Labels?.[`digitalocean-swarm.${kind}`] ?? ""))
@@ -88,17 +90,17 @@ export function backupOf({ nodes }: SwarmView, kind: "backup" | "snapshots"): Da
   return times.length === 0 ? undefined : new Date(Math.max(...times));
 }
 
-/** Returns the hostname of a node, or its ID if it has not reported yet. */
+/** Returns the hostname of a node, or its ID if the swarm does not know the hostname yet. */
 export function hostnameOf({ ID, Description }: EngineNode): string {
   return Description.Hostname ?? ID;
 }
 
-/** Returns whether less than a part of something is free. */
+/** Returns whether the free fraction of a resource is below `least`. */
 export function isShort({ total, free }: Share, least: number): boolean {
   return free < least * total;
 }
 
-/** Formats the part of something that is in use: `12 %`. */
+/** Formats the used fraction of a resource, such as `12 %`. */
 export function percentUsed({ total, free }: Share): string {
   return total === 0 ? "" : `${Math.round(100 * (1 - free / total))} %`;
 }

@@ -1,4 +1,4 @@
-/** Asks the published ports from this machine, and says why one does not answer. */
+/** Probes the published ports from this machine, and diagnoses ports that do not respond. */
 import { connect } from "node:net";
 
 import { INGRESS_LABEL } from "../../components/network/ingress";
@@ -13,33 +13,33 @@ import { eachOf } from "../process";
 import { liveTasks, taskCounts } from "./facts";
 import type { Finding } from "./finding";
 
-/** A firewall drops a packet without an answer, so only time tells. */
+/** The connection timeout. A firewall drops packets silently, so a blocked port only shows as a timeout. */
 const ANSWER_MS = 4000;
 const AT_A_TIME = 200;
-/** How many ports of one service are asked. A range may have thousands. */
+/** The maximum number of ports probed per service, because a port range may have thousands. */
 const MOST_PORTS = 10;
 
-/** Returns whether a TCP port takes a connection. */
+/** Returns whether a TCP port accepts a connection. */
 export type Knock = (address: string, port: number) => Promise<boolean>;
 
-/** A published port, as this machine finds it. */
+/** The result of probing a published port from this machine. */
 export interface PortStatus {
   /** `80/tcp`. */
   readonly port: string;
   readonly service: string;
-  /** The nodes on which it takes a connection. Missing if it was not asked, as only TCP answers a knock. */
+  /** The nodes on which the port accepts a connection. Missing for UDP and SCTP ports, which are not probed. */
   readonly answersOn?: readonly string[];
-  /** Why it does not answer everywhere. */
+  /** Why the port does not respond on all nodes. */
   readonly causes: readonly Cause[];
 }
 
-/** A reason for a silent port or URL. */
+/** A reason why a port or URL does not respond. */
 export interface Cause extends Finding {
-  /** Whether somebody may have meant it, as with a port that only a load balancer reaches. */
+  /** Whether the cause may be intentional, as with a port that only a load balancer can reach. */
   readonly mayBeMeant: boolean;
 }
 
-/** A port with a fixed number, and the nodes that are to answer on it. */
+/** A published port with a fixed number, and the nodes on which it should accept connections. */
 interface Published {
   readonly service: EngineService;
   readonly number: number;
@@ -49,7 +49,7 @@ interface Published {
   readonly nodes: readonly NodeOutput[];
 }
 
-/** Asks each published port on each node that has a public address. */
+/** Probes each published port on each node that has a public address. */
 export async function askPorts(cluster: Cluster, look: Look, knock: Knock = byTcp): Promise<PortStatus[]> {
   if (!("view" in look.swarm)) return [];
   const swarm = look.swarm.view;
@@ -82,7 +82,7 @@ function publishedIn(swarm: SwarmView, cluster: Cluster): Published[] {
   const up = cluster.nodes.filter(({ nodeId }) =>
     swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "ready"),
   );
-  // Only the load balancer reaches the port of its proxy.
+  // Skip the ingress proxy if it is behind a load balancer, because only the load balancer can reach its port.
   return swarm.services
     .filter(({ Spec }) => Spec.Labels?.[INGRESS_LABEL] !== "loadBalancer")
     .flatMap(service => {
@@ -117,40 +117,40 @@ function causesOf(
   const access = service.Spec.Labels?.[INGRESS_LABEL]
     ? "all"
     : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
-  const open = `For everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``;
+  const open = `To open it to everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``;
   if (!answersOn?.length && access === "nobody") note(true, "is closed in the firewall", open);
   if (answersOn?.length === 0 && access === "some")
-    note(true, "is open only to those that `firewall.inbound` names", open);
+    note(true, "is open only to the sources in `firewall.inbound`", open);
 
   if (taskCounts(service, swarm).running === 0)
-    // A service that lacks tasks has a finding of its own.
+    // Only a note, because a service with missing tasks is already reported as a problem.
     note(
       true,
-      "leads nowhere, as the service has no task",
+      "does not respond, because the service has no running task",
       `\`docker service ps --no-trunc ${name}\` on a manager says why`,
     );
   else if (isOfHost && !nodes.some(node => node === cluster.nodes[0]))
     note(
       true,
       `has \`mode: host\`, so it answers only on ${nodes.map(node => `${node.name} (${node.publicAddress || node.privateAddress})`).join(", ")}, and not at ${cluster.controlEndpoint}`,
-      "Without `mode: host` it answers on every node",
+      "Without `mode: host` the port is open on every node",
     );
 
   const tasks = [...hosts.values()].flatMap(host => ("view" in host ? host.view.tasks : []));
   const deaf = tasks
     .filter(task => task.serviceId === service.ID)
     .map(task => deafness(published, task.listeners));
-  // One task that listens is enough: another one may just be starting.
+  // Report a problem only if no task listens, because a single task may still be starting.
   if (!answersOn?.length && deaf[0] && deaf.every(Boolean)) note(false, ...deaf[0]);
 
   const silent = nodes.filter(node => node.publicAddress && answersOn?.includes(node.name) === false);
   if (causes.length === 0 && silent.length > 0)
     note(
       access === undefined,
-      `does not answer this machine on ${silent.map(node => node.name).join(", ")}`,
+      `is not reachable from this machine on ${silent.map(node => node.name).join(", ")}`,
       access === undefined
-        ? "Look whether `firewall.publish` has it. `status` tells that if the stack exports the cluster's `openPorts`"
-        : "Look whether this machine's network lets the port out, and at `journalctl -u docker` there: the routing mesh needs a kernel with IPVS",
+        ? "Check that `firewall.publish` has the port. `status` checks this for you if the stack exports the cluster's `openPorts`"
+        : "Check that this machine's network allows outgoing connections to the port, and check `journalctl -u docker` on those nodes: the routing mesh needs a kernel with IPVS",
     );
   const cutting = nodes.filter(({ nodeId }) =>
     cutsConnections(swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Engine?.EngineVersion ?? ""),
@@ -164,7 +164,9 @@ function causesOf(
   return causes;
 }
 
-/** Says that a container does not listen where a port leads, and what helps. Returns `undefined` if it does. */
+/**
+ * Returns the problem and its fix if a container does not listen on a published port's target, and otherwise `undefined`.
+ */
 function deafness(
   { number, target, protocol }: Published,
   all: readonly Listener[],
@@ -175,12 +177,12 @@ function deafness(
   if (there.some(({ isLoopback }) => !isLoopback)) return undefined;
   const where = `leads to port ${target} of the container, where`;
   if (there.length > 0)
-    return [`${where} the program listens only on localhost`, "Let the program listen on 0.0.0.0"];
+    return [`${where} the program listens only on localhost`, "Make the program listen on 0.0.0.0"];
   const other = listeners.find(({ isLoopback }) => !isLoopback)?.port;
   return [
     `${where} nothing listens`,
     other && protocol === "tcp"
-      ? `The container listens on ${other}: if that is the program, write "${number}:${other}" in \`ports\``
-      : "The service's log says whether its program has started",
+      ? `The container listens on ${other}: if that is your application's port, write "${number}:${other}" in \`ports\``
+      : "Check the service's log to see whether its program has started",
   ];
 }

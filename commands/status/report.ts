@@ -1,4 +1,4 @@
-/** Makes the report that `status` shows, as text or as JSON. */
+/** Builds the report of `status`, and formats it as text. */
 import type { UrlStatus } from "../../components/network/url-check";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
@@ -15,30 +15,30 @@ import type { Finding } from "./finding";
 import type { Cause, PortStatus } from "./ports";
 import { causesOfUrls, urlTable } from "./urls";
 
-/** A node as the program wants it, and as it was found. A field is missing if its value could not be found out. */
+/** A node of the stack, with its observed state. A field is missing if its value could not be determined. */
 export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {
-  /** Its state in the swarm (`ready`, `down` ...), `locked`, or `missing` if it is not in the swarm. */
+  /** The node's state in the swarm (`ready`, `down` ...), `locked`, or `missing` if it is not in the swarm. */
   readonly state?: string;
   readonly leader: boolean;
   /** `active`, `pause` or `drain`. */
   readonly availability?: string;
   /** The version of the Docker engine. */
   readonly engine?: string;
-  /** The commit from which the engine's containerd was built. Empty if a distribution built it. */
+  /** The commit from which the engine's containerd was built. Empty for a Linux distribution's build. */
   readonly containerd?: string;
-  /** Whether the host answers SSH. */
+  /** Whether the host responds to SSH. */
   readonly answers: boolean;
-  /** The part that is in use: `12 %`. */
+  /** The disk usage, such as `12 %`. */
   readonly disk?: string;
   readonly memory?: string;
   /** ISO time. */
   readonly certificateEnds?: string;
 }
 
-/** A service, with the number of its tasks that run and that are to run. */
+/** A service, with its running and desired task counts. */
 export interface ServiceStatus {
   readonly name: string;
-  /** Missing if it belongs to no stack. */
+  /** Missing if the service belongs to no stack. */
   readonly stack?: string;
   readonly running: number;
   readonly desired: number;
@@ -48,7 +48,7 @@ export interface ServiceStatus {
 export interface StatusReport {
   /** Whether nothing is wrong. */
   readonly healthy: boolean;
-  /** Whether at least one host answered. */
+  /** Whether at least one host responded. */
   readonly looked: boolean;
   readonly nodes: readonly NodeStatus[];
   readonly services: readonly ServiceStatus[];
@@ -56,7 +56,7 @@ export interface StatusReport {
   readonly urls: readonly UrlStatus[];
   /** The volumes and paths with data. `disk` is the part of their file system that is in use: `12 %`. */
   readonly data: readonly (Copy & { readonly disk: string })[];
-  /** The anonymous volumes of tasks that have files. */
+  /** The anonymous volumes that belong to tasks and contain files. */
   readonly anonymous: readonly AnonymousVolume[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
@@ -64,7 +64,7 @@ export interface StatusReport {
   /** ISO time at which all volumes last got a snapshot. */
   readonly snapshots?: string;
   readonly findings: readonly Finding[];
-  /** Why DigitalOcean was not asked about changes in its console. */
+  /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
 }
 
@@ -144,7 +144,7 @@ function statusOf(
   };
 }
 
-/** Formats the report as text: a summary, tables of the nodes and the services, and each problem with what helps. */
+/** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
 export function textOf(report: StatusReport, now = new Date()): string {
   const { nodes, findings } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
@@ -181,12 +181,12 @@ export function textOf(report: StatusReport, now = new Date()): string {
     ...(engines.length > 1 ? [`The nodes run different engines: ${engines.join(", ")}.`, ""] : []),
     ...(runtimes.size > 1
       ? [
-          "The nodes run different builds of containerd. Another value of `maintenance` gives all of them the newest.",
+          "The nodes run different builds of containerd. To update all nodes to the newest build, change the value of `maintenance`.",
           "",
         ]
       : []),
     ...(report.unasked
-      ? [`Changes in DigitalOcean's console were not looked for: ${report.unasked}.`, ""]
+      ? [`Could not check for changes made in DigitalOcean's console: ${report.unasked}.`, ""]
       : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...(findings.length === 0
@@ -203,9 +203,9 @@ const paragraphOf = ({ what, todo }: Finding): string => `\n  ${what}.\n    ${to
 
 function portTable({ ports, nodes }: StatusReport): string {
   const where = (names?: readonly string[]) =>
-    !names ? "not asked" : names.length === nodes.length ? "all nodes" : names.join(", ") || "no node";
+    !names ? "not probed" : names.length === nodes.length ? "all nodes" : names.join(", ") || "no node";
   const rows = ports.map(({ port, service, answersOn }) => [port, service, where(answersOn)]);
-  return table(["PORT", "SERVICE", "ANSWERS THIS MACHINE ON"], rows);
+  return table(["PORT", "SERVICE", "REACHABLE ON"], rows);
 }
 
 function headOf({ nodes, raft, backup, snapshots }: StatusReport, now: Date): string {
@@ -223,8 +223,12 @@ function headOf({ nodes, raft, backup, snapshots }: StatusReport, now: Date): st
 
 function quorum({ voters, reachable, mayFail }: Raft): string {
   const margin =
-    mayFail < 0 ? "that is not a majority" : mayFail === 0 ? "none may fail" : `${mayFail} may fail`;
+    mayFail < 0
+      ? "that is not a majority"
+      : mayFail === 0
+        ? "one more failure loses the quorum"
+        : `the swarm tolerates the loss of ${mayFail}`;
   return reachable === voters && voters === 1
-    ? "A single manager, which must not fail."
-    : `${reachable} of ${voters} managers reach each other, ${margin}.`;
+    ? "With a single manager, the swarm tolerates no manager failure."
+    : `${reachable} of ${voters} managers are reachable; ${margin}.`;
 }

@@ -3,19 +3,22 @@ import type { SwarmView } from "../look/look";
 import { stackOf } from "./facts";
 import type { Finding } from "./finding";
 
-/** Returns the rules that the services violate. components/scripts/deploy/verify/checks.py finds them, as it does for `pulumi up`. */
+/** Returns the problems found by components/scripts/deploy/verify/checks.py, which also runs after each deployment. */
 export function ofChecks({ data }: SwarmView): readonly Finding[] {
   if ("view" in data) return data.view.violations;
   return [
     {
       about: "swarm",
       what: `the manager could not check the services and their data: ${data.fault}`,
-      todo: "It needs Python 3.9 or newer, and room in /tmp. `docker service ls` on it shows which services lack tasks",
+      todo: "The manager needs Python 3.9 or newer, and free space in /tmp. `docker service ls` on the manager shows which services lack tasks",
     },
   ];
 }
 
-/** Finds the services that a `SwarmStack` has deployed, and that are gone. Its other services have their names in a label. */
+/**
+ * Finds services that a `SwarmStack` deployed and that no longer exist. A label on each remaining service lists all
+ * services of the stack.
+ */
 export function ofStacks({ services }: SwarmView): Finding[] {
   const names = services.map(({ Spec }) => Spec.Name);
   return [...new Set(services.flatMap(one => stackOf(one) ?? []))].flatMap(stack => {
@@ -23,13 +26,14 @@ export function ofStacks({ services }: SwarmView): Finding[] {
       .filter(one => stackOf(one) === stack)
       .flatMap(({ Spec }) => Spec.Labels?.["digitalocean-swarm.services"] ?? [])
       .map(label => label.split(" ").map(key => `${stack}_${key}`));
-    // After a rollback, or without `prune`, they stem from several files.
+    // Report only services that every label lists: after a rollback, or without `prune`, the labels come from different
+    // versions of the compose file.
     return (lists[0] ?? [])
       .filter(name => !names.includes(name) && lists.every(list => list.includes(name)))
       .map(name => ({
         about: name,
         what: `the service ${name} of the stack ${stack} is gone`,
-        todo: "Give its `SwarmStack` another value of `redeploy`, and run `pulumi up`",
+        todo: "Change the value of `redeploy` on its `SwarmStack`, and run `pulumi up`",
       }));
   });
 }

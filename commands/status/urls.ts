@@ -9,7 +9,7 @@ import type { Cause } from "./ports";
 
 const AT_A_TIME = 20;
 
-/** Checks each URL whose service is to have a task. */
+/** Checks the URLs of all services that have at least one desired task. */
 export async function checkUrls({ swarm }: Look, check = checkUrl): Promise<UrlStatus[]> {
   if (!("view" in swarm)) return [];
   const { services } = swarm.view;
@@ -28,7 +28,10 @@ export async function checkUrls({ swarm }: Look, check = checkUrl): Promise<UrlS
   return eachOf(routes, AT_A_TIME, route => check(route, address));
 }
 
-/** Returns the problems of the URLs. A name may point to a CDN, and a certificate may be of a private authority. */
+/**
+ * Returns the problems of the URLs. Some may be intentional: a name may point to a CDN, or a certificate may come from a
+ * private CA.
+ */
 export function causesOfUrls(urls: readonly UrlStatus[]): Cause[] {
   return urls.flatMap(({ service, problems, certificateExpires }) => {
     const leadsHere = problems.every(({ kind }) => kind !== "dns");
@@ -53,5 +56,5 @@ export function urlTable(urls: readonly UrlStatus[], now: Date): string {
     String(status ?? "none"),
     expiry(certificateExpires),
   ]);
-  return table(["URL", "SERVICE", "ANSWER", "CERTIFICATE EXPIRES"], rows);
+  return table(["URL", "SERVICE", "STATUS", "CERTIFICATE EXPIRES"], rows);
 }

@@ -3,9 +3,9 @@
 /** Something that can be drawn and has a size. */
 export interface Block {
   readonly width: number;
-  /** The least height that it needs. */
+  /** The minimum height of the block. */
   readonly height: number;
-  /** Draws it with its upper left corner at 0, 0. `height` is that of its row. */
+  /** Draws the block with its upper left corner at 0, 0. `height` is the height of the block's row. */
   readonly draw: (height: number) => string;
 }
 
@@ -76,7 +76,7 @@ export function rect(
   return `<rect x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}" rx="${radius}" ${attributes}/>`;
 }
 
-/** Draws a line of text, which is cut if it may be wider than `width`. Fonts differ, so its width is estimated generously. */
+/** Draws a line of text, truncated to fit `width`. The text's width is overestimated, because fonts differ. */
 export function text(
   [x, y]: readonly [number, number],
   words: string,

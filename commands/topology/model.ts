@@ -1,4 +1,7 @@
-/** Selects what a picture of a cluster shows. It is for READMEs, so it has no addresses, and an ID only if there is no name. */
+/**
+ * Selects what a cluster diagram shows. Diagrams are meant for READMEs, so they omit addresses, and show an ID only if
+ * there is no name.
+ */
 import type { Cluster } from "../cluster";
 import type { EngineNode, EnginePort, EngineService, EngineTask } from "../look/engine-objects";
 import type { SwarmView } from "../look/look";
@@ -12,7 +15,7 @@ export interface Topology {
 
 export interface ServicePicture {
   readonly name: string;
-  /** Missing if it belongs to no stack. */
+  /** Missing if the service belongs to no stack. */
   readonly stack?: string;
   /** The image without its registry and its digest: `shop/web:2.14`. */
   readonly image: string;

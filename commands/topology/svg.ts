@@ -8,13 +8,13 @@ const COLUMNS = 4;
 /** The space between the edge of a panel and its nodes. */
 const PADDING = 12;
 const CHIP = 22;
-/** The most lines for services on a node's card. If there are more services, the last line says how many. */
+/** The maximum number of service lines on a node's card. If there are more services, the last line says how many. */
 const MOST_CHIPS = 6;
-/** The most nodes of a pool that have a card. In a larger pool, each node is a small square. */
+/** The maximum pool size for which nodes are drawn as cards. In a larger pool, each node is a small square. */
 const MOST_CARDS = 24;
 const TILE = 18;
 
-/** The colours of services. They differ clearly on white and on black. Red is not among them, as it shows what is wrong. */
+/** The colours of services, which are distinct on both white and black backgrounds. Red is reserved for problems. */
 const COLOURS = ["#2f81f7", "#1a9c8b", "#a371f7", "#d9822b", "#db61a2", "#8a9a1f", "#5b6ee1", "#a0745a"];
 const STATES: Readonly<Record<string, string>> = { ready: "#2da44e", drained: "#9a8a2a", paused: "#9a8a2a" };
 const WRONG = "#e5484d";

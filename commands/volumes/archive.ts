@@ -1,4 +1,4 @@
-/** `volumes export` and `volumes import`: data as tar on stdout and stdin. */
+/** `volumes export` and `volumes import`, which write a tar archive to stdout and read one from stdin. */
 import { PassThrough, Readable, type Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
@@ -10,15 +10,18 @@ import { ANONYMOUS, findAnonymous } from "./list";
 import { awaitStop, type Hold, Manager, reportCompleted } from "./manager";
 import { transfer } from "./transfer";
 
-/** A tar file ends with so many zeros. tar itself takes one that was cut between two files for complete. */
+/**
+ * The number of zero bytes that end a tar archive. They are checked here, because tar accepts an archive that was truncated
+ * between two files.
+ */
 const END_BYTES = 1024;
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Options of `volumes export`. */
 export interface ExportOptions {
-  /** The node whose copy is meant, if there are several. */
+  /** The node to export from, if several nodes have a copy. */
   readonly from?: string;
-  /** Whether its services are stopped meanwhile. */
+  /** Whether to stop the services that use the data during the export. */
   readonly stop?: boolean;
 }
 
@@ -42,7 +45,7 @@ export async function exportData(
     if (hold) await awaitStop(session, origin, [name], hold);
     if (writers.length > 0)
       report(
-        `warning: ${writers.join(", ")} may write to ${asked} meanwhile. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
+        `warning: ${writers.join(", ")} may write to ${asked} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
       );
     const stdin = new PassThrough();
     stdin.pipe(out, { end: false });
@@ -59,7 +62,10 @@ export async function exportData(
   });
 }
 
-/** Makes a volume or a path of a tar, which may be compressed by gzip. It is recorded only once it is complete. */
+/**
+ * Creates a volume or a path from a tar archive, optionally gzipped. The swarm records the data only once the import is
+ * complete.
+ */
 export async function importData(
   session: Session,
   name: string,
@@ -83,20 +89,22 @@ export async function importData(
     await transfer(from, target.start("receive", name), bytes =>
       report(`importing ${name} to ${target.name}: ${bytes}`),
     ).catch((error: unknown) => {
-      throw new CommandFailed(`${messageOf(error)}\nNo service gets what has arrived. Import ${name} again`);
+      throw new CommandFailed(
+        `${messageOf(error)}\nNo service will use the partially imported data. Import ${name} again`,
+      );
     });
     await manager.answer("done");
     report(`${name} is on ${target.name}`);
   });
 }
 
-/** Yields the bytes of a tar, without gzip. @throws CommandFailed if it lacks its end. */
+/** Yields the bytes of a tar archive, decompressed if it is gzipped. @throws CommandFailed if the archive is truncated. */
 async function* wholeTar(input: Readable): AsyncGenerator<Buffer> {
   const chunks = input[Symbol.asyncIterator]() as NodeJS.AsyncIterator<Buffer, undefined>;
   const { value: first = Buffer.alloc(0) } = await chunks.next();
   const plain = first.subarray(0, GZIP.length).equals(GZIP) ? createGunzip() : new PassThrough();
   plain.write(first);
-  // A failure reaches the loop below, too.
+  // Errors can be ignored here, because the loop below throws them too.
   pipeline(chunks, plain).catch(() => undefined);
   let end: Buffer = Buffer.alloc(0);
   for await (const chunk of plain as AsyncIterable<Buffer>) {
@@ -104,5 +112,5 @@ async function* wholeTar(input: Readable): AsyncGenerator<Buffer> {
     yield chunk;
   }
   if (!end.equals(Buffer.alloc(END_BYTES)))
-    throw new CommandFailed("stdin is not a whole tar file, plain or with gzip");
+    throw new CommandFailed("stdin is not a complete tar archive, plain or gzipped");
 }

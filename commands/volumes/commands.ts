@@ -1,4 +1,4 @@
-/** The command `volumes` and those below it. docs/data.md says what they are for. */
+/** The `volumes` command and its subcommands, which docs/data.md describes. */
 import type { Command } from "commander";
 
 import type { Cluster } from "../cluster";
@@ -14,7 +14,7 @@ const NAME = [
   "a volume, such as shop_rows, or a path",
   (name: string) => name.replace(/(?<=.)\/+$/, ""),
 ] as const;
-const FROM = ["--from <node>", "the node whose copy is meant, if there are several"] as const;
+const FROM = ["--from <node>", "the node to read from, if several nodes have a copy"] as const;
 
 /** Runs `act` with SSH to a cluster. Progress goes to stderr. */
 export function inSession<T>(cluster: Cluster, act: (session: Session) => Promise<T>): Promise<T> {
@@ -27,7 +27,9 @@ export function inSession<T>(cluster: Cluster, act: (session: Session) => Promis
 export function addVolumes(program: Command, clusterOf: () => Promise<Cluster>): void {
   const volumes = program
     .command("volumes")
-    .description("lists the data of services with its nodes; moves, exports and imports it")
+    .description(
+      "lists the volumes and paths of services with their nodes; subcommands move, export and import them",
+    )
     .enablePositionalOptions()
     .option("--json", "print JSON")
     .action(async ({ json }: { readonly json?: boolean }) => {
@@ -39,28 +41,36 @@ export function addVolumes(program: Command, clusterOf: () => Promise<Cluster>):
     .command("move")
     .description("stops the services, copies their data to another node, and starts them there")
     .argument(...NAME)
-    .argument("<node>", "its name or hostname")
+    .argument("<node>", "the target node's name or hostname")
     .option(...FROM)
     .action(async (name: string, node: string, { from }: Pick<ExportOptions, "from">) =>
       inSession(await clusterOf(), session => move(session, name, node, from)),
     );
   volumes
     .command("export")
-    .description("prints data as a tar file")
+    .description("writes a volume or path to stdout as a tar archive")
     .argument(NAME[0], "a volume, a path, or an anonymous volume as `volumes` lists it", NAME[2])
-    .option("--stop", "stop its services meanwhile, as the files of a database need")
+    .option(
+      "--stop",
+      "stop the services that use the data during the export, so that database files are consistent",
+    )
     .option(...FROM)
     .action(async (name: string, options: ExportOptions) => {
-      if (process.stdout.isTTY) throw new CommandFailed("this prints a tar file: add `>data.tar`");
+      if (process.stdout.isTTY)
+        throw new CommandFailed("this command writes a tar archive to stdout: add `>data.tar`");
       await inSession(await clusterOf(), session => exportData(session, name, options, process.stdout));
     });
   volumes
     .command("import")
-    .description("makes new data of the tar file on stdin")
+    .description("creates a volume or path from the tar archive on stdin")
     .argument(...NAME)
-    .argument("[node]", "its name or hostname; by default one that fits the services that wait for the data")
+    .argument(
+      "[node]",
+      "the target node's name or hostname; by default a node that can run the services that need the data",
+    )
     .action(async (name: string, node?: string) => {
-      if (process.stdin.isTTY) throw new CommandFailed("this reads a tar file: add `<data.tar`");
+      if (process.stdin.isTTY)
+        throw new CommandFailed("this command reads a tar archive from stdin: add `<data.tar`");
       await inSession(await clusterOf(), session => importData(session, name, node, process.stdin));
     });
 }

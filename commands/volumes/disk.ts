@@ -14,13 +14,13 @@ const SCRIPT = ["scripts/inventory.sh", "scripts/disk.sh"]
   .join("");
 /** The script's exit status if a file has changed while tar read it. */
 const CHANGED = 75;
-/** The time limit for adding up the files of one volume. After it, a move goes on without knowing the size. */
+/** The timeout for measuring the size of one volume. After a timeout, the move continues without knowing the size. */
 const MEASURE_SECONDS = 120;
 
-/** The error of an archive that is complete, but may be inconsistent. */
+/** Thrown if files changed while tar read them. The archive is complete, but may be inconsistent. */
 export class FilesChanged extends CommandFailed {}
 
-/** What a host has under the name of a volume or path, as components/scripts/volumes/dialog.py takes it. */
+/** The state of a volume or path on a host, in the format that components/scripts/volumes/dialog.py expects. */
 export interface OnDisk {
   readonly content: string;
   readonly size?: number;
@@ -29,7 +29,7 @@ export interface OnDisk {
   readonly containers: { readonly name: string; readonly service: string; readonly writes: boolean }[];
 }
 
-/** A cluster, the way to its hosts, and a place for progress. */
+/** A cluster, SSH access to its hosts, and a callback for progress messages. */
 export interface Session {
   readonly cluster: Cluster;
   readonly ssh: Ssh;
@@ -37,7 +37,7 @@ export interface Session {
   readonly report: (line: string) => void;
 }
 
-/** A function of the script that runs. */
+/** A running function of disk.sh. */
 export interface Running {
   readonly stdin: Writable;
   readonly stdout: Readable;
@@ -46,7 +46,10 @@ export interface Running {
   kill(): void;
 }
 
-/** The volumes and paths of one host. ssh ends a connection on which the host no longer answers. */
+/**
+ * The volumes and paths of one host. There is no timeout here, because ssh closes the connection if the host stops
+ * responding.
+ */
 export class Disk {
   /** The node's name, or its hostname while two nodes have that name. */
   public readonly name: string;
@@ -67,7 +70,7 @@ export class Disk {
     return { stdin: child.stdin, stdout: child.stdout, done, kill: () => void child.kill() };
   }
 
-  /** Runs a function to its end, and returns what it prints. */
+  /** Runs a function of disk.sh to completion, and returns its output. */
   public async run(...args: readonly string[]): Promise<string> {
     const { stdin, stdout, done } = this.start(...args);
     stdin.end();

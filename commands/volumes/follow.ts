@@ -8,7 +8,7 @@ import { lookAtData } from "./list";
 import { move } from "./move";
 import type { Copy } from "./view";
 
-/** Data that keeps a node from being replaced. */
+/** Data on a node that has to be moved before the node can be replaced. */
 export interface Load {
   readonly node: Replacement;
   readonly copy: Copy;
@@ -27,17 +27,20 @@ export async function loadsOf(
   });
 }
 
-/** Describes a move. @throws CommandFailed if the node has block volumes: it is gone before its successor is there. */
+/**
+ * Describes a planned move to the user.
+ * @throws CommandFailed if the node has block volumes, because such a droplet is deleted before its successor is created.
+ */
 export function offerOf(state: readonly StateResource[], { node, copy }: Load): string {
   const { name, services } = copy;
   if ((dropletOf(state, node.dropletId)?.outputs?.volumeIds as unknown[] | undefined)?.length)
     throw new CommandFailed(
-      `${node.name} has ${name} on its droplet's own disk, and leaves before its successor is there. Move it away first, and back afterwards: \`digitalocean-swarm volumes move ${name} NODE\``,
+      `${node.name} has ${name} on its droplet's own disk, and the droplet is deleted before its successor is created. Move the data to another node first, and back afterwards: \`digitalocean-swarm volumes move ${name} NODE\``,
     );
   return `${name} moves to the new ${node.name}${services.length > 0 ? `; ${services.join(", ")} is down while it is copied` : ""}`;
 }
 
-/** Moves data to the droplets that have taken the places of these nodes. Returns whether it has moved any. */
+/** Moves data to the droplets that replace these nodes. Returns whether any data was moved. */
 export async function moveToSuccessors(
   cluster: Cluster,
   state: readonly StateResource[],
@@ -48,7 +51,7 @@ export async function moveToSuccessors(
     const successor = state.find(one => one.urn === node.urn && !one.delete && one.id !== node.dropletId);
     if (!successor) continue;
     const moved = new Set<string>();
-    // A move takes all data of its services along, so each one is followed by another look.
+    // List the node's data again after each move, because a move includes all other data of the same services.
     for (;;) {
       const { copy } =
         (await loadsOf(cluster, state, [node])).find(

@@ -1,9 +1,11 @@
 /** Adds what only the hosts know to the swarm's records: anonymous volumes, and the real names of volumes with a template. */
 import type { Copy, DataView } from "./view";
 
-/** A volume without a name that a task's container has, and that has files. Docker deletes it with that container. */
+/**
+ * An anonymous volume that belongs to a task's container and contains files. Docker deletes the volume with that container.
+ */
 export interface AnonymousVolume {
-  /** The name that Docker has given it. */
+  /** The name that Docker generated for the volume. */
   readonly name: string;
   readonly hostname: string;
   readonly service: string;
@@ -17,12 +19,12 @@ export interface AnonymousVolume {
 
 /** The volumes of one host. */
 export interface Inventory {
-  /** The names of all of them. */
+  /** The names of all volumes on the host. */
   readonly volumes: readonly string[];
   readonly anonymous: readonly Omit<AnonymousVolume, "hostname">[];
 }
 
-/** The inventories of the hosts that have answered, by hostname. */
+/** The inventories of the hosts that responded, by hostname. */
 export type Inventories = ReadonlyMap<string, Inventory>;
 
 /** Reads the output of scripts/inventory.sh. Other lines are ignored. */
@@ -30,7 +32,7 @@ export function inventoryIn(printed: string): Inventory {
   const rows = printed.split("\n").map(line => line.split("\t"));
   return {
     volumes: rows.flatMap(([kind, name]) => (kind === "volume" && name ? [name] : [])),
-    // A container that was only created has nothing but the files of its image.
+    // Skip containers that never started: their anonymous volumes contain only files from the image.
     anonymous: rows.flatMap(([kind, name = "", container = "", state, service = "", path = ""]) =>
       kind === "anonymous" && state !== "created"
         ? [{ name, service, path, container, isCurrent: state === "running" || state === "paused" }]
@@ -39,7 +41,9 @@ export function inventoryIn(printed: string): Inventory {
   };
 }
 
-/** Returns the anonymous volumes whose files may matter. Of each path, those of current tasks come first. */
+/**
+ * Returns the anonymous volumes whose files may be worth keeping. For each path, the volumes of running tasks come first.
+ */
 export function anonymousVolumes(
   { services, copies }: DataView,
   inventories: Inventories,
@@ -57,7 +61,7 @@ export function anonymousVolumes(
     .sort((first, second) => order(first).localeCompare(order(second)));
 }
 
-/** Replaces each copy whose name is a template by the volumes that its host has. If there are none, the template stays. */
+/** Expands each templated volume name to the matching volumes on its host. A template without a match stays in the list. */
 export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
   return copies.flatMap(({ patterns = {}, ...copy }) => {
     const recorded = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);

@@ -7,12 +7,12 @@ import { type AnonymousVolume, anonymousVolumes, type Inventory, withRealNames }
 import { Manager } from "./manager";
 import type { Copy, DataView } from "./view";
 
-/** The number of hosts that are asked at the same time. */
+/** The number of hosts that are queried in parallel. */
 const AT_A_TIME = 24;
 /** The name of an anonymous volume, or the start of it that the tables show. */
 export const ANONYMOUS = /^[\da-f]{12,64}$/;
 
-/** Something with its bytes on the disk, or with the reason why they are not known. */
+/** Data with its size in bytes, or with the reason why the size is not known. */
 type Measured<Data> = Data & { readonly size: number | string };
 
 /** What `volumes` prints. */
@@ -21,12 +21,12 @@ export interface DataList extends Pick<DataView, "missed"> {
   readonly anonymous: readonly Measured<AnonymousVolume>[];
 }
 
-/** Asks a manager, by default the one at the control endpoint. */
+/** Queries a manager for the swarm's records of data. The default is the manager behind the control endpoint. */
 export function lookAtData(session: Session, host?: string): Promise<DataView> {
   return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>(), host);
 }
 
-/** Asks the hosts for their volumes and the sizes, too. */
+/** Lists the swarm's records of data, completed with the volumes and sizes that the hosts report. */
 export async function listData(session: Session): Promise<DataList> {
   const [view, inventories] = await Promise.all([lookAtData(session), inventoriesOf(session)]);
   const [copies, anonymous] = [withRealNames(view.copies, inventories), anonymousVolumes(view, inventories)];
@@ -49,7 +49,7 @@ export async function listData(session: Session): Promise<DataList> {
   return { copies: copies.map(measured), missed: view.missed, anonymous: anonymous.map(measured) };
 }
 
-/** Returns the volumes of the hosts that answer, by hostname. */
+/** Returns the volumes of the hosts that respond, by hostname. */
 async function inventoriesOf(
   session: Session,
   hostnames = hostsOf(session.cluster).map(({ hostname }) => hostname),
@@ -66,8 +66,8 @@ async function inventoriesOf(
 }
 
 /**
- * Finds the anonymous volume whose name begins with a text.
- * @param from - The hostname of its node; empty to ask all.
+ * Finds the anonymous volume whose name begins with `start`.
+ * @param from - The hostname of the volume's node, or empty to search all nodes.
  */
 export async function findAnonymous(
   session: Session,
@@ -83,7 +83,7 @@ export async function findAnonymous(
   );
   if (found.length > 1)
     throw new CommandFailed(
-      `several volumes begin with ${start}: give the whole name, and its node by --from`,
+      `several volumes begin with ${start}: give the full name, and select the node with --from`,
     );
   return found[0];
 }
@@ -97,7 +97,7 @@ export function nodeName(nodes: Nodes, hostname: string): string {
 
 const STATES = { current: "", held: "being copied", old: "old copy", incomplete: "incomplete copy" };
 
-/** Formats data as a table. @param measure - The head and the cells of a column on its size. */
+/** Formats data as a table. The last argument is the heading of the size column, and a function that returns its cells. */
 export function dataTable<Listed extends Copy>(
   nodes: Nodes,
   { copies, missed }: { readonly copies: readonly Listed[]; readonly missed: DataView["missed"] },
@@ -119,10 +119,10 @@ export function dataTable<Listed extends Copy>(
     "",
     "its node is gone",
   ]);
-  return table(["DATA", "NODE", head, "SERVICES", "OUTLIVES NODE", "NOTE"], [...rows, ...gone]);
+  return table(["DATA", "NODE", head, "SERVICES", "SURVIVES NODE LOSS", "NOTE"], [...rows, ...gone]);
 }
 
-/** Formats anonymous volumes as a table. Without sizes it has no such column. */
+/** Formats anonymous volumes as a table. The SIZE column is omitted if no volume has a size. */
 export function anonymousTable(
   nodes: Nodes,
   volumes: readonly (AnonymousVolume & { readonly size?: number | string })[],

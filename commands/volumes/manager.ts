@@ -1,4 +1,4 @@
-/** Runs components/scripts/volumes on a manager, and talks to it. */
+/** Runs components/scripts/volumes on a manager, and exchanges JSON lines with it over SSH. */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createInterface } from "node:readline";
 import { gzipSync } from "node:zlib";
@@ -8,7 +8,10 @@ import { CommandFailed, ended, type Ending } from "../process";
 import { CONTROL } from "../ssh-files";
 import { Disk, type Session } from "./disk";
 
-/** Unpacks the scripts from the first line of stdin. So the command works on a cluster that has another version's scripts. */
+/**
+ * Unpacks the Python scripts from the first line of stdin and runs them, so the command does not depend on the version of
+ * the scripts installed on the cluster.
+ */
 const LOADER = `import base64, os, subprocess, sys, tempfile
 os.environ["LOCK_SECONDS"] = "120"
 with tempfile.TemporaryDirectory() as folder:
@@ -16,12 +19,12 @@ with tempfile.TemporaryDirectory() as folder:
     sys.path.insert(0, folder)
     from volumes.main import main
 main()`;
-/** The time between two signs of life. Without them the manager starts stopped services again. */
+/** The heartbeat interval. If the heartbeats stop, the script on the manager restarts the services that it stopped. */
 const BEAT_MS = 5000;
-/** The longest wait for an answer: that for the lock, or for services to start. */
+/** The timeout for a response of the script, which may have to wait for the deployment lock or for services to start. */
 const ANSWER_SECONDS = 900;
 
-/** What the script is asked for. */
+/** A request to the script on the manager. */
 export type Request =
   | { readonly action: "look" }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
@@ -29,27 +32,27 @@ export type Request =
   | { readonly action: "import"; readonly name: string; readonly to: string }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
-/** The script's question about a host's disk. */
+/** A request from the script on the manager to inspect a host's disk. */
 interface Question {
   readonly inspect?: { readonly hostname: string; readonly names: string[]; readonly measure: boolean };
 }
 
-/** What the script says once it has told services to stop. */
+/** The response of the script on the manager after it has told services to stop. */
 export interface Hold {
   readonly stopped: readonly string[];
-  /** The time that they may take. */
+  /** How long the services may take to stop. */
   readonly seconds: number;
   /** The one-offs that were scaled to 0. */
   readonly completed: readonly string[];
 }
 
-/** Says which one-offs the script has scaled to 0. */
+/** Tells the user which completed one-off services were scaled to 0. */
 export function reportCompleted({ report }: Session, completed: Hold["completed"]): void {
   for (const name of completed)
     report(`${name} has completed, and is scaled to 0 so that it does not run again`);
 }
 
-/** Waits until the services of a hold have stopped, and nothing writes to the data. */
+/** Waits until the services in `Hold.stopped` have stopped, and no container writes to the data. */
 export async function awaitStop(
   session: Session,
   origin: Disk,
@@ -61,7 +64,7 @@ export async function awaitStop(
   await origin.run("await_stop", String(seconds), stopped.join(" "), ...names);
 }
 
-/** One run of the script. */
+/** One run of the volumes script on a manager. */
 export class Manager {
   private readonly lines: AsyncIterator<string, undefined>;
   private readonly ending: Promise<Ending>;
@@ -74,7 +77,10 @@ export class Manager {
     this.lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   }
 
-  /** Starts the script for `talk`. When that ends or fails, the script undoes what is not complete, and this waits for it. */
+  /**
+   * Starts the script and calls `talk`. When `talk` returns or throws, waits for the script to roll back unfinished work
+   * and exit.
+   */
   public static async with<T>(
     session: Session,
     request: Request,
@@ -94,7 +100,10 @@ export class Manager {
     }
   }
 
-  /** Returns the script's next answer, after it was told a word. @throws CommandFailed with its error if it ends instead. */
+  /**
+   * Sends `word`, if given, and returns the script's next response.
+   * @throws CommandFailed with the script's error if it exits instead.
+   */
   public async answer<Answer>(word?: "go" | "done"): Promise<Answer> {
     if (word) this.say(word);
     const { value } = await this.bounded(this.lines.next());
@@ -112,7 +121,7 @@ export class Manager {
     );
   }
 
-  /** Tells the script that the command is done, and waits for its end. @throws CommandFailed if it has ended before. */
+  /** Tells the script that the command is done, and waits for it to exit. @throws CommandFailed if the script failed. */
   public async finish(): Promise<void> {
     this.say("done");
     const { code, stderr } = await this.bounded(this.ending);

@@ -1,4 +1,7 @@
-/** `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks it, and keeps the records. */
+/**
+ * `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks
+ * that the move is possible, and updates the swarm's records.
+ */
 import { nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
 import { Disk, type Session } from "./disk";
@@ -10,9 +13,9 @@ type Plan =
   | { readonly from: string; readonly names: readonly string[]; readonly uncreated: readonly string[] };
 
 interface Outcome {
-  /** The services that may not run on the new node. */
+  /** The services whose placement constraints exclude the new node. */
   readonly excluded: readonly string[];
-  /** The services that have failed there, each with the reason. */
+  /** The services that failed on the new node, each with the reason. */
   readonly failures: readonly string[];
   readonly wentBack: boolean;
 }
@@ -20,8 +23,8 @@ interface Outcome {
 /**
  * Moves a volume or a path, with all other data of its services.
  *
- * @param from - The node whose copy is meant, if there are several.
- * @throws CommandFailed that says on which copy the services run.
+ * @param from - The node to move from, if several nodes have a copy.
+ * @throws CommandFailed if the move fails. The message says which copy the services now use.
  */
 export async function move(session: Session, name: string, to: string, from?: string): Promise<void> {
   const { cluster, report } = session;
@@ -42,10 +45,14 @@ export async function move(session: Session, name: string, to: string, from?: st
       const { stopped } = hold;
       try {
         await awaitStop(session, origin, [...names, ...uncreated], hold);
-        // A task may have created one since the check, and its files would be left behind.
+        // A task may have created a missing volume since the move was planned, and that volume's files would be left
+        // behind.
         const found = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};
         for (const [absent, { content }] of Object.entries(found)) {
-          if (content !== "missing") throw new CommandFailed(`${absent} was just created: run this again`);
+          if (content !== "missing")
+            throw new CommandFailed(
+              `${absent} was created while the move was starting: run this command again`,
+            );
           report(`${absent} was never created on ${origin.name}, so only its record moves`);
         }
         for (const copied of names) await copy(session, copied, origin, target);
@@ -73,10 +80,15 @@ async function copy({ report }: Session, name: string, origin: Disk, target: Dis
   report(`comparing both copies of ${name}`);
   const [original, copied] = await Promise.all([origin, target].map(disk => disk.run("digest", name)));
   if (original !== copied)
-    throw new CommandFailed(`the copy of ${name} differs: something has written to it meanwhile`);
+    throw new CommandFailed(
+      `the copy of ${name} differs from the original: something wrote to the data during the move`,
+    );
 }
 
-/** Says what came of a move, and returns whether the old copy may go. @throws CommandFailed if a service has failed. */
+/**
+ * Reports the outcome of a move, and returns whether the old copy can be removed.
+ * @throws CommandFailed if a service failed.
+ */
 function reportOutcome(
   { report }: Session,
   { excluded, failures, wentBack }: Outcome,
@@ -100,7 +112,10 @@ function reportOutcome(
   return excluded.length === 0;
 }
 
-/** Removes an old copy. A path stays, as other programs of the host may use it. Neither keeps its node from leaving. */
+/**
+ * Removes the old copy of a volume. An old host path is kept, because other programs on the host may use it. An old copy
+ * never blocks the removal of its node.
+ */
 async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
   const { report } = session;
   if (name.startsWith("/")) {

@@ -1,4 +1,4 @@
-/** Passes the bytes of a volume on, and shows how far that is. */
+/** Streams the content of a volume, and reports the progress. */
 import type { Readable, Writable } from "node:stream";
 
 import { bytesText } from "../table";
@@ -11,7 +11,7 @@ interface End {
   kill(): void;
 }
 
-/** Copies a stream to its end. If one side fails, the other is ended, and the first failure is thrown. */
+/** Copies a whole stream. If one side fails, kills the other side and throws the first error. */
 export async function transfer(
   from: End & { readonly stdout: Readable },
   to: End & { readonly stdin: Writable },
@@ -20,7 +20,7 @@ export async function transfer(
   let bytes = 0;
   const timer = setInterval(() => report(bytesText(bytes)), REPORT_MS);
   from.stdout.on("data", (chunk: Buffer) => (bytes += chunk.length)).pipe(to.stdin);
-  // tar stops reading at the archive's end, and the padding after that is of no use.
+  // tar stops reading at the end of the archive, so discard the padding that follows.
   void to.done.then(() => from.stdout.unpipe().resume()).catch(() => undefined);
   try {
     await Promise.all([from.done, to.done]);

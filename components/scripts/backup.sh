@@ -1,23 +1,23 @@
 # shellcheck shell=bash
 # Turns the scheduled backups of the swarm's state and the snapshots of volumes on or off, on this manager.
-# In: WANTED (on or off, for backups), CHANGE (another text runs this again). If WANTED is on, also SCHEDULE (OnCalendar of systemd)
+# In: WANTED (on or off, for backups), CHANGE (a new value reruns this script). If WANTED is on, also SCHEDULE (OnCalendar of systemd)
 #     and SETTINGS (the input of take-backup.py, as JSON; secret).
 #     For snapshots: SNAPSHOT_SCHEDULE and SNAPSHOTS (the input of take-snapshots.py, as JSON; secret).
 . shared/age.sh
 . shared/units.sh
 
 main() {
-  if [[ $WANTED == on ]]; then turn_on_backups; else stop_timer backup "takes no more backups"; fi
-  # Earlier versions kept the credentials here.
+  if [[ $WANTED == on ]]; then turn_on_backups; else stop_timer backup "scheduled backups are now off"; fi
+  # Deletes backup.py, a file with credentials that may be left over on a manager of an upgraded cluster.
   rm -f "$TIMER_INPUTS/backup.py"
-  if [[ ${SNAPSHOTS-} ]]; then turn_on_snapshots; else stop_timer snapshots "takes no more snapshots of volumes"; fi
+  if [[ ${SNAPSHOTS-} ]]; then turn_on_snapshots; else stop_timer snapshots "scheduled snapshots of volumes are now off"; fi
 }
 
 turn_on_backups() {
   require_python
   require_schedule backup.schedule "$SCHEDULE"
   require_age
-  # ExecStopPost resumes the engine, however take-backup.py ends.
+  # take-backup.py pauses the Docker engine. ExecStopPost resumes the engine even if that script fails or is killed.
   start_timer backup take-backup.py "$SCHEDULE" "$SETTINGS" 'ExecStopPost=-systemctl kill --signal=SIGCONT docker.service'
   say "takes backups: $SCHEDULE"
 }

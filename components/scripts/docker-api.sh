@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Makes a manager's engine serve its API over TLS on port 2376, beside the unit's own socket, or stops that.
-# In: WANTED (on or off), CHANGE (another text runs this again), UNLOCK_KEY (secret; empty if the swarm is not locked). If WANTED
+# Turns the Docker API over TLS (port 2376) on or off on a manager. The engine's usual socket stays available.
+# In: WANTED (on or off), CHANGE (a new value reruns this script), UNLOCK_KEY (secret; empty if the swarm is not locked). If WANTED
 #     is on, also CA, CERTIFICATE and KEY (secret).
 . shared/quorum.sh
 . shared/api-server.sh
@@ -12,14 +12,15 @@ main() {
     serve
   elif [[ -e $DROP_IN || -e $API_DIR ]]; then
     keep_quorum
-    take_back
-    say "serves the Docker API on $API_PORT no more"
+    stop_serving
+    say "no longer serves the Docker API on $API_PORT"
   fi
 }
 
-# Waits until the other managers have a quorum. An engine that is down or locked takes no part in it, and need not wait.
+# Waits until the other managers have a quorum without this manager. If this manager's engine is down or locked, it does not
+# count towards the quorum, so there is no need to wait.
 keep_quorum() {
-  look_at_swarm
+  read_swarm_state
   [[ $SWARM_MANAGER != true ]] || wait_for_quorum_margin
 }
 

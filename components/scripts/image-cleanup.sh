@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Changes after how many days a running node removes old images. A new node gets that from join.sh.
+# Sets the number of days after which a running node removes unused images. On a new node, join.sh sets that number.
 # In: IMAGE_DAYS (0 keeps all images).
 . shared/lib.sh
 . shared/units.sh

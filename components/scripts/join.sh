@@ -1,13 +1,13 @@
 # shellcheck shell=bash
-# Joins this host to the swarm, through the first manager that answers. A member stays as it is, even if its swarm does not run,
-# unless check_membership has it leave and join again.
+# Joins this host to the swarm, through the first of the managers that responds. A host that is already a member is left
+# alone, even if its swarm is not running, unless check_membership makes it leave and rejoin.
 # In: CLUSTER (the swarm's ID), ROLE (manager or worker), MANAGERS (ip:port, as words in order of preference), TOKEN (secret),
 #     ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, BOOT_SECONDS, JOIN_SECONDS, GENERATION,
 #     RECONCILE, KNOWN. On droplets also IMAGE_DAYS, as for image-cleanup.sh.
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
-#     KNOWN is what the managers know of this host: "ID:ROLE ..." or "nothing"; empty if they were not asked. It is "manager" for
-#       the first manager, whose own engine must say that it is one.
-#     PATHS are the paths that services have as data, a line each.
+#     KNOWN lists the managers' entries for this host: "ID:ROLE ..." or "nothing"; empty if they were not queried. It is
+#       "manager" for the first manager, whose own engine must confirm that role.
+#     PATHS lists the host paths in which services store data, one per line.
 # Out: the lines of report_data, then the node's ID.
 . shared/host.sh
 . shared/host-firewall.sh
@@ -23,20 +23,21 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   local -r asked_for="$GENERATION $RECONCILE"
   local is_new=''
-  # A host that has never been a member has nobody's data at a path, whatever `cloudInit` has put there.
+  # A host that has never been a swarm member has no service data, even if `cloudInit` has put files at those paths.
   [[ -e $MEMBERSHIP ]] || PATHS=''
   if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$asked_for" ]]; then
     check_membership
-    note_membership "$asked_for"
+    record_membership "$asked_for"
     is_new=yes
   fi
-  # A host that comes from another swarm is new to this one's managers, too.
+  # A host that has just left another swarm also counts as a new node for this swarm's managers.
   if [[ $is_new || $SWARM_STATE == inactive ]]; then
     warn_of_host_firewall
-    # The first manager checks the ports of the others. Nobody checks its own.
+    # The first manager checks the ports of all other nodes. Its own ports are not checked, so it needs no responder.
     [[ $KNOWN == manager ]] || answer_port_checks
   fi
-  # This comes before the join: if a manager is restarted right after it has joined, it does not find the others again.
+  # Turns on the Docker API, which restarts the engine, before the join: a manager that is restarted right after joining
+  # cannot find the other managers again.
   [[ $SWARM_STATE != inactive || ! ${CERTIFICATE-} ]] || is_served || serve
   local deadline=$((SECONDS + JOIN_SECONDS)) reason='' asked=''
   while [[ $SWARM_STATE != active || $SWARM_NODE == - ]]; do
@@ -48,65 +49,66 @@ main() {
       active) reason="the engine has no node ID" && sleep 0.2 ;;
       *) sleep 0.2 ;;
     esac
-    look_at_swarm
+    read_swarm_state
   done
   # Only managers know which swarm they are in. reconcile-pool.py checks the workers.
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
-    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, take it out with 'docker swarm leave --force', then run 'pulumi up' again"
+    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, run 'docker swarm leave --force' on the host, then run 'pulumi up' again"
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   report_data "${PATHS-}"
   printf '%s\n' "$SWARM_NODE"
 }
 
-# give_up REASON: fails with the last reason, which may be empty.
+# give_up REASON: fails with advice that fits the error of the last join attempt. REASON is empty if no manager responded.
 give_up() {
-  local -r way_out='raise swarm.generation by one'
+  local -r recovery='raise swarm.generation by one'
   case $1 in
-    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Start them, or unlock them ('docker info' on a manager says what it lacks), or let this host reach them there; if half of the managers or more are gone for good, $way_out" ;;
-    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer: bring them back; if they are gone for good, $way_out ($1)" ;;
+    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Start them, or unlock them ('docker info' on a manager shows its state), or let this host reach them at those addresses; if half of the managers or more are gone for good, $recovery" ;;
+    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer: bring them back; if they are gone for good, $recovery ($1)" ;;
     *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or that of the managers is wrong: see 'timedatectl' on them, then run 'pulumi up' again ($1)" ;;
     *) fail "could not join within $JOIN_SECONDS s: $1" ;;
   esac
 }
 
-# Leaves the swarm if the managers do not know this host as the node that it takes itself for. This is checked once for each new
-# value of swarm.generation or swarm.reconcile: a host that has joined since then is believed.
+# Leaves the swarm if the managers do not list this host with the node ID and role that its engine reports. The check runs
+# once for each new value of swarm.generation or swarm.reconcile. A host that has joined since that change is trusted.
 check_membership() {
-  # The first manager may have the only copy of the swarm's state: bootstrap.sh takes care of that.
+  # The first manager never leaves because of an expired certificate, as it may have the only copy of the swarm's state.
+  # bootstrap.sh handles that case.
   if [[ $KNOWN && $KNOWN != manager ]] && has_expired; then
-    say "its certificate ran out while it was off: it leaves, and joins again"
+    say "the node's certificate expired while the node was off: leaving the swarm to join again"
   else
-    is_what_the_managers_know && return
-    say "takes itself for node $SWARM_NODE, which the managers do not know as that: it leaves, and joins again"
+    matches_managers_entry && return
+    say "the managers do not list this host as node $SWARM_NODE with its current role: leaving the swarm to join again"
   fi
   docker swarm leave --force >/dev/null
-  look_at_swarm
+  read_swarm_state
 }
-is_what_the_managers_know() {
+matches_managers_entry() {
   [[ $KNOWN ]] || return 0
   [[ $SWARM_STATE != pending ]] || wait_until "$WAIT_SECONDS" "the engine to find its swarm again" knows_its_state || true
   case $SWARM_STATE in
     active)
       local role=worker
       [[ $SWARM_MANAGER != true ]] || role=manager
-      # A first manager without a quorum stays: it has the swarm's state.
+      # A first manager without a quorum must not leave the swarm, because it has the swarm's state.
       [[ $KNOWN == "$role" || " $KNOWN " == *" $SWARM_NODE:$role "* ]] ;;
-    # A manager stays pending if its swarm went on without it.
+    # A manager's engine stays in the state "pending" if the swarm was recovered without that manager.
     pending) [[ $KNOWN == manager || " $KNOWN " == *" $SWARM_NODE:manager "* ]] ;;
     *) return 0 ;;
   esac
 }
 knows_its_state() {
-  look_at_swarm
+  read_swarm_state
   [[ -n $SWARM_STATE && $SWARM_STATE != pending ]]
 }
 
-# Tries the managers in turn. `docker swarm join` takes 10 s to fail at a closed port, so the port is tried first. Returns 1 if no
-# manager lets this host in.
+# Tries to join through each manager in turn, and returns 1 if none accepts this host. Each port is probed first, because
+# `docker swarm join` takes 10 s to fail on a closed port.
 join_through_first_answering() {
   local manager
   for manager in $MANAGERS; do
-    # The control endpoint may lead to this host itself, where nothing answers before it is a member.
+    # The control endpoint may point to this host itself, whose swarm port is closed until it has joined.
     answers "$manager" || continue
     say "joining through $manager"
     join_through "$manager" && return
@@ -114,28 +116,30 @@ join_through_first_answering() {
   return 1
 }
 
-# join_through MANAGER. The token goes to the engine's socket on stdin: `ps` would show it as an argument of docker.
+# join_through MANAGER: sends the join request to the engine's socket with curl, which reads the token from stdin. As an
+# argument of `docker swarm join`, the token would be visible in `ps`.
 join_through() {
   local answer
   local -r request='{"ListenAddr":"%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s"],"JoinToken":"%s"}'
   asked=yes
-  # shellcheck disable=SC2059 # a format
+  # shellcheck disable=SC2059 # $request is a format string
   answer=$(printf "$request" "$LISTEN" "$ADVERTISE" "$DATA_PATH" "$1" "$TOKEN" | curl --silent --show-error --max-time 60 --unix-socket "$DOCKER_SOCKET" \
     --header 'Content-Type: application/json' --data-binary @- --write-out '%{http_code}' http://docker/swarm/join 2>&1) || true
   case $answer in
     *200) return 0 ;;
-    # "invalid join token", "A valid join token is necessary to join this cluster"
+    # Matches both of Docker's errors: "invalid join token" and "A valid join token is necessary to join this cluster".
     *"valid join token"*) fail "the swarm refused the join token: it was rotated by hand, or its rotation was set back to an earlier value. Raise the token's rotation by one and run 'pulumi up' again" ;;
-    # The engine stops waiting after 20 s, but the join goes on.
-    *"Timeout was reached"*) say "the join through $1 goes on in the background" ;;
-    # Any other manager would give the same certificate, and the swarm keeps a node for each one: so this pauses, to get few.
+    # The join request times out after 20 s, but the engine continues the join in the background.
+    *"Timeout was reached"*) say "the join through $1 continues in the background" ;;
+    # The node's new certificate is not valid yet, and any other manager would issue an equally invalid one. Each attempt
+    # leaves an unused node entry in the swarm, so pause between attempts.
     *"not yet valid"*) reason=${answer%???} && say "$reason" && sleep 10 ;;
     *) reason=${answer%???} && say "$reason" && return 1 ;;
   esac
 }
 
 has_recovered() {
-  look_at_swarm
+  read_swarm_state
   [[ $SWARM_STATE && $SWARM_STATE != error ]]
 }
 
@@ -143,11 +147,11 @@ has_recovered() {
 # the only manager, the swarm would be lost.
 leave_failed_join() {
   reason=$(swarm_field .Swarm.Error) || true
-  ! has_expired || fail "its certificate ran out while it was off. Where the managers have a leader, set swarm.reconcile to another value, or replace the node if it is the first manager; else raise swarm.generation by one"
+  ! has_expired || fail "the node's certificate expired while the node was off. If the managers have a leader, set swarm.reconcile to another value, or replace the node if it is the first manager. If they have no leader, raise swarm.generation by one"
   if [[ ! $asked ]] && ! join_in_progress; then
-    # An engine that could not start its swarm may try again by itself.
+    # An engine that could not start its swarm component may retry automatically, so wait before failing.
     wait_until "$WAIT_SECONDS" "the engine to start its swarm" has_recovered && return
-    fail "is a member whose swarm does not run: $reason. Repair the engine (see 'journalctl -u docker' on the host) or replace the node; nothing was changed"
+    fail "is a swarm member, but its engine cannot start the swarm: $reason. Repair the engine (see 'journalctl -u docker' on the host) or replace the node; nothing was changed"
   fi
   say "the join failed: $reason"
   docker swarm leave --force >/dev/null 2>&1 || true

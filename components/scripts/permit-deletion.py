@@ -1,4 +1,5 @@
-"""Tells the swarm which data may be deleted, before any node leaves.
+"""Stores `deleteData`, the list of data that may be deleted, in a label of the swarm. Runs before any node
+leaves.
 
 In: cluster: the swarm's ID. names: deleteData.
 """
@@ -19,14 +20,15 @@ def main(node: str, cluster: str, names: list[str]) -> None:
 
 
 def guard_earlier_versions() -> None:
-    """Makes this version's leave.py run in place of those that know nothing of data. Pulumi removes a node by
-    the command line that an earlier `up` has stored, which names the folder of that version."""
+    """Replaces each installed leave.py that has no check for data with a link to this version's leave.py.
+    Pulumi removes a node with the command line that an earlier `up` stored in the state, and that command
+    line names the scripts folder of the version that ran then."""
     here = Path.cwd()
     for folder in here.parent.iterdir():
         script = folder / "leave.py"
         if folder == here or not folder.is_dir() or (folder / "data").exists():
             continue
-        # A copy that was never unpacked would overwrite the link.
+        # Delete a scripts.tar that was never unpacked, because unpacking it later would overwrite the link.
         (folder / "scripts.tar").unlink(missing_ok=True)
         link = folder / "leave.new"
         link.unlink(missing_ok=True)

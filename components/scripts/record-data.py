@@ -1,10 +1,16 @@
-"""Brings the records of data up to date once the nodes have joined, and pins the services of stacks.
+"""Updates the node labels that record where data is, after the nodes have joined. Then pins the services of
+SwarmStacks to the nodes that have their data.
 
-In: cluster: the swarm's ID. members: the IDs of the program's nodes. asked: swarm.generation and
-    swarm.reconcile. disks: for some nodes their id, what outlives their droplets (lasting), what their joins
-    have found (found), and former_name. gone: the IDs of nodes whose droplets no longer exist. unguarded: the
-    IDs of nodes that a script of an earlier release is about to remove. unmatched: the names in deleteData
-    that are no block volumes. start_seconds: for services to start on data that is back.
+In:
+cluster: the swarm's ID.
+members: the IDs of the nodes in the Pulumi program.
+asked: the values of swarm.generation and swarm.reconcile.
+disks: reports of some nodes, each with id, lasting (the data that survives the droplet), found (the data that
+the node found on disk when it joined), and former_name.
+gone: the IDs of nodes whose droplets no longer exist.
+unguarded: the IDs of nodes that are about to be removed by a script that has no check for data.
+unmatched: the names in deleteData that are not block volumes.
+start_seconds: how long to wait for services whose data is available again.
 """
 
 from collections import defaultdict
@@ -37,10 +43,14 @@ def main(
 ) -> None:
     require_manager_of(node, cluster)
     survey = Survey(node)
-    waited = [one for one in survey.services if labels.is_pinned(one["Spec"]) and not survey.is_running(one)]
-    for one in survey.nodes:
-        is_retiring = name_of(one) and one["ID"] not in members
-        survey.label(one, labels.RETIRING_LABEL, "true" if is_retiring else None)
+    stopped = [
+        service
+        for service in survey.services
+        if labels.is_pinned(service["Spec"]) and not survey.is_running(service)
+    ]
+    for swarm_node in survey.nodes:
+        is_retiring = name_of(swarm_node) and swarm_node["ID"] not in members
+        survey.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
     reports = [(found, disk) for disk in disks if (found := survey.node(disk["id"]))]
     for member, disk in reports:
         survey.label(member, labels.LASTING_LABEL, " ".join(disk["lasting"]) or None)
@@ -52,26 +62,32 @@ def main(
     remove_lost(survey, gone)
     record_findings(survey, reports, asked)
     pin_services(survey.record_services())
-    recorded = {name for one in survey.nodes for name in records_of(one)} | {
-        name for name, _ in survey.missed()
+    recorded = {name for swarm_node in survey.nodes for name in records_of(swarm_node)} | {
+        name for name, _ in survey.missing_data()
     }
     for name in sorted(set(unmatched) - recorded):
-        say(node, f"warning: deleteData names {name}, and no node has such data: correct it, or take it out")
+        say(
+            node,
+            f"warning: deleteData names {name}, but no node has such data: correct the name, or remove it"
+            " from deleteData",
+        )
     start_anew(survey)
-    for one in survey.nodes:
-        reason = data_in_the_way(survey, one) if one["ID"] in unguarded else ""
+    for swarm_node in survey.nodes:
+        reason = data_in_the_way(survey, swarm_node) if swarm_node["ID"] in unguarded else ""
         if reason:
-            fail(name_of(one) or hostname_of(one), f"stays in the swarm, as {reason}")
+            fail(name_of(swarm_node) or hostname_of(swarm_node), f"stays in the swarm, as {reason}")
     warn_of_missed_data(survey)
-    await_starts(survey, waited, start_seconds)
+    await_starts(survey, stopped, start_seconds)
 
 
 def follow_new_name(survey: Survey, former: str, name: str) -> None:
-    """Pins the services of a node whose pool was renamed to its new name."""
+    """After a node's pool was renamed, updates the constraints that pin services to the node's former
+    name."""
 
     def renamed(spec: Json) -> Json:
         constraints = [
-            pin_to_node(name) if one == pin_to_node(former) else one for one in constraints_of(spec)
+            pin_to_node(name) if constraint == pin_to_node(former) else constraint
+            for constraint in constraints_of(spec)
         ]
         return placed(spec, constraints, {**labels_of(spec), labels.PINNED_LABEL: name})
 
@@ -83,11 +99,18 @@ def follow_new_name(survey: Survey, former: str, name: str) -> None:
 
 
 def pass_on_records(survey: Survey, members: list[str]) -> None:
-    """Gives a host that has joined again the records of the node that it was, and removes that node."""
-    present = {hostname_of(one): one for one in survey.nodes if one["ID"] in members}
-    for old in [one for one in survey.nodes if one["ID"] not in members and records_of(one)]:
+    """If a host has rejoined the swarm with a new node ID, copies the data labels from its old node entry to
+    the new entry, and removes the old entry."""
+    present = {
+        hostname_of(swarm_node): swarm_node for swarm_node in survey.nodes if swarm_node["ID"] in members
+    }
+    for old in [
+        swarm_node
+        for swarm_node in survey.nodes
+        if swarm_node["ID"] not in members and records_of(swarm_node)
+    ]:
         new = present.get(hostname_of(old))
-        if new and is_silent(survey, old):
+        if new and is_down(survey, old):
             for name, value in records_of(old).items():
                 survey.label(new, key_of(name), value)
             survey.save()
@@ -95,16 +118,19 @@ def pass_on_records(survey: Survey, members: list[str]) -> None:
 
 
 def remove_lost(survey: Survey, gone: list[str]) -> None:
-    for old in [one for one in survey.nodes if one["ID"] in gone and records_of(one)]:
-        if is_silent(survey, old):
+    for old in [
+        swarm_node for swarm_node in survey.nodes if swarm_node["ID"] in gone and records_of(swarm_node)
+    ]:
+        if is_down(survey, old):
             for name in survey.at_stake(old):
                 say(survey.who, f"warning: {name} is lost with the droplet of {title_of(old)}")
             remove(survey, old, "whose droplet is gone")
 
 
-def is_silent(survey: Survey, node: Json) -> bool:
-    """Returns whether a node is down. The swarm takes some seconds to notice that."""
-    what = f"the swarm to give up node {node['ID']}"
+def is_down(survey: Survey, node: Json) -> bool:
+    """Returns whether a node is down. Waits for that, because the swarm needs some seconds to mark a node as
+    down."""
+    what = f"the swarm to mark node {node['ID']} as down"
     return not is_ready(node) or bool(
         wait_until(survey.who, WAIT_SECONDS, what, lambda: not is_up(node["ID"]))
     )
@@ -116,7 +142,8 @@ def remove(survey: Survey, node: Json, why: str) -> None:
 
 
 def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str) -> None:
-    """Records what hosts have found on their disks when they joined. A report counts once, as it gets old."""
+    """Records the volumes and paths that hosts found on their disks when they joined. Each report is used
+    only once, because it is outdated afterwards."""
     finders: dict[str, list[Json]] = defaultdict(list)
     for node, disk in reports:
         if disk["found"] and labels_of(node["Spec"]).get(labels.REPORTED_LABEL) != asked:
@@ -125,13 +152,14 @@ def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str
                 if name not in records_of(node) and not survey.needs_no_record(name):
                     finders[name].append(node)
     for name, nodes in finders.items():
-        missed = {mark for other, mark in survey.missed() if other == name}
+        missed = {mark for other, mark in survey.missing_data() if other == name}
         for node in nodes:
             for mark in missed & {name_of(node), hostname_of(node)}:
                 survey.label(node, key_of(name), mark)
                 missed.remove(mark)
         others = [node for node in nodes if not mark_of(node, name)]
-        # Of several copies none is chosen: nobody can tell which one is the newest.
+        # Assigns a copy to the waiting services only if it is the only copy: with several, there is no way to
+        # know which is the newest.
         if len(others) == len(missed) == 1:
             survey.label(others[0], key_of(name), missed.pop())
         for node in others:
@@ -139,27 +167,32 @@ def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str
 
 
 def warn_of_missed_data(survey: Survey) -> None:
-    for (name, _), services in survey.missed().items():
+    for (name, _), services in survey.missing_data().items():
         copies = " and ".join(map(title_of, survey.holders(name)))
-        way = (
+        fix = (
             f"There are copies on {copies}. Choose one: digitalocean-swarm volumes move {name} NODE"
             if copies
-            else f"Restore it (digitalocean-swarm volumes import {name}), or give it up by deleteData"
+            else (
+                f"Restore it (digitalocean-swarm volumes import {name}), or add it to deleteData to start"
+                " with an empty one"
+            )
         )
-        names = ", ".join(one["Spec"]["Name"] for one in services)
-        say(survey.who, f"warning: {names} does not run, as the node with its {name} is gone. {way}")
+        names = ", ".join(service["Spec"]["Name"] for service in services)
+        say(survey.who, f"warning: {names} does not run, as the node with its {name} is gone. {fix}")
 
 
 def await_starts(survey: Survey, services: list[Json], seconds: int) -> None:
-    """Waits for the services that have a node again, until they run or have failed once."""
-    homes = [(one, survey.home_of(one)) for one in services]
+    """Waits until each service whose data is available again has either started a task or failed once."""
+    placements = [(service, survey.data_node_of(service)) for service in services]
     due = [
-        one for one, home in homes if home and takes_tasks(home) and meets(home, constraints_of(one["Spec"]))
+        service
+        for service, node in placements
+        if node and takes_tasks(node) and meets(node, constraints_of(service["Spec"]))
     ]
-    first = {task["ID"] for one in due for task in waiting(one["ID"])}
+    first = {task["ID"] for service in due for task in waiting(service["ID"])}
 
     def have_started() -> bool:
-        return not any(task["ID"] in first for one in due for task in waiting(one["ID"]))
+        return not any(task["ID"] in first for service in due for task in waiting(service["ID"]))
 
     wait_until(survey.who, seconds, "services to start on their data", have_started)
 

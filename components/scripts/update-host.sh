@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# Changes the Docker engine or its settings on a running node, or installs security updates. The managers have drained the node
-# (rollout.py). Changes nothing on a node that is already as wanted.
+# Changes the version or the settings of the Docker engine on a running node, or installs security updates. rollout.py has
+# already drained the node. The script changes nothing on a node that is up to date.
 # In: DOCKER_VERSION (28.5.1, or "any" to keep the engine), DOCKER_MIRROR, DAEMON (the wanted daemon.json, as boot/daemon.py takes
-#     it; empty to keep the present one), MAINTENANCE (another word than the last time asks for security updates, containerd's and
-#     runc's among them, and for a reboot if the host wants one; empty for none).
+#     it; empty to keep the present one), MAINTENANCE (a new value installs security updates, including those of containerd
+#     and runc, and reboots the host if an update requires that; empty for none).
 . shared/engine-unit.sh
 . shared/apt.sh
 
 LOG=${LOG:-/var/log/digitalocean-swarm-update.log}
-# The last maintenance that this host has had.
+# This file holds the last value of `maintenance` that was applied to this host.
 MAINTAINED=${MAINTAINED:-/var/lib/digitalocean-swarm/maintenance}
 DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
-# Exists if an update needs a reboot.
+# apt creates this file if an installed update needs a reboot.
 REBOOT_REQUIRED=${REBOOT_REQUIRED:-/run/reboot-required}
-# Exists until the reboot that ends a maintenance: a reboot empties /run.
+# This file marks a pending reboot after maintenance. The reboot removes it, because /run is emptied at boot.
 REBOOTING=${REBOOTING:-/run/digitalocean-swarm-reboot}
 PATIENCE=540
 PAUSE=${PAUSE:-3}
@@ -23,9 +23,9 @@ WAS_MANAGER=
 export DEBIAN_FRONTEND=noninteractive
 
 main() {
-  # If the first boot was cut, its preparation must end before anything is changed.
+  # If the host's first boot was interrupted, wait until the host is fully provisioned before changing anything.
   [[ ! $(what_is_lacking) ]] || wait_for_host "$PATIENCE"
-  # Functions that are shared with prepare-host.sh rely on this to stop at their first failure.
+  # The functions that this script shares with prepare-host.sh rely on the ERR trap to stop at their first failure.
   set -E
   trap give_up ERR
   exec >>"$LOG"
@@ -39,7 +39,7 @@ step() {
   note "$1"
 }
 
-# Each step says only once that it waits.
+# note MESSAGE: prints progress. A "waiting:" message is printed only once per step.
 WAITING=
 note() {
   [[ $1 != *waiting:* || $WAITING != "$STEP" ]] || return 0
@@ -47,24 +47,25 @@ note() {
   say "$1"
 }
 
-# A failure in a subshell makes the script itself fail, too, which then reports it.
+# Reports the step that failed. A subshell only exits: its failure makes the main shell fail too, which prints the error
+# once.
 give_up() {
   ((BASH_SUBSHELL == 0)) || exit 1
-  fail "failed while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)} (log: $LOG on the host). Run 'pulumi up' again when that is mended; the node stays drained until then"
+  fail "failed while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)} (log: $LOG on the host). Fix the cause, then run 'pulumi up' again; the node stays drained until then"
 }
 
-# Fails if tasks run here: the managers have drained the node, but somebody may have given it tasks since.
+# Fails if tasks are running on this node. The node was drained, but somebody may have made it active again since.
 require_drained() {
   local tasks
   tasks=$(docker ps --quiet --filter label=com.docker.swarm.task.id 2>/dev/null) || return 0
   [[ -z $tasks ]] ||
-    fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run 'pulumi up' again. Then give it its availability back"
+    fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run 'pulumi up' again. Then restore the node's previous availability"
 }
 
 # begin_change STEP: begins a step that restarts the engine.
 begin_change() {
   require_drained
-  look_at_swarm
+  read_swarm_state
   WAS_MANAGER=$SWARM_MANAGER
   step "$1"
 }
@@ -75,20 +76,21 @@ change_engine() {
   patiently install_docker_ce
   patiently hold_engine
   allow_open_files
-  # The unit of another package has another command line.
+  # The new package's docker.service may have a different command line, so the drop-in for the Docker API is rewritten.
   if [[ -e $DROP_IN ]]; then
     systemctl daemon-reload
     write_drop_in
-    note_served "$(<"$API_DIR/ca.pem")"$'\n' "$(<"$API_DIR/cert.pem")"$'\n' "$(<"$API_DIR/key.pem")"$'\n'
+    record_served "$(<"$API_DIR/ca.pem")"$'\n' "$(<"$API_DIR/cert.pem")"$'\n' "$(<"$API_DIR/key.pem")"$'\n'
   fi
   start_updated
 }
 
-# Takes settings back if the engine does not start with them: otherwise a manager would be lost.
+# Applies the new daemon.json. Restores the previous file if the engine does not start, so that a bad setting cannot take
+# down a manager.
 configure_engine() {
   local -r new=$DAEMON_JSON.new-wanted before=$DAEMON_JSON.before
   local outcome
-  # An earlier run was cut.
+  # If a backup of daemon.json exists, an earlier run was interrupted: restore the backup first.
   [[ ! -e $before ]] || mv "$before" "$DAEMON_JSON"
   [[ -e $DAEMON_JSON ]] || echo '{}' >"$DAEMON_JSON"
   cp -p "$DAEMON_JSON" "$new"
@@ -123,11 +125,11 @@ start_updated() {
 await_swarm() {
   wait_until "$WAIT_SECONDS" "the engine to find its swarm again" knows_its_state ||
     fail "Docker $(engine_version) does not find its swarm (state: $SWARM_STATE); see 'journalctl -u docker' on the host"
-  # The next Command unlocks a locked manager.
+  # A locked manager is not awaited here: the next Pulumi Command (unlock.sh) unlocks it.
   [[ $WAS_MANAGER != true || $SWARM_STATE == locked ]] || back_in_swarm ''
 }
 knows_its_state() {
-  look_at_swarm
+  read_swarm_state
   [[ $SWARM_STATE == active || $SWARM_STATE == locked ]]
 }
 
@@ -137,7 +139,7 @@ maintain() {
     renew_docker_repository
     patiently fetch_lists
     command -v unattended-upgrade >/dev/null || patiently install_listed unattended-upgrades
-    # Without --verbose, only its log has some of the reasons why it stops.
+    # Without --verbose, unattended-upgrade writes some of its errors only to its own log file.
     patiently unattended-upgrade --verbose
     patiently update_runtime
     allow_open_files
@@ -147,7 +149,8 @@ maintain() {
   [[ ! -e $REBOOTING ]] || reboot_host
 }
 
-# Renews the program's own source, which follows `dockerMirror`. Another source that works stays as it is.
+# Rewrites this project's apt source for Docker, so that it follows `dockerMirror`. If the host gets Docker from another apt
+# source that works, that source is left alone.
 renew_docker_repository() {
   if [[ ! -e $DOCKER_LIST ]]; then
     is_installed containerd.io || return 0
@@ -156,11 +159,11 @@ renew_docker_repository() {
   add_docker_repository
 }
 
-# Fails if a list cannot be fetched: it may have the wanted update.
+# Runs `apt update`, and fails if any package list cannot be downloaded: that list may contain a security update.
 fetch_lists() { apt update -o APT::Update::Error-Mode=any; }
 
-# Updates the parts of the engine whose version `dockerVersion` does not decide. unattended-upgrade takes nothing from Docker's
-# repository, where containerd.io is from, and nothing that is on hold.
+# Updates the engine's packages whose version `dockerVersion` does not set. unattended-upgrade skips them: it ignores held
+# packages, and Docker's repository, which provides containerd.io.
 update_runtime() {
   local package installed=() held
   for package in containerd.io containerd runc docker.io docker-cli; do
@@ -168,7 +171,7 @@ update_runtime() {
   done
   ((${#installed[@]} > 0)) || return 0
   held=$(apt-mark showhold)
-  # Earlier versions of this program did not hold containerd.io.
+  # If docker-ce is on hold, containerd.io must be on hold too. Hosts of an upgraded cluster may lack that hold.
   [[ $held != *docker-ce* ]] || held+=$'\n'containerd.io
   install_listed --only-upgrade --allow-change-held-packages "${installed[@]}" || return
   # apt removes the hold of a package that it changes.
@@ -176,11 +179,11 @@ update_runtime() {
   [[ -z $held ]] || apt-mark hold $held
 }
 
-# Stops the engine first: its closed port tells the managers that the host is not back yet. Stops SSH, too, so that nobody logs in
-# before the reboot.
+# Reboots the host. Stops the engine first, so that its closed port shows the managers that the host is not back yet. Also
+# stops SSH, so that the next Pulumi Command cannot log in before the reboot.
 reboot_host() {
   require_drained
-  step "rebooting, as the host asks for it"
+  step "rebooting, as an update requires it"
   systemctl stop docker.socket docker.service
   allow_start
   systemctl stop ssh.socket ssh.service 2>/dev/null || systemctl stop ssh.service

@@ -36,7 +36,7 @@ export function deploy(
   { real, shown }: Plan,
   removal: pulumi.Resource,
 ): remote.Command {
-  const { resourceName: stem, name, args, parent, connection, seconds } = context;
+  const { resourceName, name, args, parent, connection, seconds } = context;
   const { redeploy = "", prune = true, rollback = true } = args;
   const registries = pulumi
     .output({ named: args.registries ?? [], config: args.dockerConfig })
@@ -75,7 +75,7 @@ export function deploy(
   const attempt = pulumi.interpolate`${versions.all} #${context.history.then(last => last.attempt)}`;
   const copied = copyScripts(context, attempt);
   const deployed = new remote.Command(
-    `${stem}-stack-deploy`,
+    `${resourceName}-stack-deploy`,
     {
       connection,
       create: context.history.then(({ removed }) => {
@@ -113,8 +113,8 @@ export function deploy(
  * Returns two more values whose change redeploys a stack: a custom name in the swarm, and the swarm's `generation`. The
  * result is empty if both have their defaults.
  */
-function targetOf({ resourceName: stem, name, cluster }: StackContext): string {
-  return `${name === stem ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
+function targetOf({ resourceName, name, cluster }: StackContext): string {
+  return `${name === resourceName ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
 }
 
 /**
@@ -151,11 +151,11 @@ const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
 
 /** Uploads the scripts before each deployment attempt, because the address may point to a different manager by now. */
 function copyScripts(
-  { resourceName: stem, name, parent, cluster, connection }: StackContext,
+  { resourceName, name, parent, cluster, connection }: StackContext,
   attempt: pulumi.Output<string>,
 ): pulumi.Resource {
   return new remote.CopyToRemote(
-    `${stem}-stack-scripts`,
+    `${resourceName}-stack-scripts`,
     {
       connection,
       source: scriptArchive(),

@@ -15,11 +15,11 @@ export function describeFolders(
   former: readonly string[],
 ): { notes: string[]; warnings: string[] } {
   const [notes, warnings]: [string[], string[]] = [[], []];
-  for (const [key, { at, path, absolutePath: place, hasFiles }] of Object.entries(folders)) {
+  for (const [key, { at, path, absolutePath, hasFiles }] of Object.entries(folders)) {
     const line = `${at}: ${path} is the volume ${stack}_${key}`;
     const advice = former.includes(key)
       ? "If the service needs those files, move them to another folder, and mount that folder with `:ro`"
-      : `So \`pulumi up\` refuses this mount unless the swarm already has that volume. Add \`:ro\` to upload the files, or import them: ${importOf(stack, key, place)}`;
+      : `So \`pulumi up\` refuses this mount unless the swarm already has that volume. Add \`:ro\` to upload the files, or import them: ${importOf(stack, key, absolutePath)}`;
     if (hasFiles) warnings.push(`${line}, which does not get the folder's local files. ${advice}`);
     else notes.push(line);
   }
@@ -35,11 +35,11 @@ export function foldersForManager(
   return {
     filled: all
       .filter(([, { hasFiles }]) => hasFiles)
-      .map(([key, { at, path, absolutePath: place }]) => ({
+      .map(([key, { at, path, absolutePath }]) => ({
         key,
         at,
         path,
-        command: importOf(stack, key, place),
+        command: importOf(stack, key, absolutePath),
       })),
     nested: all.flatMap(([key, { at, path, inside }]) => inside.map(outer => ({ key, at, path, outer }))),
     uploaded,

@@ -22,10 +22,10 @@ net.connect(PORT, HOST, () => process.exit(0)).on("error", fail).setTimeout(1500
  * `SwarmStack` has an alias, and Pulumi removes the old stack.
  */
 export function removal(context: StackContext): pulumi.Resource {
-  const { resourceName: stem, name, args, parent, cluster, connection, seconds } = context;
+  const { resourceName, name, args, parent, cluster, connection, seconds } = context;
   const volumes = args.removeVolumes ? "remove-volumes" : "keep-volumes";
   const remove = new remote.Command(
-    `${stem}-stack-remove-${name}`,
+    `${resourceName}-stack-remove-${name}`,
     {
       connection,
       delete: context.owner.apply(
@@ -40,7 +40,7 @@ export function removal(context: StackContext): pulumi.Resource {
       deletedWith: cluster?.resource,
       dependsOn: refuseRemovalOfVolumes(context).apply(() => (cluster?.ingress ? [cluster.ingress] : [])),
       aliases: [
-        ...(name === stem ? [formerAlias(context)] : []),
+        ...(name === resourceName ? [formerAlias(context)] : []),
         ...(args.formerCommand ? [pulumi.createUrn(args.formerCommand, "command:remote:Command")] : []),
       ],
       // Replacing this Command would remove the stack, so ignore any triggers of a Command adopted through `formerCommand`.
@@ -55,21 +55,21 @@ export function removal(context: StackContext): pulumi.Resource {
  * Returns an alias for the name that the removal Command has in states written by commit 730d06d. For a renamed stack, the
  * alias must not match the old Command, because that Command has to remove the old stack.
  */
-async function formerAlias({ resourceName: stem, name, history }: StackContext): Promise<pulumi.Alias> {
+async function formerAlias({ resourceName, name, history }: StackContext): Promise<pulumi.Alias> {
   const { isNew, removed } = await history;
-  return { name: `${stem}-stack-remove${isNew && removed.length > 0 ? `-${name}` : ""}` };
+  return { name: `${resourceName}-stack-remove${isNew && removed.length > 0 ? `-${name}` : ""}` };
 }
 
 /**
  * Fails if this stack is new while another stack is being removed together with its volumes. The user may only have meant to
  * rename the stack.
  */
-function refuseRemovalOfVolumes({ resourceName: stem, history }: StackContext): pulumi.Output<never[]> {
+function refuseRemovalOfVolumes({ resourceName, history }: StackContext): pulumi.Output<never[]> {
   return pulumi.output(history).apply(({ isNew, removed }) => {
     const former = removed.find(({ removesVolumes }) => removesVolumes)?.name;
     if (!isNew || former === undefined) return [];
     throw new UserError(
-      `SwarmStack "${stem}" is new, while the stack ${former} is being removed and \`removeVolumes\` would delete its data. Nothing was changed. If this is ${former} under a new name, give it \`name: "${former}"\`. Otherwise remove ${former} in a separate \`pulumi up\``,
+      `SwarmStack "${resourceName}" is new, while the stack ${former} is being removed and \`removeVolumes\` would delete its data. Nothing was changed. If this is ${former} under a new name, give it \`name: "${former}"\`. Otherwise remove ${former} in a separate \`pulumi up\``,
     );
   });
 }
@@ -79,7 +79,7 @@ function refuseRemovalOfVolumes({ resourceName: stem, history }: StackContext): 
  * looks the same as one behind a firewall, whose services would keep running.
  */
 function adviseIfUnreachable(
-  { resourceName: stem, name, parent, connection }: StackContext,
+  { resourceName, name, parent, connection }: StackContext,
   remove: pulumi.Resource,
 ): void {
   const environment = pulumi.all([connection, remove.urn]).apply(([login, urn]) => {
@@ -91,7 +91,7 @@ function adviseIfUnreachable(
     };
   });
   new local.Command(
-    `${stem}-stack-reachable`,
+    `${resourceName}-stack-reachable`,
     {
       interpreter: ["node", "--eval"],
       delete: PROBE,

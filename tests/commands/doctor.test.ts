@@ -92,7 +92,7 @@ test("an unknown region, an unavailable size and a limit that is too low are rep
   expect(await account(lab, { region: "fra9" })).toEqual([expect.stringMatching(/no region "fra9"/)]);
   expect(await account(lab, { region: "nyc2", sizes: ["c-2"] })).toEqual([
     expect.stringMatching(
-      /^nyc2 has no droplets of the size c-2: Choose another size. This one is in .*fra1/,
+      /^nyc2 has no droplets of the size c-2: Choose another size. This size is available in .*fra1/,
     ),
   ]);
   expect(await account(lab, { droplets: 6 })).toEqual([

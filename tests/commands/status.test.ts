@@ -58,9 +58,12 @@ test.each([
   ],
   [
     "a host that is not whole",
-    found({}, { "web-1": { ...HOST, lacking: "has not ended its first boot: it was starting" } }),
+    found(
+      {},
+      { "web-1": { ...HOST, lacking: "has not finished its first boot: its last step was starting" } },
+    ),
     "web-1",
-    /^web-1 has not ended its first boot: it was starting$/,
+    /^web-1 has not finished its first boot: its last step was starting$/,
     /swarm\.reconcile/,
   ],
   [

@@ -45,11 +45,11 @@ async function problems(kind: string, route = ROUTE, now?: Date): Promise<string
 test.each([
   [404, PROXIED, /^$/],
   [401, PROXIED, /^$/],
-  [404, {}, /answers 404, and does not reach shop_web/],
-  [503, {}, /answers 503, and does not reach/],
+  [404, {}, /responds with 404, and the request does not reach shop_web/],
+  [503, {}, /responds with 503, and the request does not reach/],
   [200, { ...PROXIED, "x-route-id": "other" }, /reaches another service/],
   [200, { via: "1.1 traefik" }, /reaches another service/],
-  [502, PROXIED, /shop_web does not answer the proxy/],
+  [502, PROXIED, /shop_web does not respond to the proxy/],
 ])("the answer %d with %j", async (status, headers, expected) => {
   answer = { status, headers };
   expect(await problems("answer")).toMatch(expected);

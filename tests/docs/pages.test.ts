@@ -73,7 +73,9 @@ test.each(COMMANDS)(
 );
 
 test.each(
-  [...PAGES.keys()].filter(page => /^(README|CHANGELOG|docs\/(?!architecture)|examples|template)/.test(page)),
+  [...PAGES.keys()].filter(page =>
+    /^(README|CHANGELOG|docs\/(?!architecture|promises)|examples|template)/.test(page),
+  ),
 )("%s names no commit, no test's file, and no command that would fetch a package", page =>
   expect(pageAt(page).match(/`[\da-f]{7}`|\btests\/\S*|npx digitalocean-swarm/g)).toBeNull(),
 );

@@ -84,6 +84,6 @@ describe("a host without age", () => {
   });
 
   test("says what to install if it has no apt", async () => {
-    expect((await run(host().uninstall("age"))).stderr).toMatch(/error: there is no age, .*: install it/);
+    expect((await run(host().uninstall("age"))).stderr).toMatch(/error: the program age, .*: install it/);
   });
 });

@@ -35,7 +35,7 @@ test("a later generation is refused while the control endpoint leads to a swarm 
   });
   expect(code).toBe(1);
   expect(stderr).toContain(
-    `error: a new swarm is not initialised while the control endpoint leads to one that lives, at ${peer.address}`,
+    `error: a new swarm is not initialised while the control endpoint points to a running swarm, at ${peer.address}`,
   );
   expect(host.engine.changes).toEqual([]);
 });
@@ -50,7 +50,7 @@ describe("a later generation is refused while another manager is only off", () =
     const host = make();
     const { code, stderr } = await bootstrap(host, { OTHERS }, 1);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/error: the swarm is not given up while manager-1 is off, or cut off/);
+    expect(stderr).toMatch(/error: the swarm is not abandoned while manager-1 is off or unreachable/);
     expect(host.engine.changes).toEqual([]);
   });
 });
@@ -81,7 +81,7 @@ describe("a later generation, on a worker of a lost swarm", () => {
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
     expect(code).toBe(1);
-    expect(stderr).toMatch(/error: a new swarm is not initialised while manager-1 still serves one/);
+    expect(stderr).toMatch(/error: a new swarm is not initialised while manager-1 still runs a swarm/);
     expect(host.engine.changes).toEqual([]);
   });
 });
@@ -114,7 +114,7 @@ describe("a later generation, on a manager", () => {
     await others[0]?.close();
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: the swarm is not given up, as most of its managers answer, at 127\.0\.0\.1:/,
+      /error: the swarm is not abandoned, because most of its managers respond, at 127\.0\.0\.1:/,
     );
     expect(host.engine.changes).toEqual([]);
     // The one that is left has no quorum.
@@ -158,7 +158,7 @@ describe("a later generation, on a manager", () => {
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
     expect(code).toBe(1);
-    expect(stderr).toMatch(/while manager-1 still serves one/);
+    expect(stderr).toMatch(/while manager-1 still runs a swarm/);
     expect([host.engine.changes, host.read(STATE)]).toEqual([[], "{}"]);
   });
 

@@ -38,7 +38,7 @@ test("a swarm is initialised again if an earlier run was interrupted during `swa
   host.manager("half-a-swarm");
   expect(await host.run("bootstrap", BOOTSTRAP)).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/it begins anew\nweb-0: initialised the swarm\n$/) as string,
+    stderr: expect.stringMatching(/initialising the swarm again\nweb-0: initialised the swarm\n$/) as string,
   });
   expect(inits(host)).toHaveLength(1);
   expect(await host.run("bootstrap", BOOTSTRAP)).toMatchObject({ stderr: "web-0: already in a swarm\n" });
@@ -166,7 +166,7 @@ test.each<[string, (host: FakeHost) => FakeHost, RegExp]>([
   [
     "the host is a worker",
     host => host.is({ state: "active", nodeId: "a-worker" }),
-    /web-0: error: this host is in a swarm, but not as a manager: a swarm is not initialised/,
+    /web-0: error: this host is in a swarm, but not as a manager, so it cannot initialise a new swarm/,
   ],
   [
     "the swarm is locked",

@@ -28,24 +28,24 @@ test.each<[string, Others, string]>([
   [
     "one of two, of which the other is dead",
     { a: "unreachable" },
-    "2 managers would answer; these do not: host-of-a (a)",
+    "2 managers would have no quorum. These managers do not respond: host-of-a (a)",
   ],
   [
     "one of four, of which one is dead",
     { ...oneDead, c: "reachable" },
-    "4 managers would answer; these do not: host-of-b (b)",
+    "4 managers would have no quorum. These managers do not respond: host-of-b (b)",
   ],
   [
     "one of five, of which two are dead",
     { ...oneDead, c: "unreachable", d: "reachable" },
-    "5 managers would answer; these do not: host-of-b (b), host-of-c (c)",
+    "5 managers would have no quorum. These managers do not respond: host-of-b (b), host-of-c (c)",
   ],
 ])("%s is not restarted, the dead managers are named, and nothing is written", async (_, others, said) => {
   const host = among(others);
   const { code, stderr } = await serve(host);
   expect(code).toBe(1);
   expect(stderr).toContain(
-    `${WAITED}manager-0: error: is not restarted: without it fewer than half of the ${said}. `,
+    `${WAITED}manager-0: error: is not restarted: without this manager, the ${said}. `,
   );
   expect(stderr).toMatch(/ Bring them back, or demote them with 'docker node demote', /);
   expect(restarts(host)).toBe(0);

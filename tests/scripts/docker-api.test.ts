@@ -76,7 +76,7 @@ describe("a run that was interrupted before the engine had restarted", () => {
     const before = await cut(host, { WANTED: "off" });
     expect(await serve(host, { WANTED: "off" })).toMatchObject({
       code: 0,
-      stderr: `manager-0: serves the Docker API on ${port} no more\n`,
+      stderr: `manager-0: no longer serves the Docker API on ${port}\n`,
     });
     expect(restarts(host)).toBe(before + 1);
     expect([dropIn(host), host.read("api/key.pem")]).toEqual(["", ""]);
@@ -89,7 +89,7 @@ test("an engine that does not start with the API is started without it, and the 
   const { code, stderr } = await serve(host);
   expect(code).toBe(1);
   expect(stderr).toMatch(
-    /error: the engine did not start with its API on \d+, and runs again without: bad certificate/,
+    /error: the engine did not start with its API on \d+, and was restarted without the API: bad certificate/,
   );
   expect(dropIn(host)).toBe("");
   expect(host.read("api/key.pem")).toBe("");
@@ -115,7 +115,7 @@ test.each<[string, () => FakeHost, RegExp]>([
   [
     "hosts in daemon.json",
     () => manager().write("daemon.json", '{"hosts": []}'),
-    /daemon.json has "hosts", which cannot/,
+    /daemon.json has "hosts", which conflicts/,
   ],
   ["no unit", () => manager(""), /docker.service has no ExecStart of one line/],
   [

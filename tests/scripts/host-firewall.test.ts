@@ -47,7 +47,7 @@ test.each([
     "-A INPUT -p tcp -m multiport --dports 80,7946,9000 -j DROP",
   ],
 ])("iptables is named if it drops by %s", async (_, rules, seen) => {
-  expect(await ask(rules)).toBe(`iptables drops what comes in (see 'iptables -S INPUT': ${seen})`);
+  expect(await ask(rules)).toBe(`iptables drops incoming traffic (see 'iptables -S INPUT': ${seen})`);
 });
 
 test.each([
@@ -84,7 +84,7 @@ test.each([
   ],
 ])("nftables is named if it drops by %s", async (_, rules, chain) => {
   expect(await ask(`nft -f - <<<'${rules}'`)).toBe(
-    `nftables drops what comes in (see 'nft list chain ${chain}')`,
+    `nftables drops incoming traffic (see 'nft list chain ${chain}')`,
   );
 });
 

@@ -40,7 +40,7 @@ describe("a host's own view of its membership", () => {
     const { code, stdout, stderr } = await join(host, { KNOWN });
     expect({ code, stdout }).toEqual({ code: 0, stdout: "joined-node\n" });
     expect(stderr).toMatch(
-      /^web-0: takes itself for node me, which the managers do not know as that: it leaves, and joins again\nweb-0: joining through/,
+      /^web-0: the managers do not list this host as node me with its current role: leaving the swarm to join again\nweb-0: joining through/,
     );
     expect(left(host)).toBe(1);
     expect(host.read("membership")).toBe("0 again\n");
@@ -55,7 +55,7 @@ describe("a host's own view of its membership", () => {
     const outcome = await join(broken, { KNOWN: "nothing" });
     expect(outcome).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/does not run: disk full/) as string,
+      stderr: expect.stringMatching(/cannot start the swarm: disk full/) as string,
     });
     expect([left(locked), left(broken)]).toEqual([0, 0]);
   });
@@ -69,7 +69,9 @@ describe("a host whose certificate expired", () => {
     const host = expired();
     const { code, stderr } = await join(host, { KNOWN: "me:worker" });
     expect(code).toBe(0);
-    expect(stderr).toMatch(/^web-0: its certificate ran out while it was off: it leaves, and joins again\n/);
+    expect(stderr).toMatch(
+      /^web-0: the node's certificate expired while the node was off: leaving the swarm to join again\n/,
+    );
     expect(left(host)).toBe(1);
   });
 
@@ -79,7 +81,9 @@ describe("a host whose certificate expired", () => {
       const host = expired();
       const { code, stderr } = await join(host, { KNOWN });
       expect(code).toBe(1);
-      expect(stderr).toMatch(/error: its certificate ran out while it was off\. .* raise swarm\.generation/);
+      expect(stderr).toMatch(
+        /error: the node's certificate expired while the node was off\. .* raise swarm\.generation/,
+      );
       expect(host.engine.changes).toEqual([]);
     },
   );

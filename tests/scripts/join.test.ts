@@ -40,7 +40,7 @@ describe("an inactive host", () => {
     const { code, stdout, stderr } = await join(host, { JOIN_SECONDS: 1, MANAGERS });
     expect([code, stdout, host.engine.changes]).toEqual([1, "", []]);
     expect(stderr).toBe(
-      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Start them, or unlock them ('docker info' on a manager says what it lacks), or let this host reach them there; if half of the managers or more are gone for good, raise swarm.generation by one\n`,
+      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Start them, or unlock them ('docker info' on a manager shows its state), or let this host reach them at those addresses; if half of the managers or more are gone for good, raise swarm.generation by one\n`,
     );
   });
 
@@ -79,7 +79,7 @@ describe("an inactive host", () => {
     expect(joined(host)).toHaveLength(1);
   });
 
-  test("waits for a join that goes on in the background, and does not start a second", async () => {
+  test("waits for a join that continues in the background, and does not start a second", async () => {
     const host = new FakeHost();
     host.engine.when(/join$/, () => {
       host.is({ state: "pending" });
@@ -90,17 +90,17 @@ describe("an inactive host", () => {
     });
     const { code, stdout, stderr } = await join(host);
     expect({ code, stdout }).toEqual({ code: 0, stdout: "late-node\n" });
-    expect(stderr).toMatch(/the join through .* goes on in the background/);
+    expect(stderr).toMatch(/the join through .* continues in the background/);
     expect(joined(host)).toHaveLength(1);
   });
 
-  test("is left as it is if it is a member whose swarm does not run", async () => {
+  test("is left as it is if it is a swarm member, but its engine cannot start the swarm", async () => {
     const host = new FakeHost().is({ state: "error", error: "no space left on device" });
     host.write("root/swarm/docker-state.json", `{"LocalAddr":"10.0.0.2","JoinInProgress":false}`);
     const { code, stderr } = await join(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: is a member whose swarm does not run: no space left on device\. .* nothing was changed\n/,
+      /error: is a swarm member, but its engine cannot start the swarm: no space left on device\. .* nothing was changed\n/,
     );
     expect(host.engine.changes).toEqual([]);
   });
@@ -127,7 +127,7 @@ describe("a member", () => {
     const { code, stdout, stderr } = await join(host);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toMatch(
-      /error: this host is in swarm their-cluster, not in the-cluster\. If nothing of that swarm is needed any more, take it out with/,
+      /error: this host is in swarm their-cluster, not in the-cluster\. If nothing of that swarm is needed any more, run 'docker swarm leave --force'/,
     );
     expect(host.engine.changes).toEqual([]);
   });

@@ -57,7 +57,7 @@ test.each([NEW, SPRING, { ...NOTHING, DAEMON: '{"defaults": {}, "wanted": {"debu
 test("a host whose first boot was interrupted continues its preparation before anything is changed", async () => {
   const host = member().write("cloud/user-data.txt", "/usr/local/sbin/digitalocean-swarm-prepare");
   const { code, stderr } = await update(host, NEW);
-  expect([code, stderr]).toEqual([1, expect.stringMatching(/preparation did not end in time/)]);
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/preparation did not finish in time/)]);
   expect(calls(host)).toEqual(["systemctl start --no-block digitalocean-swarm-prepare.service"]);
 });
 

@@ -151,7 +151,7 @@ test("a volume that was made by hand is moved, although it has no record yet", a
 });
 
 test.each<[string, Record<string, NodeState>, object, RegExp]>([
-  ["an unknown name", {}, { name: "rows" }, /no node has a record of rows/],
+  ["an unknown name", {}, { name: "rows" }, /no node is known to have rows/],
   ["a node that is down", { "web-1": { State: "down" } }, {}, /host-web-1 is down/],
   ["a node without the data", {}, { source: "host-manager-0" }, /host-manager-0 has no shop_rows/],
 ])("a move is refused for %s", async (_, nodes, more, reason) => {
@@ -280,7 +280,7 @@ const AGAINST_MOVE: Obstacle[] = [
     host => addUser(host, "web", { mounts: [READS], constraints: [], on: ["web-0", "manager-0"] }),
     /web mounts shop_rows, and is not pinned/,
   ],
-  ["a drained target", host => (host.engine.node("web-1").Spec.Availability = "drain"), /takes no tasks/],
+  ["a drained target", host => (host.engine.node("web-1").Spec.Availability = "drain"), /accepts no tasks/],
   [
     "a small disk",
     host => withDisks(host, { "web-0": { size: 2 ** 31 } }),
@@ -377,7 +377,7 @@ test("a volume with a template is exported by its real name", async () => {
   host.engine.specs.add("db", { mounts: ["{{.Service.Name}}-{{ .Task.Slot }}"], on: ["web-0", "web-1"] });
   const exported = (name: string) => talk(host, { ...EXPORT, name, stop: false });
   expect((await exported("db-2")).answers).toEqual([{ from: "host-web-0", writers: [] }]);
-  expect((await exported("web-2")).stderr).toMatch(/no node has a record of web-2/);
+  expect((await exported("web-2")).stderr).toMatch(/no node is known to have web-2/);
 });
 
 test.each<[string, ServiceState, number, RegExp | undefined]>([

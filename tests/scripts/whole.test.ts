@@ -40,12 +40,12 @@ describe("a host is not whole", () => {
   test("if its first boot was interrupted, though cloud-init has finished: its preparation continues", async () => {
     const host = ours().write("progress", "installing the Docker engine (any)");
     expect(await lacking(host)).toBe(
-      "has not ended its first boot: it was installing the Docker engine (any)\n",
+      "has not finished its first boot: its last step was installing the Docker engine (any)\n",
     );
     const { code, stderr } = await join(host);
     expect([code, stderr]).toEqual([
       1,
-      expect.stringMatching(/did not end in time; it was installing the Docker/),
+      expect.stringMatching(/did not finish in time; its last step was installing the Docker/),
     ]);
     expect(host.calls()).toContain(START);
   });
@@ -55,7 +55,7 @@ describe("a host is not whole", () => {
     expect(await lacking(host)).toBe("is not prepared: it failed while installing: no space left\n");
     expect((await join(host)).stderr).toMatch(/preparation failed: while installing: no space left/);
     expect(host.calls()).not.toContain(START);
-    expect((await join(host)).stderr).toMatch(/did not end in time/);
+    expect((await join(host)).stderr).toMatch(/did not finish in time/);
     expect(host.calls()).toContain(START);
     expect(existsSync(host.path("marker"))).toBe(false);
   });
@@ -66,6 +66,6 @@ describe("a host is not whole", () => {
     expect((await join(host)).code).toBe(0);
     expect(host.calls()).toContain("systemctl restart digitalocean-swarm-guard.service");
     host.write("fail-systemctl", "");
-    expect((await join(host)).stderr).toMatch(/error: nothing keeps the host's containers from/);
+    expect((await join(host)).stderr).toMatch(/error: the firewall rules that keep containers from/);
   });
 });

@@ -11,7 +11,7 @@ const SERVICE = "keeper";
 const FILE = "/var/lib/docker/volumes/rows/_data/file";
 const PIN = "node.labels.digitalocean-swarm.data.volume.rows==here";
 const REFUSED = /stays in the swarm, as it has data that would be lost with its droplet, ([\w-]+):/;
-const UNSEEN = /the new swarm cannot tell whether .* so they are not deleted: (.*)/;
+const UNSEEN = /the new swarm cannot tell whether .* so they were not deleted: (.*)/;
 /** The most refusals of one `up`. The data may be moved to a node that is to leave, too. */
 const MOST_REFUSALS = 4;
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Prints the logs and the state of a host for a bug report. Secrets are still in them: bundle.ts removes them.
+# Prints the logs and the state of a host for a bug report. The output may contain secrets, which bundle.ts masks.
 #
 # $1: the number of lines from the end of each log.
 

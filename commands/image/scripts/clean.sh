@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Removes from a prepared host what belongs to this host alone, so that other droplets can be made from its snapshot. These are
-# prepared again at their first boot, but install nothing then. Prints the version of the Docker engine.
+# Removes the host-specific files from a provisioned host, so that other droplets can be created from its snapshot. Those
+# droplets run the provisioning script at their first boot, but have nothing to install. Prints the version of the Docker
+# engine.
 set -euo pipefail
 
 main() {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Prints the state of a host or of the swarm. Each line has a name, a tab and a value. Values in JSON are answers of the Docker
-# engine, each put on one line. whole.sh and inventory.sh have to stand before this text.
+# Prints the state of a host or of the swarm. Each line has a name, a tab and a value. JSON values are Docker API responses,
+# joined into one line. inspect.ts prepends the scripts that define what_is_lacking and volume_inventory.
 #
 # $1: "host" for the host itself, or "swarm" for the swarm, which only a manager knows.
 
@@ -20,7 +20,8 @@ block_volumes() {
   done
 }
 
-# Prints for each task's container the ID of its service, and its sockets that listen: 0A is that state of TCP, 07 that of UDP.
+# Prints the service ID and the listening sockets of each task's container. In /proc/net, listening TCP sockets have the
+# state 0A, and UDP sockets 07.
 listeners() {
   local service pid kind
   timeout 25 docker ps --quiet --filter label=com.docker.swarm.task.id |
@@ -42,7 +43,7 @@ tell_host() {
   # containerd's image store, the default from Docker 29 on, does not follow `data-root`.
   images=$root
   [[ $1 != *io.containerd.snapshotter* ]] || images=${CONTAINERD_ROOT:-/var/lib/containerd}
-  # In KiB. Of two file systems, the fuller one counts.
+  # Sizes are in KiB. If the data root and the images are on different file systems, report the fuller file system.
   tell disk "$(df --output=size,avail,pcent "$root" "$images" 2>/dev/null | sed 1d | sort -n -k 3 | tail -n 1)"
   tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
   tell mounts "$(block_volumes | tr '\n' ';')"
@@ -53,19 +54,19 @@ tell_host() {
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
-# Prints by when a timer must have succeeded again: two turns of its schedule after the last time.
-# $1: the engine's answer to /nodes. $2: backup or snapshots.
+# Prints when a backup or snapshot timer counts as overdue: at its second scheduled run after the last success. $1: the
+# Docker API's response to /nodes. $2: backup or snapshots.
 tell_due() {
   local timer=${UNITS:-/etc/systemd/system}/digitalocean-swarm-$2.timer since
   [ -e "$timer" ] || return 0
-  # The time of the timer's file counts, too: the schedule was changed or turned on then.
+  # Count from the timer file's modification time if that is later, because the schedule was changed or enabled then.
   since=$(
     {
       date --utc --reference="$timer" '+%F %T'
       grep -o "\"digitalocean-swarm.$2\":\"[-0-9T:]*" <<<"$1" | cut -d '"' -f 4 | tr T ' '
     } | sort | tail -n 1
   )
-  # systemd-analyze prints the forms of the expression, and for each turn one time in UTC, whatever the host's time zone is.
+  # Skip the "form:" lines of systemd-analyze. It prints each scheduled run once in UTC, whatever the host's time zone is.
   tell "$2-due" "$(
     systemd-analyze calendar --base-time="$since UTC" --iterations=2 "$(sed -n 's/^OnCalendar=//p' "$timer")" |
       grep -v form: | grep -o '[-0-9]* [:0-9]* UTC$' | sed -n 2p
@@ -86,7 +87,7 @@ main() {
   tell_due "$nodes" snapshots
   tell ingress "$(ask /networks/ingress)"
   tell services "$(ask '/services?status=true')"
-  # Only the tasks that are to run. The filter is {"desired-state":["running"]}.
+  # The URL-encoded filter is {"desired-state":["running"]}.
   tell tasks "$(ask '/tasks?filters=%7B%22desired-state%22%3A%5B%22running%22%5D%7D')"
 }
 

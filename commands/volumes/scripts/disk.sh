@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# A host's part of the command `volumes`. $1 is one of the functions below, and the rest are its arguments. A NAME is that of a
-# volume, or a path. inventory.sh has to stand before this text.
+# The part of the `volumes` command that runs on a host. $1 is one of the functions below, and the rest are its arguments.
+# NAME is a volume's name or a path. disk.ts prepends inventory.sh to this script.
 set -euo pipefail
 export LC_ALL=C
 TAR=(tar --numeric-owner --xattrs --xattrs-include='*' --acls --blocking-factor 2048)
@@ -14,10 +14,11 @@ fail() {
 is_path() { [[ $1 == /* ]]; }
 folder_of() { if is_path "$1"; then echo "$1"; else docker volume inspect --format '{{.Mountpoint}}' "$1"; fi; }
 
-# bytes_in FOLDER SECONDS: prints its bytes on the disk, or "unknown" if counting takes too long. du fails if a file vanishes.
+# bytes_in FOLDER SECONDS: prints the folder's disk usage in bytes, or "unknown" after SECONDS. The exit status of du is
+# ignored, because du fails if a file is deleted while it runs.
 bytes_in() { { timeout "$2" du --summarize --block-size 1 "$1/" 2>/dev/null || true; } | cut -f 1 | grep . || echo unknown; }
 
-# sizes NAME...: prints a line for each: its bytes on the disk, "missing", or "unknown".
+# sizes NAME...: prints one line per volume or path: its disk usage in bytes, "missing", or "unknown".
 sizes() {
   local name folder
   for name; do
@@ -43,11 +44,11 @@ running_mounts() {
   xargs -r docker inspect --format "$mounts" <<<"$ids" 2>/dev/null || true
 }
 
-# mounts_of NAME: passes on those lines for a volume, or for a path and all below it.
+# mounts_of NAME: filters the output of running_mounts for a volume, or for a path and everything below it.
 mounts_of() { NAME=$1 awk -F '\t' 'index($1 "/", ENVIRON["NAME"] "/") == 1'; }
 
-# inspect SECONDS NAME...: prints a line `data` for each, and a line `container` for each running container that mounts it.
-# SECONDS is the time for measuring one, or 0.
+# inspect SECONDS NAME...: prints a `data` line per volume or path, and a `container` line per running container that mounts
+# it. SECONDS is the timeout for measuring each size, or 0 to skip measuring.
 inspect() {
   local name folder content size mounts root volumes
   mounts=$(running_mounts)
@@ -82,7 +83,7 @@ await_stop() {
     while true; do
       busy=$(running_mounts | mounts_of "$name" | awk -F '\t' -v services=" $2 " '$2 == "true" || ($4 && index(services, " " $4 " ")) { print substr($3, 2) }')
       [[ $busy ]] || break
-      ((SECONDS < $1)) || fail "the container ${busy%%$'\n'*} still uses $name after $SECONDS s: stop it there"
+      ((SECONDS < $1)) || fail "the container ${busy%%$'\n'*} still uses $name after $SECONDS s: stop the container on that node"
       sleep 0.3
     done
   done
@@ -92,14 +93,14 @@ await_stop() {
 send() {
   local folder status=0
   folder=$(folder_of "$1")
-  # The format posix keeps times exactly.
+  # The posix format preserves sub-second timestamps.
   "${TAR[@]}" --create --format posix --sparse --warning no-file-ignored --directory "$folder" . || status=$?
   # https://www.gnu.org/software/tar/manual/html_section/Synopsis.html
   ((status != 1)) || exit $CHANGED
   return $status
 }
 
-# receive NAME [LABEL...]: replaces the content by the tar on stdin.
+# receive NAME [LABEL...]: replaces the content of the volume or path with the tar archive on stdin.
 receive() {
   local label flags=() folder
   for label in "${@:2}"; do flags+=(--label "$label"); done
@@ -110,7 +111,7 @@ receive() {
   sync --file-system "$folder"
 }
 
-# digest NAME: prints a hash of all names, kinds, owners, modes, links and contents.
+# digest NAME: prints a hash of all file names, types, owners, modes, link targets and contents.
 digest() {
   cd "$(folder_of "$1")"
   {
@@ -119,7 +120,8 @@ digest() {
   } | sha256sum
 }
 
-# remove NAME: removes a volume, and the stopped containers that would keep it. If containers still run with it, prints them instead.
+# remove NAME: removes a volume, and the stopped containers that reference it. If running containers use the volume, prints
+# their names and removes nothing.
 remove() {
   local users
   docker volume inspect "$1" &>/dev/null || return 0

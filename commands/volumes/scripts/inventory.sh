@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 
-# Prints a line for each anonymous volume of a task's container that has files: its name, the container's ID and state, the service,
-# and the path in the container. Empty folders do not count, as Docker creates those for the mounts below that path.
+# Prints a line for each non-empty anonymous volume of a task's container: its name, the container's ID and state, the
+# service, and the path in the container. Empty folders do not count as content, because Docker creates them for nested
+# mounts.
 anonymous_volumes() {
   local name folder details
   local -r mounts='{{range .Mounts}}{{if and (eq .Type "volume") .RW}}{{printf "%s\t%s\t%.12s\t%s\t%s\t%s\n" .Name .Source $.ID $.State.Status (index $.Config.Labels "com.docker.swarm.service.name") .Destination}}{{end}}{{end}}'
@@ -15,7 +16,8 @@ anonymous_volumes() {
     done
 }
 
-# Prints the lines `volume NAME` for all volumes of the host, and `anonymous ...` for those above, with tabs.
+# Prints tab-separated lines: `volume NAME` for each volume of the host, and `anonymous ...` for each line of
+# anonymous_volumes.
 volume_inventory() {
   local names
   names=$(timeout 25 docker volume ls --format $'volume\t{{.Name}}') || return

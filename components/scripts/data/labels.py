@@ -1,9 +1,10 @@
-"""The labels and constraints by which the swarm knows where data is.
+"""Defines the node labels and service constraints that track which node has which data.
 
-A record is a label of a node: its key names the data, and its value is a mark that tells this copy from those
-on other nodes. A pin is a constraint of a service that asks for a record with that mark. So a service runs
-only where its data is, and goes where the record goes. A path on a block volume has no record on the node's
-next droplet at first, so its service is pinned by the node's name.
+A record is a node label. Its key names a volume or host path. Its value is a mark, which distinguishes this
+node's copy from copies on other nodes. A pin is a service constraint that requires a record with a specific
+mark. A pinned service therefore runs only on the node that has its data, and follows the record when the data
+is moved. A service with a path on a block volume is pinned by the node's name instead, because a replacement
+droplet starts without records.
 """
 
 import re
@@ -16,32 +17,39 @@ from shared.placement import constraints_of
 from shared.swarm import NAME_LABEL, labels_of
 
 PREFIX = "digitalocean-swarm.data."
-# On a node: what outlives its droplet, as words. These are paths, and ALL_VOLUMES.
+# Node label: the data that survives the node's droplet, separated by spaces. Each entry is a path or
+# ALL_VOLUMES.
 LASTING_LABEL = f"{PREFIX}lasting"
 ALL_VOLUMES = "volumes"
-# On a node: swarm.generation and swarm.reconcile of the last join whose findings were recorded.
+# Node label: the values of swarm.generation and swarm.reconcile at the last join whose report of data on disk
+# was recorded.
 REPORTED_LABEL = f"{PREFIX}reported"
-# On a node that the program no longer has.
+# Node label: the node was removed from the Pulumi program, and is about to leave the swarm.
 RETIRING_LABEL = f"{PREFIX}retiring"
-# On the swarm: its nodes have their LASTING_LABEL.
+# Swarm label: set once LASTING_LABEL is up to date on all nodes.
 KNOWN_LABEL = f"{PREFIX}known"
-# On the swarm: deleteData, as JSON.
+# Swarm label: the cluster's `deleteData` argument, as JSON.
 DELETE_LABEL = f"{PREFIX}delete"
-# On a service: the name of the node that it is pinned to.
+# Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 
-# The mark of the first copy. Others have the name of their node.
+# The record value (mark) for the first copy of a volume or path. Further copies are marked with their node's
+# name.
 HERE = "here"
-# The mark of a tmpfs volume that services share. It keeps them on one node, and is no data.
+# The record value (mark) for a tmpfs volume that services share. It places those services on the same node,
+# but does not count as data.
 MEMORY = "in-memory"
-# Stands before the mark while the data is being copied. No pin fits, so its services stop.
+# A prefix for a record's value while the data is being copied. The value then matches no service's
+# constraint, so the swarm stops the services that use the data.
 HELD = "held:"
-# In place of a mark: the copy is not complete yet, or a newer one is on another node.
+# Record values for copies that no service may use. INCOMING: the copy is incomplete. MOVED: a newer copy is
+# on another node.
 INCOMING, MOVED = "incoming", "moved"
 
 
 def key_of(name: str) -> str:
-    """Returns the key of a record. A constraint takes only the characters of a volume's name."""
+    """Returns the key of the node label that records a volume or path. Paths are hex-encoded, because a
+    constraint accepts only the characters that are valid in a volume name."""
     if re.fullmatch(r"[\w.-]+", name, re.ASCII):
         return f"{PREFIX}volume.{name}"
     return f"{PREFIX}hex.{name.encode().hex()}"
@@ -55,12 +63,13 @@ def name_in(key: str) -> Optional[str]:
 
 
 def records_of(node: Json) -> dict[str, str]:
-    """Returns a node's records: the value of each by the data's name."""
+    """Returns the values of a node's data labels (records), keyed by volume name or path."""
     return {name: value for key, value in labels_of(node["Spec"]).items() if (name := name_in(key))}
 
 
 def mark_of(node: Json, name: str) -> Optional[str]:
-    """Returns the mark of a node's copy; None if it has no copy that a service may use."""
+    """Returns the mark that identifies a node's copy of a volume or path, or None if the node has no copy
+    that a service may use."""
     return mark_in(labels_of(node["Spec"]).get(key_of(name)))
 
 
@@ -69,12 +78,13 @@ def mark_in(record: Optional[str]) -> Optional[str]:
 
 
 def free_mark(choices: Sequence[str], taken: Collection[Optional[str]]) -> str:
-    """Returns the first mark that is neither empty nor taken, or else the last one."""
+    """Returns the first of `choices` that is neither empty nor in `taken`. Falls back to the last choice."""
     return next((mark for mark in choices if mark and mark not in taken), choices[-1])
 
 
-def lasts(lasting: Iterable[str], name: str) -> bool:
-    """Returns whether a volume or path outlives the droplet of a node with this LASTING_LABEL."""
+def is_persistent(lasting: Iterable[str], name: str) -> bool:
+    """Returns whether a volume or path survives the deletion of a node's droplet, given the entries of that
+    node's LASTING_LABEL."""
     if not is_path(name):
         return ALL_VOLUMES in lasting
     return any(f"{name}/".startswith(f"{folder}/") for folder in lasting)
@@ -89,9 +99,10 @@ def pin_to_node(name: str) -> str:
 
 
 def pins_of(spec: Json) -> dict[str, str]:
-    """Returns the marks that a service asks for, by the data's name."""
+    """Returns the label values (marks) that a service's constraints require, keyed by volume name or path."""
     parts = [
-        one.replace(" ", "").removeprefix("node.labels.").partition("==") for one in constraints_of(spec)
+        constraint.replace(" ", "").removeprefix("node.labels.").partition("==")
+        for constraint in constraints_of(spec)
     ]
     return {name: mark for key, _, mark in parts if (name := name_in(key))}
 
@@ -107,5 +118,5 @@ def is_pinned(spec: Json) -> bool:
 
 
 def unpinned_constraints(spec: Json) -> list[str]:
-    """Returns the constraints of a service that ask for no record."""
-    return [one for one in constraints_of(spec) if PREFIX not in one]
+    """Returns a service's constraints, without those that pin it to a node's data label."""
+    return [constraint for constraint in constraints_of(spec) if PREFIX not in constraint]

@@ -1,4 +1,5 @@
-"""Says why a node must not leave the swarm: it has data, or services that no other node may run."""
+"""Finds the reasons why a node must not leave the swarm: the node has data, or runs services that no other
+node can run."""
 
 import re
 import shlex
@@ -13,19 +14,20 @@ from shared.swarm import labels_of, name_of
 from shared.tasks import services_on
 
 
-def unspared(survey: Survey, node: Json) -> list[str]:
+def protected_data(survey: Survey, node: Json) -> list[str]:
     """Returns the data that would be lost with a node, and that deleteData does not name."""
     return [name for name in survey.at_stake(node) if name not in survey.may_be_deleted]
 
 
 def data_in_the_way(survey: Survey, node: Json, leaves_first: bool = False) -> str:
-    """Returns the reason and the ways on, as the end of a sentence; empty if the node may leave."""
-    names = unspared(survey, node)
+    """Returns the text that follows "stays in the swarm, as" in an error: the data that would be lost with
+    the node, and the possible fixes. Returns an empty string if the node may leave."""
+    names = protected_data(survey, node)
     if not names:
         return ""
     lines = [f"it has data that would be lost with its droplet, {hostname_of(node)}:"]
     lines += [f"  - {name}, {use_of(survey, node, name)}" for name in names]
-    lines.append("Do one of these for each, then run `pulumi up` again:")
+    lines.append("Do one of these for each volume or path, then run `pulumi up` again:")
     if not is_ready(node):
         lines.append(
             "  - The node is down. Switch its droplet on to move the data. If the droplet is gone for good,"
@@ -33,12 +35,12 @@ def data_in_the_way(survey: Survey, node: Json, leaves_first: bool = False) -> s
         )
     first = shlex.quote(names[0])
     source = f" --from {hostname_of(node)}" if len(survey.holders(names[0])) > 1 else ""
-    targets = [hostname_of(one) for one in successors(survey, node)]
-    before = " Deploy that first, without the edit that removes this node." if leaves_first else ""
+    targets = [hostname_of(successor) for successor in successors(survey, node)]
+    before = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
         f"  - Move it: digitalocean-swarm volumes move {first} {targets[0] if targets else 'NODE'}{source}",
         f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{before}",
-        f"  - Give it up: add {first} to the cluster's deleteData",
+        f"  - Allow its deletion: add {first} to the cluster's deleteData",
     ]
     return "\n".join(lines)
 
@@ -46,52 +48,67 @@ def data_in_the_way(survey: Survey, node: Json, leaves_first: bool = False) -> s
 def use_of(survey: Survey, node: Json, name: str) -> str:
     value, users = records_of(node)[name], survey.users_on(node, name)
     if value == MOVED:
-        return "which was moved to a node where its service does not run yet: deploy a constraint that fits"
+        return (
+            "which was moved to a node where its service does not run yet: deploy a constraint that matches"
+            " that node"
+        )
     if value.startswith(HELD):
         return "which is being copied"
     return f"of the service {', '.join(users)}" if users else "which no service mounts there now"
 
 
 def volumes_of_global_services(survey: Survey, node: Json) -> list[str]:
-    """Returns what global services have written on a node. It goes with the node."""
-    specs = {one["ID"]: one["Spec"] for one in survey.services if is_global(one["Spec"])}
+    """Returns the volumes and paths that global services write to on a node, and that are deleted with the
+    node."""
+    specs = {service["ID"]: service["Spec"] for service in survey.services if is_global(service["Spec"])}
     mounting = {key: spec for key, spec in specs.items() if disposable_of(spec)}
     here = [mounting[key] for key in services_on(node["ID"]) & mounting.keys()] if mounting else []
     return sorted(
         f"{name} of {spec['Name']}"
         for spec in here
         for name in disposable_of(spec)
-        if not survey.lasts(node, name)
+        if not survey.is_persistent(node, name)
     )
 
 
 def tied_services(survey: Survey, node: Json, leaves_first: bool) -> list[str]:
-    """Returns the services that would have no node once this one is replaced, each with its constraints."""
+    """Describes each service whose constraints would match no node once `node` has been replaced."""
     if not is_ready(node) or not (leaves_first or successors(survey, node)):
         return []
-    others = [one for one in survey.nodes if one is not node and RETIRING_LABEL not in labels_of(one["Spec"])]
+    others = [
+        other
+        for other in survey.nodes
+        if other is not node and RETIRING_LABEL not in labels_of(other["Spec"])
+    ]
     if leaves_first:
         others.append({**node, "ID": "new", "Description": {**node["Description"], "Hostname": "new"}})
     here = services_on(node["ID"])
-    specs = [one["Spec"] for one in survey.services if one["ID"] in here and not is_global(one["Spec"])]
+    specs = [
+        service["Spec"]
+        for service in survey.services
+        if service["ID"] in here and not is_global(service["Spec"])
+    ]
     return [
-        f"{spec['Name']} ({' and '.join(unpinned_constraints(spec))}) fits {title_of(node)} alone"
+        f"{spec['Name']} ({' and '.join(unpinned_constraints(spec))}) can run only on {title_of(node)}"
         for spec in specs
-        if unpinned_constraints(spec) and not any(meets(one, unpinned_constraints(spec)) for one in others)
+        if unpinned_constraints(spec)
+        and not any(meets(other, unpinned_constraints(spec)) for other in others)
     ]
 
 
 def successors(survey: Survey, node: Json) -> list[Json]:
-    """Returns the nodes that replace one: they have its pool and number, in any revision."""
+    """Returns the nodes that replace `node`: newer nodes with the same pool and number, in any revision."""
 
     def places(name: str) -> set[str]:
         return {name[: number.end()] for number in re.finditer(r"-\d+(?=-|$)", name)} | {name} - {""}
 
     staying = [
-        one for one in survey.nodes if one is not node and RETIRING_LABEL not in labels_of(one["Spec"])
+        other
+        for other in survey.nodes
+        if other is not node and RETIRING_LABEL not in labels_of(other["Spec"])
     ]
     return [
-        one
-        for one in staying
-        if one["CreatedAt"] > node["CreatedAt"] and places(name_of(one)) & places(name_of(node))
+        other
+        for other in staying
+        if other["CreatedAt"] > node["CreatedAt"] and places(name_of(other)) & places(name_of(node))
     ]

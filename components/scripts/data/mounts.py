@@ -1,4 +1,5 @@
-"""Decides what counts as data on a node. Data has a name: that of a volume, or a path of the host."""
+"""Decides which mounts of a service count as data on a node. Data is identified by a volume name or by a host
+path."""
 
 import posixpath
 import re
@@ -6,9 +7,9 @@ from typing import Optional
 
 from shared.engine import Json
 
-# On a volume or a service: what it has may be lost, as a cache's content may.
+# A label for a volume or a service, which says that its files may be lost, like those of a cache.
 DISPOSABLE_LABEL = "digitalocean-swarm.disposable"
-# Paths that belong to the host's system.
+# Matches the host paths that belong to the operating system. Bind mounts of these paths do not count as data.
 SYSTEM = re.compile(
     r"/|/(etc|usr|var|var/lib)"
     r"|/(bin|boot|dev|lib|lib64|proc|run|sbin|sys|tmp)(/.*)?"
@@ -24,17 +25,18 @@ def data_of(spec: Json) -> set[str]:
     """Returns the data of a service: the local volumes and the paths that its replicas write to."""
     if not may_have_data(spec):
         return set()
-    return names_of([one for one in mounts_of(spec) if not one.get("ReadOnly") and not is_cache(one)])
+    return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_cache(mount)])
 
 
 def disposable_of(spec: Json) -> set[str]:
-    """Returns what a service writes to that is no data: it is marked so, or belongs to its node."""
-    return names_of([one for one in mounts_of(spec) if not one.get("ReadOnly")]) - data_of(spec)
+    """Returns the volumes and paths that a service writes to but that do not count as data, because they are
+    labelled as disposable or because the service is global."""
+    return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly")]) - data_of(spec)
 
 
 def marked_disposable(spec: Json) -> set[str]:
-    """Returns what a service writes to that a label marks as disposable. A global service speaks only for
-    the volumes that have the label themselves: its other mounts may be another service's data."""
+    """Returns the volumes and paths of a service that a label marks as disposable. For a global service, only
+    labels on the volumes themselves count, because its other mounts may be another service's data."""
     if not is_global(spec):
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
@@ -92,7 +94,8 @@ def names_of(mounts: list[Json]) -> set[str]:
 
 
 def name_on_node(mount: Json) -> Optional[str]:
-    """Returns the name of what a mount keeps on its node; None if it keeps nothing there."""
+    """Returns the volume name or host path in which a mount stores files on its node, or None if the mount
+    stores no data on the node."""
     if mount.get("Type") == "bind":
         return own_path(mount["Source"])
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
@@ -102,7 +105,7 @@ def name_on_node(mount: Json) -> Optional[str]:
     device = options.get("device", "")
     if {"bind", "rbind"} & set(options.get("o", "").split(",")):
         return own_path(device)
-    # Any other device is memory, or a file system of another machine.
+    # A device outside /dev is a tmpfs or a network file system, which stores nothing on this node.
     return mount.get("Source") if not device or device.startswith("/dev/") else None
 
 

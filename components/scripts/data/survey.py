@@ -1,4 +1,4 @@
-"""Looks at where the data of a swarm is, and keeps the records of it."""
+"""Takes an inventory of which nodes have which data, and maintains the node labels that record this."""
 
 import json
 from collections import defaultdict
@@ -18,7 +18,8 @@ NOT_FOUND = 404
 
 
 def tasks_of_services(who: str, ids: Sequence[str]) -> list[Json]:
-    """The engine refuses the filter if another deployment has removed one of the services meanwhile."""
+    """Returns the tasks of these services. If another deployment has just removed one of the services, the
+    engine rejects the filter, so all tasks are listed and filtered here."""
     try:
         return retry(who, lambda: ask("GET", "/tasks", filters=json.dumps({"service": ids}))) if ids else []
     except EngineError as error:
@@ -28,8 +29,8 @@ def tasks_of_services(who: str, ids: Sequence[str]) -> list[Json]:
 
 
 class Survey:
-    """One look at the nodes and services. A change of a label is in this object at once, and in the swarm
-    after `save`."""
+    """A snapshot of the swarm's nodes and services. Label changes apply to this object immediately, and are
+    written to the swarm by `save`."""
 
     def __init__(self, who: str) -> None:
         self.who = who
@@ -39,14 +40,15 @@ class Survey:
         self.known_tasks: dict[str, list[Json]] = {}
 
     def record_services(self) -> "Survey":
-        """Records the data of each service on its home, and on other nodes that have run it."""
+        """Records each service's volumes and paths in labels of the node that the service runs on, and of
+        other nodes that have run it."""
         for service in self.services:
             spec = service["Spec"]
             names = data_of(spec)
-            home = self.home_of(service) if names else None
+            data_node = self.data_node_of(service) if names else None
             for name in sorted(names - pins_of(spec).keys()):
-                if home and replicas_of(spec) <= 1:
-                    self.record(home, name)
+                if data_node and replicas_of(spec) <= 1:
+                    self.record(data_node, name)
             for task in self.tasks(service) if names and not is_pinned(spec) else []:
                 node = self.node(task["NodeID"])
                 for name in sorted(names & mounted_by({"TaskTemplate": task["Spec"]})):
@@ -60,26 +62,27 @@ class Survey:
 
     @property
     def may_be_deleted(self) -> list[str]:
-        """The names in deleteData."""
+        """The volumes and paths that the cluster's `deleteData` lists."""
         return list(json.loads(self.swarm_labels.get(labels.DELETE_LABEL, "[]")))
 
     def node(self, node_id: str) -> Optional[Json]:
         return next((node for node in self.nodes if node["ID"] == node_id), None)
 
     def tasks(self, service: Json) -> list[Json]:
-        """Returns the tasks of a service that have had a container: those that run, then the newest."""
+        """Returns the tasks of a service that have had a container: running tasks first, then the others from
+        newest to oldest."""
         if service["ID"] not in self.known_tasks:
             tasks = tasks_of_services(self.who, [service["ID"]])
-            began = [task for task in tasks if task["Status"].get("ContainerStatus", {}).get("ContainerID")]
-            self.known_tasks[service["ID"]] = sorted(began, key=lambda one: (runs(one), one["CreatedAt"]))[
-                ::-1
-            ]
+            started = [task for task in tasks if task["Status"].get("ContainerStatus", {}).get("ContainerID")]
+            self.known_tasks[service["ID"]] = sorted(
+                started, key=lambda task: (runs(task), task["CreatedAt"])
+            )[::-1]
         return self.known_tasks[service["ID"]]
 
     def is_running(self, service: Json) -> bool:
         return any(map(runs, self.tasks(service)))
 
-    def home_of(self, service: Json) -> Optional[Json]:
+    def data_node_of(self, service: Json) -> Optional[Json]:
         """Returns the node that a service is pinned to, or else the one that has run it last."""
         spec = service["Spec"]
         if pins_of(spec):
@@ -96,20 +99,21 @@ class Survey:
         return next((node for node in self.nodes if mark_of(node, name) == mark), None)
 
     def writers(self, name: str) -> list[Json]:
-        return [one for one in self.services if name in data_of(one["Spec"])]
+        return [service for service in self.services if name in data_of(service["Spec"])]
 
     def users_on(self, node: Json, name: str) -> list[str]:
-        """Returns the names of the services that use a node's copy."""
+        """Returns the names of the services that use this node's copy of the volume or path `name`."""
 
         def uses(service: Json) -> bool:
             if is_pinned(service["Spec"]):
-                return self.home_of(service) is node
+                return self.data_node_of(service) is node
             return any(task["NodeID"] == node["ID"] for task in self.tasks(service))
 
-        return sorted(one["Spec"]["Name"] for one in self.writers(name) if uses(one))
+        return sorted(service["Spec"]["Name"] for service in self.writers(name) if uses(service))
 
-    def missed(self) -> dict[tuple[str, str], list[Json]]:
-        """Returns the services whose data no node has, by its name and mark."""
+    def missing_data(self) -> dict[tuple[str, str], list[Json]]:
+        """Returns the services that are pinned to data that no node has, keyed by the data's name and the
+        required label value (mark)."""
         found: dict[tuple[str, str], list[Json]] = defaultdict(list)
         for service in self.services:
             for name, mark in pins_of(service["Spec"]).items():
@@ -118,48 +122,54 @@ class Survey:
         return found
 
     def lasting(self, node: Json) -> list[str]:
-        """Returns what outlives a node's droplet. Until the program has said that, it is all below /mnt."""
+        """Returns the paths and volumes that survive the deletion of a node's droplet. Until record-data.py
+        has labelled the nodes, everything under /mnt is assumed to survive."""
         if labels.LASTING_LABEL in labels_of(node["Spec"]):
             return labels_of(node["Spec"])[labels.LASTING_LABEL].split()
         return ["/mnt"] if name_of(node) and labels.KNOWN_LABEL not in self.swarm_labels else []
 
-    def lasts(self, node: Json, name: str) -> bool:
-        return labels.lasts(self.lasting(node), name)
+    def is_persistent(self, node: Json, name: str) -> bool:
+        return labels.is_persistent(self.lasting(node), name)
 
     def is_disposable(self, name: str) -> bool:
-        """Returns whether a label says that a volume or path may be lost, and no service keeps data there."""
+        """Returns whether a label marks a volume or path as disposable, and no other service stores data in
+        it."""
         specs = (service["Spec"] for service in self.services)
         return not self.writers(name) and any(name in marked_disposable(spec) for spec in specs)
 
     def needs_no_record(self, name: str) -> bool:
         """Returns whether only global services, or disposable mounts, write to a volume or path."""
-        return not self.writers(name) and any(name in disposable_of(one["Spec"]) for one in self.services)
+        return not self.writers(name) and any(
+            name in disposable_of(service["Spec"]) for service in self.services
+        )
 
     def at_stake(self, node: Json) -> list[str]:
         """Returns the data that would be lost with a node's droplet."""
 
         def counts(name: str, value: str) -> bool:
             if value == MOVED:
-                # The old copy is needed until a service has shown that the new one is good.
+                # After a move, the old copy is still needed until a service is running with the new copy.
                 writers = self.writers(name)
                 return not self.holders(name) or (bool(writers) and not any(map(self.is_running, writers)))
             return labels.mark_in(value) not in (None, labels.MEMORY) and not self.is_disposable(name)
 
         records = sorted(records_of(node).items())
-        return [name for name, value in records if counts(name, value) and not self.lasts(node, name)]
+        return [name for name, value in records if counts(name, value) and not self.is_persistent(node, name)]
 
     def record(self, node: Json, name: str, is_first: bool = True) -> None:
-        """Records a copy, unless it has a mark. It gets one that no other copy has and no service asks for.
-        is_first: whether that may be HERE."""
+        """Labels a node as having a copy of `name`, unless a usable copy is already recorded there. The
+        label's value (mark) differs from those of all other copies and from those that services require.
+        is_first: whether the mark may be HERE, the mark of the first copy."""
         if mark_of(node, name):
             return
-        taken = {mark_of(one, name) for one in self.nodes}
-        taken |= {pins_of(one["Spec"]).get(name) for one in self.services}
+        taken = {mark_of(other, name) for other in self.nodes}
+        taken |= {pins_of(service["Spec"]).get(name) for service in self.services}
         marks = [HERE if is_first else "", name_of(node), hostname_of(node), node["ID"]]
         self.label(node, key_of(name), labels.free_mark(marks, taken))
 
     def label(self, node: Json, key: str, value: Optional[str]) -> None:
-        """Sets a label of a node. None removes it."""
+        """Sets a label of a node, or removes the label if `value` is None. `save` writes the change to the
+        swarm."""
         if labels_of(node["Spec"]).get(key) != value:
             node["Spec"] = with_labels(node["Spec"], {key: value})
             self.unsaved[node["ID"]][key] = value
@@ -176,5 +186,6 @@ def runs(task: Json) -> bool:
 
 
 def title_of(node: Json) -> str:
-    """Returns what messages call a node. Two nodes have the same name while one replaces the other."""
+    """Returns a node's name and hostname, for messages. The name alone is ambiguous while a node is being
+    replaced."""
     return f"{name_of(node)} ({hostname_of(node)})" if name_of(node) else hostname_of(node)

@@ -8,7 +8,8 @@ from typing import NoReturn
 from deploy.model.request import Request
 from shared.progress import fail, say
 
-# Shorter values, such as "1" or "on", occur in every message.
+# The minimum length of a secret that is masked. Shorter values, such as "1" or "on", occur in almost every
+# message.
 SHORTEST_SECRET = 4
 
 
@@ -31,12 +32,14 @@ class Console:
         return re.sub(self.pattern, "[secret]", text) if self.pattern else text
 
     def say(self, text: str) -> None:
-        """If `pulumi up` was interrupted nobody listens, and the deployment goes on."""
+        """Prints a progress message. If `pulumi up` was interrupted, the message is dropped and the
+        deployment continues."""
         with suppress(BrokenPipeError):
             say(self.who, self.mask(text))
 
     def warn(self, text: str) -> None:
-        """components/swarm/commands/answer.ts shows these lines as Pulumi's own warnings."""
+        """Prints a warning. components/swarm/commands/result.ts finds these lines, and shows them as Pulumi
+        warnings."""
         self.say(f"warning: {text}")
 
     def fail(self, text: str) -> NoReturn:

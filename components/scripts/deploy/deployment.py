@@ -27,7 +27,7 @@ from shared.progress import wait_until
 
 
 class Deployment:
-    """swarm, facts: what the plan was made from."""
+    """One deployment of a stack. `swarm` and `facts` are the inputs from which the plan was made."""
 
     def __init__(
         self, client: StackClient, lock: DeploymentLock, swarm: Swarm, facts: Facts, plan: Plan
@@ -43,13 +43,14 @@ class Deployment:
         running = {
             name: service.spec for name, service in self.monitor.services.items() if not service.spec.is_step
         }
-        # What a rollback restores.
+        # The service specs that a rollback restores.
         self.fallback = running if lock.inherited is None else lock.inherited
         self.stages = Stages(client, self.monitor, plan, self.hand_over_if_asked)
         self.route_check = RouteCheck(self.console, self.request, swarm, plan)
 
     def run(self) -> Sequence[Mapping[str, object]]:
-        """Returns the services once all are healthy. Otherwise it exits the script."""
+        """Runs the deployment, and returns the services once all are healthy. If the deployment fails, the
+        script exits with an error."""
         failures: Sequence[Failure] = []
         try:
             failures = self.apply()
@@ -80,7 +81,8 @@ class Deployment:
         return failures
 
     def verify(self) -> list[str]:
-        """Returns what the deployment should have brought about and has not. It warns of other violations."""
+        """Checks the deployed stack. Returns errors for what the plan promised but the swarm does not show,
+        and prints warnings for other problems."""
         errors = self.route_check.errors(self.monitor, self.hand_over_if_asked)
         if errors:
             return errors
@@ -104,7 +106,7 @@ class Deployment:
                     f"{name} is unchanged, and fails as it did before: see 'docker service ps {name}'"
                 )
             elif violation.rule is Rule.SCALED_TO_ZERO:
-                # The plan has warned of it.
+                # The plan has already warned that the service is scaled to 0.
                 continue
             elif name not in explained or violation.rule not in (Rule.CO_LOCATION, Rule.ONE_COPY):
                 self.console.warn(f"{violation.what}. {violation.todo}")
@@ -155,7 +157,8 @@ class Deployment:
         return outcome.lines
 
     def clean_up(self, removals: Collection[str], kept: Collection[str]) -> None:
-        """Removes some services and the steps of `pre_start`, and then what no service uses any more."""
+        """Removes the services in `removals` and the temporary `pre_start` services, then the configs,
+        secrets and networks that no service uses any more."""
         who, monitor = self.client.who, self.monitor
         monitor.poll()
         for name, service in monitor.services.items():

@@ -81,7 +81,8 @@ class Preparation:
         return swarm, facts, plan
 
     def plan(self) -> tuple[Survey, Swarm, Facts, Plan]:
-        """Exits if the plan has a refusal."""
+        """Inspects the swarm and plans the deployment. Exits the script with an error if the plan refuses the
+        stack."""
         who, request = self.client.who, self.request
         survey = Survey(who).record_services()
         swarm = inspect_for_plan(survey, request)
@@ -101,7 +102,8 @@ class Preparation:
         running = swarm.services_of(self.request.name)
         specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
         claim({name for spec in specs for name in spec.owned}, plan.exposures)
-        # With these pins, a rollback finds the data too.
+        # Pin the running services before changing them, so that the specs that a rollback restores also keep
+        # them with their data.
         pin_running_services(survey, self.request.name)
         save_records(survey, plan.records)
 
@@ -111,7 +113,7 @@ def show(request: Request, console: Console, facts: Facts, plan: Plan) -> None:
         console.say(f"plan: {line}")
     for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):
         console.say(
-            f"no registry has given {tag}; only nodes that have this image can run it"
+            f"no registry has returned {tag}; only nodes that have this image can run it"
             f" ({facts.lookups[tag].error})"
         )
     for warning in plan.warnings:

@@ -6,13 +6,14 @@ require_age() {
   local reason
   command -v age >/dev/null && return
   command -v apt-get >/dev/null ||
-    fail "there is no age, which encrypts backups (https://age-encryption.org): install it, then run 'pulumi up' again"
-  say "installs age"
+    fail "the program age, which encrypts backups (https://age-encryption.org), is missing: install it, then run 'pulumi up' again"
+  say "installing age, the encryption tool for backups"
   wait_until $((3 * WAIT_SECONDS)) "age to be installed" install_age ||
     fail "age, which encrypts backups, could not be installed: $reason"
 }
 
-# Others may hold apt's locks for a while, and a mirror may be down for a moment.
+# Makes one attempt to install age. The caller retries, because another process may hold apt's locks, or a mirror may be down
+# briefly.
 install_age() {
   local -r apt=(apt-get -q -y -o DPkg::Lock::Timeout=60)
   reason=$({ "${apt[@]}" update && "${apt[@]}" install --no-install-recommends age; } 2>&1) && return

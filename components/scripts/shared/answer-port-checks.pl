@@ -1,10 +1,12 @@
-# Tells the first manager which UDP ports of this host it reaches (newcomers.py): answer-port-checks.pl WORD PORT...
-# A raw socket receives every packet that passes the host's own firewall, whether the engine, the kernel or nobody has the port.
-# The program ends a minute after it has answered on each port, or after six hours. Then it disables its unit, so that no boot
-# starts it again.
+# Replies to the UDP probes with which the first manager tests this host's ports (newcomers.py).
+# Usage: answer-port-checks.pl WORD PORT...
+# A raw socket receives every packet that passes the host's firewall, even if the engine or the kernel has bound the port.
+# The program exits one minute after it has replied on every port, or after six hours. It then disables its systemd unit, so
+# that it does not start at the next boot.
 use strict;
 
-# Linux's numbers. The module Socket has them too, but takes longer to load than all the rest takes to run.
+# Linux's socket constants. The Socket module defines them too, but loading it takes longer than running the rest of this
+# script.
 my ($AF_INET, $SOCK_RAW, $IPPROTO_UDP, $SOL_SOCKET, $SO_ATTACH_FILTER) = (2, 3, 17, 1, 26);
 my ($word, @ports) = @ARGV;
 my %waiting = map { $_ => 1 } @ports;
@@ -13,7 +15,8 @@ $SIG{ALRM} = sub {
   exit;
 };
 socket my $socket, $AF_INET, $SOCK_RAW, $IPPROTO_UDP or die "no raw socket: $!";
-# The kernel passes on only datagrams as long as the question. Otherwise all traffic between containers would come here.
+# This BPF filter accepts only datagrams with the length of a probe. Without it, the socket would receive all overlay traffic
+# between containers.
 my $filter = pack "(SCCL)*",
   0xb1, 0, 0, 0,                   # ldxb 4*([0]&0xf): the length of the IP header
   0x48, 0, 0, 4,                   # ldh [x + 4]: the length of the datagram

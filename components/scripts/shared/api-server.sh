@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# For docker-api.sh, and for join.sh before a host is a manager: serves the engine's API over TLS on port 2376, beside the
-# addresses of the engine's unit. The engine reads this setting when it starts.
+# Makes the engine serve the Docker API over TLS on port 2376, in addition to the addresses in docker.service. This needs a
+# restart of the engine. Used by docker-api.sh, and by join.sh before a host becomes a manager.
 . shared/engine-unit.sh
 
 # In: CA, CERTIFICATE, KEY (secret); UNLOCK_KEY (secret) of a manager that may be locked.
@@ -8,7 +8,7 @@ DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
 
 serve() {
   ! has_hosts ||
-    fail "$DAEMON_JSON has \"hosts\", which cannot stand beside the addresses of docker.service: take it out, then run 'pulumi up' again"
+    fail "$DAEMON_JSON has \"hosts\", which conflicts with the addresses of docker.service: remove that key, then run 'pulumi up' again"
   umask 077
   mkdir -p "$API_DIR"
   put "$API_DIR/served" "not yet"
@@ -20,12 +20,12 @@ serve() {
   if ! restart_engine; then
     local reason
     reason=$(journalctl -u docker --no-pager -n 5 -o cat | tr '\n' ' ')
-    take_back
-    fail "the engine did not start with its API on $API_PORT, and runs again without: $reason"
+    stop_serving
+    fail "the engine did not start with its API on $API_PORT, and was restarted without the API: $reason"
   fi
   back_in_swarm "${UNLOCK_KEY-}"
   answers "127.0.0.1:$API_PORT" || fail "nothing answers on port $API_PORT; see 'journalctl -u docker'"
-  note_served "$CA" "$CERTIFICATE" "$KEY"
+  record_served "$CA" "$CERTIFICATE" "$KEY"
   say "serves the Docker API on $API_PORT"
 }
 
@@ -34,11 +34,12 @@ has_hosts() {
 }
 
 is_served() {
-  [[ -e $API_DIR/served ]] || ! was_served_before || note_served "$CA" "$CERTIFICATE" "$KEY"
+  [[ -e $API_DIR/served ]] || ! was_served_before || record_served "$CA" "$CERTIFICATE" "$KEY"
   [[ -e $API_DIR/served && $(<"$API_DIR/served") == "$(served_with "$CA" "$CERTIFICATE" "$KEY")" ]] && answers "127.0.0.1:$API_PORT"
 }
 
-# Scripts of commit 6a7ebbe did not write `served`. Their engine serves the API if it was started after these files were written.
+# Detects an engine that already serves the API although the file `served` is missing, as on a manager of an upgraded
+# cluster. The engine serves the API if it was started after the certificates and the drop-in were written.
 was_served_before() {
   local file since
   has_text "$API_DIR/ca.pem" "$CA" && has_text "$API_DIR/cert.pem" "$CERTIFICATE" && has_text "$API_DIR/key.pem" "$KEY" || return
@@ -47,11 +48,11 @@ was_served_before() {
     [[ -e $file ]] && ((since >= $(stat --format %Y "$file"))) || return
   done
 }
-# has_text FILE TEXT: succeeds if the file has this text. Line ends at the end make no difference.
+# has_text FILE TEXT: succeeds if the file's content equals TEXT, ignoring trailing newlines.
 has_text() { [[ -e $1 && $(<"$1") == "$(printf '%s' "$2")" ]]; }
 
-# Deletes the keys last: until the engine has restarted, it may be using them.
-take_back() {
+# Turns off the Docker API over TLS. Deletes the TLS keys last, because the engine may use them until it has restarted.
+stop_serving() {
   rm -f "$DROP_IN"
   rmdir "$(dirname "$DROP_IN")" 2>/dev/null || true
   restart_engine || fail "the engine did not start again; see 'journalctl -u docker'"

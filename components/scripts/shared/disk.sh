@@ -1,17 +1,18 @@
 # shellcheck shell=bash
-# For join.sh: reports the data on this host's disks. The swarm's records of it are lost when the host joins anew.
+# For join.sh: reports which volumes and paths have data on this host. The swarm records that in node labels, which are lost
+# when the host rejoins as a new node.
 
 FSTAB=${FSTAB:-/etc/fstab}
 
-# report_data PATHS: prints "disk: found NAME" for each local volume with a name, and for each of the paths (a line each) that has content.
-# Prints "disk: lasting volumes" if the engine keeps its volumes on a block volume.
+# report_data PATHS: prints "disk: found NAME" for each named local volume, and for each non-empty path in PATHS (one per
+# line). Prints "disk: lasting volumes" if the engine stores its volumes on a block volume.
 report_data() {
   local path volumes
   while IFS= read -r path; do
     [[ ! $path || ! $(ls -A "$path" 2>/dev/null) ]] || echo "disk: found $path"
   done <<<"$1"
-  ! volumes_last || echo "disk: lasting volumes"
-  # Most hosts have none, and curl starts sooner than docker.
+  ! volumes_are_persistent || echo "disk: lasting volumes"
+  # Most hosts have no volumes. Check that with curl, which starts faster than the docker CLI.
   volumes=$(curl --silent --show-error --fail --max-time 60 --unix-socket "$DOCKER_SOCKET" http://docker/volumes)
   [[ $volumes == *'"Mountpoint"'* ]] || return 0
   # shellcheck disable=SC2016 # variables of the template
@@ -21,7 +22,7 @@ report_data() {
       (!/ digitalocean-swarm\.disposable=/ || tolower($0) ~ /disposable=(false|no|off|0) /) { print "disk: found " $1 }'
 }
 
-volumes_last() {
+volumes_are_persistent() {
   local device folder here
   grep -qs scsi-0DO_Volume_ "$FSTAB" || return 1
   here=$(stat --format %d "$(swarm_field .DockerRootDir)/volumes")

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# For scripts that restart a host's engine: writes the drop-in of its unit that serves the engine's API over TLS on port 2376, if
-# that is on (api-server.sh), and waits until the engine is back in the swarm.
+# For scripts that restart a host's engine. Writes the systemd drop-in that serves the Docker API over TLS on port 2376 (see
+# api-server.sh), and waits until the engine is back in the swarm.
 . shared/host.sh
 
 # The cloud firewall opens this port. Tests use another one.
@@ -24,7 +24,8 @@ api_command() {
   echo "$command -H tcp://0.0.0.0:$API_PORT --tlsverify --tlscacert=$API_DIR/ca.pem --tlscert=$API_DIR/cert.pem --tlskey=$API_DIR/key.pem"
 }
 
-# Prints the unit's command line without our drop-in, which can only replace it as a whole.
+# Prints the ExecStart of docker.service, ignoring this project's drop-in. A drop-in cannot append flags, so it must repeat
+# the whole command line.
 unit_command() {
   systemctl cat docker.service | awk -v ours="$DROP_IN" '
     /^# \// { skip = ($2 == ours) }
@@ -32,42 +33,44 @@ unit_command() {
     END { print command }'
 }
 
-# note_served CA CERTIFICATE KEY: notes what the engine was started with, once it serves: a run may be cut before that.
-note_served() { put "$API_DIR/served" "$(served_with "$@")"; }
+# record_served CA CERTIFICATE KEY: records a hash of the settings that the engine serves its API with. Call it only once the
+# API is up, so that an interrupted run is repeated.
+record_served() { put "$API_DIR/served" "$(served_with "$@")"; }
 served_with() { printf '%s\n' "$(api_command)" "$@" | sha256sum; }
 
-# put FILE TEXT: replaces the file at once, so that nobody reads half of it.
+# put FILE TEXT: replaces the file atomically, so that no reader sees a partly written file.
 put() {
   printf '%s\n' "$(printf '%s' "$2")" >"$1.new"
   mv "$1.new" "$1"
 }
 
-# back_in_swarm UNLOCK_KEY: waits until a manager is back in the swarm. The key is empty if the swarm is not locked. The swarm's
-# containers come back by themselves. The next manager's turn comes when this one is back and the nodes have reported to the
-# leader, which may be another one now.
+# back_in_swarm UNLOCK_KEY: waits until a restarted manager is back in the swarm. The key is empty if the swarm is not
+# locked. Also waits until the nodes have reported to the leader, which may have changed, so that the next manager can be
+# restarted safely. The swarm restarts the node's containers automatically.
 back_in_swarm() {
   [[ $SWARM_STATE != inactive ]] || return 0
   if [[ $SWARM_STATE == locked && $1 ]]; then
     printf '%s\n' "$1" | docker swarm unlock >/dev/null || fail "the engine could not be unlocked with the swarm's unlock key"
   fi
   wait_until $((2 * WAIT_SECONDS)) "the managers to answer" reads_swarm ||
-    fail "is not back among the managers (state: $SWARM_STATE): $(docker node ls 2>&1 | head -n 1)"
-  # Goes on even if a node is down for another reason.
-  wait_until "$WAIT_SECONDS" "the managers to reach each other, and the nodes to report" all_well || true
+    fail "did not rejoin the managers after its restart (state: $SWARM_STATE): $(docker node ls 2>&1 | head -n 1)"
+  # A timeout here is no error, because a node may be down for an unrelated reason.
+  wait_until "$WAIT_SECONDS" "the managers to reach each other, and the nodes to report" is_swarm_settled || true
   warn_of_mixed_up_manager
 }
-all_well() {
+is_swarm_settled() {
   local states
   states=$(docker node ls --format '{{.Status}} {{.ManagerStatus}}' 2>/dev/null) &&
     [[ $states != *Unknown* && $states != *Unreachable* && $states == *Leader* ]]
 }
 reads_swarm() { docker node ls --quiet >/dev/null 2>&1; }
 
-# While the leader changes, a node's report may be forwarded twice. The new leader then takes it for a report of the manager that
-# forwarded it first: https://github.com/moby/moby/issues/46167. Only that manager's next report corrects this.
+# While the leader changes, a node's report may be forwarded twice. The new leader then attributes the report to the manager
+# that forwarded it first, and shows that manager with the wrong hostname until the manager's next report:
+# https://github.com/moby/moby/issues/46167
 warn_of_mixed_up_manager() {
   local hostname
   for hostname in $(docker node ls --format '{{.Status}} {{.Hostname}}' 2>/dev/null | sed -n 's/^Ready //p' | sort | uniq -d); do
-    say "warning: the swarm shows two nodes with the hostname $hostname. Docker may have mixed up a manager with that node when the leader changed. After this update, 'digitalocean-swarm status' says whether it is still so, and what to do"
+    say "warning: the swarm shows two nodes with the hostname $hostname. Docker may have mixed up a manager with that node when the leader changed. After this update, 'digitalocean-swarm status' shows whether the problem remains, and how to fix it"
   done
 }

@@ -1,15 +1,16 @@
 # shellcheck shell=bash
-# For a host that is a member of a swarm, but whose engine does not start the swarm any more.
+# Functions for a swarm member whose engine can no longer start the swarm, because the node's certificate has expired.
 . shared/host.sh
 
-# Succeeds if the host was off for longer than its certificate lasts.
+# Succeeds if the node's certificate has expired, which happens when the host is off for too long.
 has_expired() { [[ $SWARM_STATE == error && $(swarm_field .Swarm.Error) == *"not valid after"* ]]; }
 
-# Succeeds if an earlier run was cut after it had made the engine forget its membership.
+# Succeeds if an earlier run was interrupted after it had called forget_membership.
 has_forgotten() { [[ $SWARM_STATE == inactive && -e $(state_file).forgotten ]]; }
 
-# Makes the engine forget that it is a member: otherwise it refuses to make a new cluster of a swarm that does not run. The
-# swarm's state lies beside this file, and stays. A new cluster can begin even with an expired certificate:
+# Makes the engine forget its swarm membership by renaming docker-state.json. Otherwise the engine refuses
+# --force-new-cluster for a swarm that is not running. The swarm's state is in other files, and is preserved.
+# --force-new-cluster works even with an expired certificate:
 # https://github.com/moby/swarmkit/blob/v2.0.0/node/node.go (loadSecurityConfig)
 forget_membership() {
   local file

@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# For bootstrap.sh and join.sh: looks for a firewall on the host itself that may close the swarm's ports, beside the cloud
-# firewall.
+# For bootstrap.sh and join.sh: detects a firewall on the host itself (not the cloud firewall) that may block the swarm's
+# ports.
 . shared/lib.sh
 
-# Only warns, as the firewall may let members through. newcomers.py checks that when a node is new, but nobody checks the first
-# manager.
+# Warns about a host firewall but does not fail, because the firewall may allow traffic from other nodes. newcomers.py tests
+# the ports of each new node, except for the first manager.
 warn_of_host_firewall() {
   local found
   found=$(active_host_firewall "${LISTEN##*:}" 7946 "$DATA_PATH_PORT") || return 0
-  say "warning: on this host $found. It must let the other nodes reach ${LISTEN##*:}/tcp on managers, 7946/tcp, 7946/udp and $DATA_PATH_PORT/udp"
+  say "warning: on this host $found. That firewall must let the other nodes reach ${LISTEN##*:}/tcp on managers, 7946/tcp, 7946/udp and $DATA_PATH_PORT/udp"
 }
 
-# active_host_firewall PORT...: prints, on one line, a firewall of this host that drops all traffic that it does not allow, or
-# traffic to one of these ports. Prints nothing and returns 1 if there is none. Needs root. Rules of Docker and of guard.sh do not
-# count.
+# active_host_firewall PORT...: prints one line about a host firewall that drops incoming traffic by default, or drops
+# traffic to one of these ports. Prints nothing and returns 1 if there is no such firewall. Needs root. Ignores the rules of
+# Docker and of guard.sh.
 active_host_firewall() {
   if command -v ufw >/dev/null && LC_ALL=C ufw status 2>/dev/null | grep -q '^Status: active'; then
     echo "ufw is active (see 'ufw status')"
@@ -32,10 +32,11 @@ iptables_that_drop() {
   found=$(sed -E -e '/--pol none/d' -e 's/ -m comment --comment ("[^"]*"|[^ ]+)//' <<<"$rules" | grep -m 1 -E \
     -e '^-P INPUT DROP' -e '^-A INPUT( ! ?-i lo| -i [^l][^ ]*)? -j (DROP|REJECT)' \
     -e "^-A INPUT .*--dports? ([0-9:]+,)*(${ports// /|})(,[0-9:]+)* .*-j (DROP|REJECT)") || return
-  echo "iptables drops what comes in (see 'iptables -S INPUT': $found)"
+  echo "iptables drops incoming traffic (see 'iptables -S INPUT': $found)"
 }
 
-# Skips chains named INPUT, which iptables made and which were checked above, Docker's own tables, and IPv6: members use IPv4.
+# Looks for an nftables input chain that drops traffic. Skips chains named INPUT (iptables_that_drop checks those), Docker's
+# own tables, and IPv6 tables, because nodes talk to each other over IPv4.
 nftables_that_drop() {
   command -v nft >/dev/null || return
   local found
@@ -46,5 +47,5 @@ nftables_that_drop() {
     input && / hook input .*policy drop/ { print table " " chain; exit }
     input && /^[ \t]*(counter packets [0-9]+ bytes [0-9]+ )?(drop|reject)/ { print table " " chain; exit }')
   [[ -n $found ]] || return
-  echo "nftables drops what comes in (see 'nft list chain $found')"
+  echo "nftables drops incoming traffic (see 'nft list chain $found')"
 }

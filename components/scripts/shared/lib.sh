@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# For all steps that are written in bash.
+# Functions that all bash scripts on the hosts share.
 set -euo pipefail
-# How long the engine may take to answer, and to find its swarm.
+# How many seconds to wait for the engine to respond, and for it to reconnect to its swarm.
 WAIT_SECONDS=${WAIT_SECONDS:-60}
 
-# run_step NODE: runs main for a node. Reads its values from stdin, which is JSON with a line for each: "boot_seconds": 600
-# becomes BOOT_SECONDS.
+# run_step NODE: reads the script's inputs into variables, then calls main. The inputs arrive on stdin as JSON with one key
+# per line. For example, "boot_seconds": 600 sets BOOT_SECONDS.
 run_step() {
   local line text
   local -r escaped='\"'
@@ -19,15 +19,15 @@ run_step() {
   main </dev/null
 }
 
-# Progress and errors go to stderr: stdout is the result.
+# Progress and errors go to stderr, because stdout is reserved for the script's result.
 say() { printf '%s: %s\n' "$NODE" "$*" >&2; }
 fail() {
   printf '%s: error: %s\n' "$NODE" "$*" >&2
   exit 1
 }
 
-# wait_until SECONDS WHAT COMMAND...: runs COMMAND until it succeeds. If it does not in time, says what it waited for, and returns
-# 1.
+# wait_until SECONDS WHAT COMMAND...: repeats COMMAND until it succeeds. After SECONDS, prints that it waited for WHAT, and
+# returns 1.
 wait_until() {
   local limit=$1 what=$2 start=$SECONDS
   shift 2
@@ -41,34 +41,35 @@ wait_until() {
 }
 
 # answers IP:PORT: succeeds if the port is open.
-# shellcheck disable=SC2016 # $1 is the inner shell's
+# shellcheck disable=SC2016 # the inner shell expands $1
 answers() { timeout 1 bash -c 'exec 3<>"/dev/tcp/${1%:*}/${1##*:}"' _ "$1" 2>/dev/null; }
 
 # is_up IP:PORT: succeeds if the host is up, whether its port is open or closed.
-# shellcheck disable=SC2016 # $1 is the inner shell's
+# shellcheck disable=SC2016 # the inner shell expands $1
 is_up() {
-  local said
-  said=$(LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/${1%:*}/${1##*:}"' _ "$1" 2>&1) || [[ $said == *"Connection refused"* ]]
+  local output
+  output=$(LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/${1%:*}/${1##*:}"' _ "$1" 2>&1) || [[ $output == *"Connection refused"* ]]
 }
 
 DOCKER_SOCKET=${DOCKER_SOCKET:-/var/run/docker.sock}
-# Reads the engine's view of the swarm in one call. A value that is missing is "-". All are empty if no engine answers.
-look_at_swarm() {
-  # If the engine does not answer, the docker command prints a view of its own, without the engine's ID. A cluster without an ID
-  # has no leader.
+# Sets SWARM_STATE, SWARM_MANAGER, SWARM_NODE and SWARM_CLUSTER from one call of `docker info`. A missing value is "-". All
+# four are empty if the engine does not respond.
+read_swarm_state() {
+  # If the engine does not respond, `docker info` still prints default values, but no engine ID. The cluster ID is empty
+  # while the swarm has no leader.
   local -r view='{{if .ID}}{{with .Swarm}}{{.LocalNodeState}} {{.ControlAvailable}} {{or .NodeID "-"}} {{with .Cluster}}{{or .ID "-"}}{{else}}-{{end}} {{.Error}}{{end}}{{end}}'
   local reason=
-  # shellcheck disable=SC2034 # for the scripts
+  # shellcheck disable=SC2034 # the scripts that source this file read these variables
   read -r SWARM_STATE SWARM_MANAGER SWARM_NODE SWARM_CLUSTER reason < <(docker info --format "$view" 2>/dev/null) || true
-  # An engine that has started its swarm again by itself reports "error" without a reason until it is restarted, though all is
-  # well: https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/noderunner.go (cancelReconnect)
+  # After an engine has automatically restarted its swarm component, it reports the state "error" without a reason, although
+  # the node works: https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/noderunner.go (cancelReconnect)
   [[ $SWARM_STATE != error || $SWARM_NODE == - || $reason ]] || SWARM_STATE=active
 }
-# swarm_field FIELD: prints a field of `docker info` that look_at_swarm does not read.
+# swarm_field FIELD: prints a field of `docker info` that read_swarm_state does not read.
 swarm_field() { docker info --format "{{$1}}" 2>/dev/null; }
 
-# Managers run Python for the membership. Some hosts have an interpreter without its library. This looks for the library, but does
-# not load it: that takes a small host longer.
+# Fails unless the host has Python 3.9 or newer, which the scripts on managers need. Some hosts have the interpreter without
+# the standard library, so this also looks for the json module. It does not import the module, which is slow on a small host.
 require_python() {
   python3 -I -S -c 'import sys
 from importlib.machinery import PathFinder

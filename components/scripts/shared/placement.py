@@ -13,7 +13,7 @@ def constraints_of(spec: Json) -> list[str]:
 
 def meets(node: Json, constraints: Iterable[str]) -> bool:
     facts = facts_of(node)
-    return all(fits(facts, one) for one in constraints)
+    return all(fits(facts, constraint) for constraint in constraints)
 
 
 def facts_of(node: Json) -> dict[str, str]:
@@ -29,7 +29,8 @@ def facts_of(node: Json) -> dict[str, str]:
 
 
 def fits(facts: Mapping[str, str], constraint: str) -> bool:
-    """Returns whether a node meets a constraint. Those that are not known here are left to the swarm."""
+    """Returns whether a node meets a constraint. A constraint that this function cannot evaluate counts as
+    met, and is left to the swarm's scheduler."""
     found = re.fullmatch(r"\s*(\S+?)\s*([=!])=\s*(.*?)\s*", constraint)
     if not found or not (found[1] in facts or found[1].startswith(("node.labels.", "engine.labels."))):
         return True

@@ -1,28 +1,29 @@
 # shellcheck shell=bash
-# For bootstrap.sh: overlay networks must not hide networks to which this host has a route, above all its VPC. If the cluster uses
-# the region's default VPC, only its hosts know the VPC's range.
+# For bootstrap.sh: checks that the address pools of overlay networks do not overlap a network that this host has a route to,
+# especially its VPC. The check runs on the host, because only the hosts know the range of a region's default VPC.
 . shared/lib.sh
 
 ROUTES=${ROUTES:-/proc/net/route}
-# All private addresses: DigitalOcean routes them to other VPCs, whatever ranges those have.
+# DigitalOcean routes all private ranges towards peered VPCs, whatever ranges those VPCs use. These routes do not count as
+# overlaps.
 PEERED='10.0.0.0/8 172.16.0.0/12 192.168.0.0/16'
 
-# refuse_overlapping_pools POOLS: fails if one of these IPv4 ranges, given as words, overlaps a route.
+# refuse_overlapping_pools POOLS: fails if one of these space-separated IPv4 ranges overlaps a route.
 refuse_overlapping_pools() {
   local pool device destination mask
   while read -r device destination _ _ _ _ _ mask _; do
-    # Skips the default route, which leads everywhere, and Docker's bridges, which Docker itself keeps apart from other networks.
+    # Skips the default route, which matches every address, and Docker's bridges, for which Docker itself avoids overlaps.
     [[ $destination =~ ^[0-9A-F]{8}$ && $mask != 00000000 && ! $device =~ ^(docker|br-) ]] || continue
     destination=$(little_endian "$destination") mask=$(little_endian "$mask")
     [[ " $PEERED " != *" $(dotted "$destination")/$(prefix_of "$mask") "* ]] || continue
     for pool in $1; do
       ! overlaps "$pool" "$destination" "$mask" ||
-        fail "the address pool $pool overlaps $(dotted "$destination")/$(prefix_of "$mask"), which this host reaches by $device: containers could not reach it. Give swarm.addressPools other ranges"
+        fail "the address pool $pool overlaps $(dotted "$destination")/$(prefix_of "$mask"), which this host reaches through $device: containers could not reach that network. Give swarm.addressPools other ranges"
     done
   done <"$ROUTES"
 }
 
-# The kernel writes addresses in hexadecimal, their last byte first.
+# /proc/net/route lists addresses in hexadecimal, in little-endian byte order.
 little_endian() { echo $((16#${1:6:2}${1:4:2}${1:2:2}${1:0:2})); }
 dotted() { echo "$(($1 >> 24 & 255)).$(($1 >> 16 & 255)).$(($1 >> 8 & 255)).$(($1 & 255))"; }
 prefix_of() {
@@ -31,7 +32,7 @@ prefix_of() {
   echo "$bits"
 }
 
-# overlaps CIDR ADDRESS MASK: two ranges overlap only if the larger one contains the other.
+# overlaps CIDR ADDRESS MASK: succeeds if the two ranges overlap, which means that the larger range contains the smaller.
 overlaps() {
   local word address mask
   IFS=./ read -ra word <<<"$1"

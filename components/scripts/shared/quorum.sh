@@ -2,15 +2,16 @@
 # For scripts that restart a manager's engine: checks whether the other managers have a quorum without it.
 . shared/lib.sh
 
-# Waits until this manager may stop for a moment. Dead nodes that still count as managers could leave the others without a quorum.
-# Then the swarm would have no leader until this manager is back, or for good if it does not come back.
+# Waits until the other managers have a quorum without this manager, so that it can be restarted. Dead nodes that still count
+# as managers can prevent that. The swarm would then have no leader until this manager is back.
 wait_for_quorum_margin() {
   local count=0 dead=
   wait_until "$WAIT_SECONDS" "the managers to have a quorum without this one" may_stop && return
-  fail "is not restarted: without it fewer than half of the $count managers would answer; these do not: ${dead:-(the swarm does not list its managers)}. Bring them back, or demote them with 'docker node demote', then run 'pulumi up' again"
+  fail "is not restarted: without this manager, the $count managers would have no quorum. These managers do not respond: ${dead:-(the swarm does not list its managers)}. Bring them back, or demote them with 'docker node demote', then run 'pulumi up' again"
 }
 
-# One manager of two never has a quorum alone, so with one or two managers all others must be up.
+# Succeeds if the other managers have a quorum. That is impossible in a swarm of one or two managers, so there it is enough
+# that all other managers are reachable.
 may_stop() {
   local id reachability hostname up=0 self
   self=$(swarm_field .Swarm.NodeID) || return 1
@@ -24,7 +25,7 @@ may_stop() {
   ((count > 0 && (2 * up > count || (count <= 2 && up == count - 1))))
 }
 
-# inspect_managers TEMPLATE: prints a line for each manager, by docker's template. Returns 1 if the swarm does not list them.
+# inspect_managers TEMPLATE: prints a line for each manager, formatted by TEMPLATE. Returns 1 if none can be listed.
 inspect_managers() {
   local ids
   mapfile -t ids < <(docker node ls --filter role=manager --quiet 2>/dev/null)

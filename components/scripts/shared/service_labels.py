@@ -1,36 +1,43 @@
-"""The labels that a deployment puts on services. Running swarms have them, so a key never changes meaning."""
+"""The labels that a deployment puts on services. Running swarms already have these labels, so the meaning of
+a key must never change."""
 
-# Docker's own labels: the stack's name, on all its objects, and the image with its digest.
+# Docker's own labels: the stack's name, which is on every object of the stack, and the image with its digest.
 STACK_LABEL = "com.docker.stack.namespace"
 DOCKER_IMAGE_LABEL = "com.docker.stack.image"
 
-# The URN of the SwarmStack, and its value of `redeploy`.
+# The URN of the SwarmStack that deployed the service, and that SwarmStack's `redeploy` value.
 OWNER_LABEL = "digitalocean-swarm.owner"
 REDEPLOY_LABEL = "digitalocean-swarm.redeploy"
-# The keys of all services in the compose file. `status` uses them to find a service that was removed by hand.
+# The names of all services in the compose file. The `status` command uses them to detect a service that was
+# removed by hand.
 SERVICES_LABEL = "digitalocean-swarm.services"
 # A hash of the settings of the service's containers.
 VERSION_LABEL = "digitalocean-swarm.version"
-# The image as the compose file names it.
+# The image reference as it is written in the compose file.
 IMAGE_LABEL = "digitalocean-swarm.image"
-# Who set the number of replicas: a value of `Scale`. Without the label, a number set by hand is kept.
+# Records who set the number of replicas, as a value of the enum `Scale`. If the label is absent, a deployment
+# keeps a number that was set by hand.
 SCALE_LABEL = "digitalocean-swarm.scale"
-# A value of `Lifecycle`. Users may set it.
+# Whether the service is a long-running server or a one-off, as a value of the enum `Lifecycle`. Users may set
+# this label.
 LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle"
-# Present if the compose file has a `deploy.restart_policy` that can leave a server stopped.
+# Present if the compose file has a `deploy.restart_policy` that can leave a long-running service stopped.
 EXPLICIT_RESTART_LABEL = "digitalocean-swarm.explicit-restart-policy"
-# Present while the `pre_start` of this version has not run, because the service has no replicas.
+# Present while the service's `pre_start` steps have not run for its current version, because the service has
+# no replicas.
 PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"
-# On the temporary service of a `pre_start` step: the key of the service that it precedes.
+# On the temporary service that runs a `pre_start` step: the compose name of the service that the step belongs
+# to.
 STEP_LABEL = "digitalocean-swarm.step-of"
 # Set by users: the volumes and paths that the service may stop mounting, separated by commas.
 UNMOUNT_LABEL = "digitalocean-swarm.unmount"
 
-# The aliases that the compose file gives it on networks of others, as `NETWORK=ALIAS`, separated by spaces.
+# The aliases that the compose file gives the service on networks outside its stack, as `NETWORK=ALIAS`,
+# separated by spaces.
 EXPLICIT_ALIASES_LABEL = "digitalocean-swarm.explicit-aliases"
 
-# The labels of components/network/ingress.ts: the form of the ingress, a service's URLs, and the IDs of the
-# services that may answer them.
+# These labels are also defined in components/network/ingress.ts. They hold the form of the ingress, a
+# service's URLs, and the IDs of the services that may respond at those URLs.
 INGRESS_LABEL = "digitalocean-swarm.ingress"
 ROUTES_LABEL = "digitalocean-swarm.routes"
 ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids"

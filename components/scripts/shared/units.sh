@@ -1,22 +1,24 @@
 # shellcheck shell=bash
-# Turns systemd units on and off. A timer runs a step on a schedule, as the unit digitalocean-swarm-NAME.
+# Turns systemd units on and off. Each timer runs a script on a schedule, in a unit named digitalocean-swarm-NAME.
 
 UNITS=${UNITS:-/etc/systemd/system}
-# Only root may read the files here: some hold credentials.
+# The directory for the input files of scheduled scripts. Only root may read it, because some files contain credentials.
 TIMER_INPUTS=${TIMER_INPUTS:-/etc/digitalocean-swarm}
 
-# enable_unit UNIT TARGET: does what `systemctl enable` does, without the reload, which takes a small host a good part of a second.
+# enable_unit UNIT TARGET: like `systemctl enable`, but without the daemon reload, which takes most of a second on a small
+# host.
 enable_unit() {
   [[ -d $UNITS/$2.target.wants ]] || mkdir "$UNITS/$2.target.wants"
   ln -sf "$UNITS/$1" "$UNITS/$2.target.wants/"
 }
 
-# require_schedule ARGUMENT SCHEDULE
+# require_schedule ARGUMENT SCHEDULE: fails unless SCHEDULE is a systemd calendar expression. The error names ARGUMENT.
 require_schedule() {
   systemd-analyze calendar "$2" >/dev/null 2>&1 || fail "$1: \"$2\" is not a time that systemd knows; see 'man systemd.time'"
 }
 
-# start_timer NAME SCRIPT SCHEDULE INPUT [LINE]: runs the Python script with its input. LINE is added to the service.
+# start_timer NAME SCRIPT SCHEDULE INPUT [LINE]: installs a timer that runs the Python script SCRIPT with INPUT on stdin.
+# LINE is an extra line for the service unit.
 start_timer() {
   local -r unit=digitalocean-swarm-$1 input=$TIMER_INPUTS/$1.json
   local was_there='' timer
@@ -33,16 +35,17 @@ PrivateTmp=yes
 TimeoutStartSec=1h
 ${5-}
 UNIT
-  # All managers start at the same second, and choose the one that does the work.
+  # AccuracySec=1s starts the script on all managers in the same second. The scripts then choose one manager to do the work.
   printf -v timer '[Timer]\nOnCalendar=%s\nAccuracySec=1s\nPersistent=yes\n[Install]\nWantedBy=timers.target' "$3"
-  # `status` counts from this file's modification time: it is only written if the schedule changes.
+  # The `status` command uses the timer file's modification time as the start of the schedule, so the file is rewritten only
+  # if the schedule changes.
   [[ $was_there && $timer == "$(<"$UNITS/$unit.timer")" ]] || echo "$timer" >"$UNITS/$unit.timer"
   [[ ! $was_there ]] || systemctl daemon-reload
   enable_unit "$unit.timer" timers
   systemctl restart "$unit.timer"
 }
 
-# stop_timer NAME WORDS: removes the timer and its input, and says WORDS if there was one.
+# stop_timer NAME MESSAGE: removes the timer and its input file. Prints MESSAGE if either existed.
 stop_timer() {
   local -r unit=digitalocean-swarm-$1 input=$TIMER_INPUTS/$1.json
   [[ -e $UNITS/$unit.timer || -e $input ]] || return 0
@@ -52,7 +55,8 @@ stop_timer() {
   say "$2"
 }
 
-# schedule_cleanup DAYS: turns the removal of old images on, or off with 0. Each host has its own minute, to spare the registries.
+# schedule_cleanup DAYS: turns the hourly removal of old images on, or off if DAYS is 0. Each host picks a random minute, to
+# spread the load on registries.
 schedule_cleanup() {
   if (($1 > 0)); then
     start_timer images clean-images.py "*:$((RANDOM % 60))" "{\"days\": $1}"

@@ -1,13 +1,15 @@
 # shellcheck shell=bash
-# Tells whether a host is whole: its first boot did all that its user data asks for, and its containers are kept off the swarm's
-# ports. Scripts on the host use this, and `status` sends it there.
+# Checks whether a host is fully provisioned: its first boot has completed all steps of its user data, and firewall rules
+# keep its containers from the swarm's ports. Scripts on the host source this file, and the `status` command sends it over
+# SSH.
 
 MARKER=${MARKER:-/var/lib/digitalocean-swarm/prepared}
 PROGRESS=${PROGRESS:-/var/lib/digitalocean-swarm/preparing}
 CLOUD=${CLOUD:-/var/lib/cloud/instance}
 
-# preparation: prints "ok", or why it failed; nothing until it has ended. On hosts that the program did not make, it is "ok" when
-# cloud-init has ended, or if there is no cloud-init.
+# preparation: prints the result of the host's first-boot preparation: "ok", the reason for a failure, or nothing while it is
+# unfinished. On a host that this project did not create, it prints "ok" once cloud-init has finished, or if there is no
+# cloud-init.
 preparation() {
   if [[ -s $MARKER ]]; then
     cat "$MARKER"
@@ -17,19 +19,21 @@ preparation() {
 }
 is_ours() { grep -qs /usr/local/sbin/digitalocean-swarm-prepare "$CLOUD/user-data.txt"; }
 
-# Earlier versions used iptables.
+# Succeeds if the firewall rules of guard.sh are loaded. Hosts of an upgraded cluster may have them in iptables instead of
+# nftables.
 is_guarded() {
   nft list table inet digitalocean-swarm >/dev/null 2>&1 ||
     iptables -w -t mangle -C FORWARD -d 169.254.169.254 -j DROP 2>/dev/null
 }
 
-# what_is_lacking: prints the end of a sentence about the host; nothing if the host is whole.
+# what_is_lacking: prints what is wrong with the host, as text to follow the host's name. Prints nothing if the host is fully
+# provisioned.
 what_is_lacking() {
-  local said
-  said=$(preparation)
-  case $said in
+  local result
+  result=$(preparation)
+  case $result in
     ok) ! is_ours || is_guarded || echo "does not keep its containers from the metadata service and the swarm's ports" ;;
-    '') echo "has not ended its first boot: it was $(cat "$PROGRESS" 2>/dev/null || echo starting)" ;;
-    *) echo "is not prepared: it failed $said" ;;
+    '') echo "has not finished its first boot: its last step was $(cat "$PROGRESS" 2>/dev/null || echo starting)" ;;
+    *) echo "is not prepared: it failed $result" ;;
   esac
 }

@@ -1,4 +1,4 @@
-"""The records and the checks for `volumes export` and `volumes import`."""
+"""Runs the preflight checks of `volumes export` and `volumes import`, and updates the nodes' data labels."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -12,7 +12,7 @@ from deploy.inspect.swarm import inspect_swarm
 from deploy.model.swarm import Node, Swarm
 from shared.swarm import labels_of, membership_lock
 from volumes import obstacles
-from volumes.dialog import COMMAND, Content, OnDisk, Refusal, expect, inspect_disk, tell
+from volumes.dialog import COMMAND, Content, OnDisk, Refusal, expect, inspect_disk, reply
 from volumes.group import group_to_export, pinned_group
 from volumes.hold import held, prepare, restart
 from volumes.records import LISTED, find_node, find_origin, listed, refuse_tmpfs, set_records
@@ -20,11 +20,12 @@ from volumes.templates import is_template, template_of
 
 
 def export(name: str, source: str, stop: bool) -> None:
-    """Tells where data is. stop: whether its services are stopped until the command is done."""
+    """Reports to the CLI which node has the data to export. stop: whether to stop the services that use the
+    data until the CLI has finished."""
     if not stop:
         node, found = locate(inspect_swarm(Survey(COMMAND).record_services()), name, source)
         writers = {writer.service or writer.name for writer in found.writers}
-        tell({"from": node.hostname, "writers": sorted(writers)})
+        reply({"from": node.hostname, "writers": sorted(writers)})
         return
     with membership_lock(COMMAND):
         survey = Survey(COMMAND).record_services()
@@ -38,10 +39,10 @@ def export(name: str, source: str, stop: bool) -> None:
         )
         if group.due:
             with held(survey, group) as hold:
-                tell({"from": node.hostname, "writers": [], "hold": hold.announcement})
+                reply({"from": node.hostname, "writers": [], "hold": hold.announcement})
                 expect("done")
             return
-    tell({"from": node.hostname, "writers": []})
+    reply({"from": node.hostname, "writers": []})
 
 
 def against_stop(node: Node, name: str, found: OnDisk) -> Iterator[str]:
@@ -51,18 +52,19 @@ def against_stop(node: Node, name: str, found: OnDisk) -> Iterator[str]:
                 f"{name[:12]} is an anonymous volume, so {service} would start again with an empty one."
                 " Export it without --stop, or make a dump"
             )
-        elif is_path(name) and node.lasts(name):
+        elif is_path(name) and node.is_persistent(name):
             yield (
-                f"{name} is on a block volume, whose services are not stopped for you."
+                f"{name} is on a block volume, so --stop cannot stop its services."
                 f" {obstacles.scale_down(service)}, and scale it up again after the export"
             )
 
 
 def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
-    """Returns the copy to export. On a node that is named, it needs no record."""
+    """Returns the node and the copy to export. If `source` names a node, the copy need not be recorded in
+    that node's labels."""
     refuse_tmpfs(swarm, name)
     if is_template(name):
-        raise Refusal(f"{name} is a template; {LISTED} of its volumes")
+        raise Refusal(f"{name} is a template for volume names, not a volume; {LISTED} of its volumes")
     if source:
         nodes = [find_node(swarm, source)]
     else:
@@ -76,28 +78,33 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
         raise Refusal(f"{name} does not exist on {places}, so there is nothing to export; {LISTED}")
     if len(copies) > 1:
         places = " and on ".join(node.title for node, _ in copies)
-        raise Refusal(f"there is a {name} on {places}; name one by --from")
+        raise Refusal(f"there is a {name} on {places}; choose a node with --from")
     node, found = copies[0]
     if node.records.get(name) == INCOMING:
-        raise Refusal(f"the {name} on {node.title} is an incomplete copy; name another node by --from")
+        raise Refusal(f"the {name} on {node.title} is an incomplete copy; choose another node with --from")
     if found.content is Content.DEVICE and not found.containers:
-        raise Refusal(f"{name} on {node.title} has a driver or a device, and no container has it mounted")
+        raise Refusal(
+            f"{name} on {node.title} has a driver or a device, and cannot be read while no container has it"
+            " mounted"
+        )
     obstacles.refuse(obstacles.against_reading(node, {name: found}))
     return node, found
 
 
 def receive(name: str, to: str) -> None:
-    """Records data that the command brings, once it is complete. Services that wait for it start then."""
+    """Chooses the node for an import, and records the data in that node's labels once the CLI has copied all
+    of it. Services that wait for the data then start."""
     with membership_lock(COMMAND):
         survey = Survey(COMMAND).record_services()
         swarm = inspect_swarm(survey)
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
         replaced = replaced_records(survey, swarm, name)
-        # In the survey alone, until the import is complete: their services are to get the new copy.
+        # Changes the labels only in memory until the import is complete. The services of the replaced copies
+        # then count as waiting, and get the imported copy.
         for node, value in replaced.items():
             survey.label(listed(survey, node), key_of(name), value)
-        waiting = [mark for other, mark in survey.missed() if other == name]
+        waiting = [mark for other, mark in survey.missing_data() if other == name]
         target = find_node(swarm, to) if to else choose_node(survey, swarm, name)
         found = inspect_disk(target, [name])[name]
         is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
@@ -107,7 +114,7 @@ def receive(name: str, to: str) -> None:
             raise Refusal(obstacles.occupied(target, name))
         groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
         obstacles.refuse(*(obstacles.against_stopping(swarm, group) for group in groups))
-        tell({"to": target.hostname})
+        reply({"to": target.hostname})
         expect("go")
         marking = Survey(COMMAND)
         completed = [service for group in groups for service in prepare(marking, group)]
@@ -115,19 +122,19 @@ def receive(name: str, to: str) -> None:
         for group in (group for group in groups if group.node is not target):
             set_records(marking, group.node, {name: None})
         survey.label(listed(survey, target), key_of(name), INCOMING)
-        tell({"completed": completed})
+        reply({"completed": completed})
         expect("done")
         if len(waiting) == 1:
             survey.label(listed(survey, target), key_of(name), waiting[0])
         survey.record(listed(survey, target), name)
         pin_services(survey)
         restart(survey, [service for group in groups for service in group.due])
-        tell({})
+        reply({})
 
 
 def replaced_records(survey: Survey, swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
-    """Returns the new values of the records that are no obstacle to an import: those of a node that was
-    given up, and those without files. Refuses the import if there is any other."""
+    """Returns new label values for the existing copies that an import may replace: empty copies, and copies
+    on a node that is down and about to be removed. Refuses the import if any other copy exists."""
     values: dict[Node, Optional[str]] = {}
     for node in swarm.holders(name):
         if not node.is_ready and RETIRING_LABEL in labels_of(listed(survey, node)["Spec"]):
@@ -136,24 +143,29 @@ def replaced_records(survey: Survey, swarm: Swarm, name: str) -> Mapping[Node, O
             values[node] = None
         else:
             raise Refusal(
-                f"there is a {name} on {node.title} already, and nothing is overwritten. Import under another"
-                " name, and give the volume that `name` in the compose file"
+                f"there is a {name} on {node.title} already, and nothing is overwritten. Import under"
+                " another name, and set that as the volume's `name` in the compose file"
             )
     return values
 
 
 def choose_node(survey: Survey, swarm: Swarm, name: str) -> Node:
-    """Of the nodes that fit the waiting services, it prefers one that has a record already. For a path, the
-    next best is one that has it on a block volume."""
-    waiting = [service for (other, _), found in survey.missed().items() if other == name for service in found]
+    """Chooses the node for an import, among the nodes that meet the waiting services' constraints. Prefers a
+    node whose labels already record the data, and then a node that has the path on a block volume."""
+    waiting = [
+        service for (other, _), found in survey.missing_data().items() if other == name for service in found
+    ]
     fitting = nodes_for(survey, waiting)
     recorded = {node.id for node in swarm.holders(name)}
     best = (
         best_of(survey, (node for node in fitting if node["ID"] in recorded))
-        or best_of(survey, (node for node in fitting if is_path(name) and survey.lasts(node, name)))
+        or best_of(survey, (node for node in fitting if is_path(name) and survey.is_persistent(node, name)))
         or best_of(survey, fitting)
     )
     target = swarm.node(best["ID"]) if best else None
     if not target:
-        raise Refusal(f"no active node fits the services of {name}; name the node after the volume")
+        raise Refusal(
+            f"no active node meets the constraints of the services that use {name}; name the node as the"
+            " argument after the volume"
+        )
     return target

@@ -1,4 +1,5 @@
-"""Exchanges lines with the command: commands/volumes/manager.ts is the other end."""
+"""Exchanges lines of text with the CLI on the user's machine, over stdin and stdout. The CLI's side is
+commands/volumes/manager.ts."""
 
 import json
 import signal
@@ -12,9 +13,10 @@ from typing import NoReturn, Optional
 from deploy.model.swarm import Node
 from shared.engine import Json
 
-# What messages begin with.
+# The prefix of this script's messages.
 COMMAND = "volumes"
-# The command sends an empty line every few seconds. A laptop that has gone to sleep closes no connection.
+# How long to wait for a line from the CLI, which sends an empty line every few seconds as a heartbeat. The
+# timeout is needed because a laptop that goes to sleep does not close its connections.
 SILENCE_SECONDS = 60
 
 
@@ -27,7 +29,8 @@ class Content(Enum):
     EMPTY = "empty"
     FILES = "files"
     SINGLE_FILE = "file"
-    # A volume with a driver or a device. Its files are there only while a container has it mounted.
+    # A volume with a driver or a device. Its files are visible on the host only while a container has it
+    # mounted.
     DEVICE = "device"
 
 
@@ -36,7 +39,7 @@ class Container:
     """A running container that mounts a volume or path."""
 
     name: str
-    # Empty if it is no task.
+    # The name of the container's swarm service. Empty for a standalone container.
     service: str
     writes: bool
 
@@ -47,13 +50,13 @@ class Container:
 
 @dataclass(frozen=True)
 class OnDisk:
-    """What a host has under the name of a volume or path."""
+    """The state of a volume or path on a host's disk."""
 
     content: Content
     containers: Sequence[Container]
-    # In bytes. None unless it was measured in time.
+    # The size in bytes. None if it was not measured, or if measuring timed out.
     size: Optional[int]
-    # The file system that has it or would get it, and the free bytes there.
+    # The file system that contains, or would contain, the volume or path, and its free bytes.
     file_system: str
     free: int
 
@@ -67,23 +70,29 @@ class OnDisk:
         return [container for container in self.containers if container.writes]
 
 
-def tell(answer: Json) -> None:
-    """Answers the command. If it was interrupted nobody listens, and the script goes on to its end."""
+def reply(answer: Json) -> None:
+    """Sends a reply to the CLI. If the CLI was interrupted, the reply is dropped, so that this script can
+    still finish."""
     with suppress(BrokenPipeError):
         print(json.dumps(answer), flush=True)
 
 
 def expect(word: str) -> None:
-    """Waits for the command's next step."""
+    """Waits for the CLI to send `word`, and raises a Refusal if it sends anything else or exits."""
     if read_line() != word:
-        raise Refusal(f"the command has not said `{word}`, so the data stays where it was")
+        raise Refusal(
+            f"the manager did not receive `{word}` from the `volumes` command, so the data stays where it was"
+        )
 
 
 def read_line() -> str:
-    """Returns the command's next line with text; an empty one if the command has ended."""
+    """Returns the next non-empty line from the CLI, or an empty string if the CLI has exited."""
 
     def give_up(*_: object) -> NoReturn:
-        raise Refusal(f"the command was silent for {SILENCE_SECONDS} s, so the data stays where it was")
+        raise Refusal(
+            f"the `volumes` command was silent for {SILENCE_SECONDS} s, so the manager gave up and the data"
+            " stays where it was"
+        )
 
     former = signal.signal(signal.SIGALRM, give_up)
     line = "\n"
@@ -96,11 +105,15 @@ def read_line() -> str:
 
 
 def inspect_disk(node: Node, names: Sequence[str], measure: bool = False) -> Mapping[str, OnDisk]:
-    """Lets the command ask a host, which a manager cannot do. measure: whether the sizes are needed."""
-    tell({"inspect": {"hostname": node.hostname, "names": list(names), "measure": measure}})
+    """Asks the CLI to inspect volumes and paths on a node, because a manager cannot log in to other hosts.
+    measure: whether to measure their sizes."""
+    reply({"inspect": {"hostname": node.hostname, "names": list(names), "measure": measure}})
     line = read_line()
     if not line:
-        raise Refusal(f"the command has not inspected {node.title}, so the data stays where it was")
+        raise Refusal(
+            f"the `volumes` command exited before it had inspected {node.title}, so the data stays where it"
+            " was"
+        )
     return {
         name: OnDisk(
             Content(found["content"]),

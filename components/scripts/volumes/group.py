@@ -12,7 +12,8 @@ from deploy.model.swarm import Node, Swarm
 @dataclass(frozen=True)
 class Group:
     node: Node
-    # The marks of its records on that node, by name. These include shared tmpfs volumes.
+    # The values of the node's data labels (marks), keyed by volume name or path. Includes shared tmpfs
+    # volumes.
     marks: Mapping[str, str]
     services: Sequence[Service]
 
@@ -23,7 +24,7 @@ class Group:
 
     @property
     def due(self) -> list[Service]:
-        """The services that are stopped, and must start again."""
+        """The services that are stopped for the copy, and must be started again afterwards."""
         return [
             service
             for service in self.services
@@ -35,7 +36,8 @@ class Group:
 
 
 def group_to_export(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
-    """Readers need not stop, but those that are pinned to the record do."""
+    """Returns the services to stop for an export: those that write to the data, and those that are pinned to
+    it. Other services that only read the data keep running."""
     mark = node.mark(name)
     if mark is None or survey.is_disposable(name):
         return Group(node, {}, [])
@@ -47,13 +49,15 @@ def group_to_export(survey: Survey, swarm: Swarm, node: Node, name: str) -> Grou
 
 
 def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
-    """Returns the services that the swarm stops when a node's record changes."""
+    """Returns the services that are pinned to a node's copy of `name`. The swarm stops them when that node's
+    data label changes."""
     pinned = [service for service in users_of(swarm, node, name) if name in service.spec.pins]
     return Group(node, {name: node.mark(name) or ""}, pinned)
 
 
 def group_to_move(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
-    """Returns some data with its services, their other data on the node, the services of that, and so on."""
+    """Returns everything that must move together with `name`: the services that use it, their other volumes
+    and paths on the node, the services that use those, and so on."""
     marks = {
         other: mark
         for other in node.records
@@ -73,7 +77,8 @@ def group_to_move(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
 
 
 def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
-    """Returns the services that read or write a node's copy, apart from global and disposable ones."""
+    """Returns the services that read or write a node's copy of `name`, except for global and disposable
+    services."""
 
     def uses(service: Service) -> bool:
         spec = service.spec
@@ -93,9 +98,10 @@ def live_tasks(service: Service) -> list[Task]:
 
 
 def would_run_again(group: Group, service: Service) -> bool:
-    """Returns whether a change of the records would repeat a task that is over. The swarm rejects even the
-    completed tasks of a job when their node no longer fits. For another service it replaces such a task if
-    the constraints have changed since it ran."""
+    """Returns whether changing the node's data labels would make the swarm rerun a finished task of the
+    service. For a job, the swarm rejects even completed tasks when their node no longer meets the
+    constraints. For other services, it replaces a finished task if the constraints have changed since the
+    task ran."""
     spec = service.spec
     if spec.mode.is_job:
         is_done = any(task.state is State.COMPLETE for task in service.replicas)

@@ -1,4 +1,4 @@
-"""Stops the services of some data for as long as the command lives, and starts them again."""
+"""Stops the services that use a volume or path while the CLI copies it, and starts them again afterwards."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -21,8 +21,8 @@ STOP_SECONDS = 120
 
 @dataclass
 class Hold:
-    # For the command: the services that stop, the time that they may take, and the one-offs that were
-    # scaled to 0.
+    # The message for the CLI: the services that are being stopped, how many seconds they may take to stop,
+    # and the one-offs that were scaled to 0.
     announcement: Json
     # Whether the data stays on its node.
     stays: bool = True
@@ -30,8 +30,9 @@ class Hold:
 
 @contextmanager
 def held(survey: Survey, group: Group) -> Iterator[Hold]:
-    """Stops a group's services by records that fit no pin. They start again at the end, however it comes,
-    unless the data has left the node."""
+    """Stops a group's services by changing the node's data labels so that they no longer match the services'
+    constraints. When the `with` block exits, even with an error, restores the labels and restarts the
+    services, unless the data has moved to another node."""
     completed = prepare(survey, group)
     grace = max((service.spec.template.stop_seconds for service in group.due), default=0)
     stopped = [service.name for service in group.due]
@@ -46,7 +47,8 @@ def held(survey: Survey, group: Group) -> Iterator[Hold]:
 
 
 def prepare(survey: Survey, group: Group) -> list[str]:
-    """Readies a group's services for a change of their records. Returns the one-offs that it scales to 0."""
+    """Pins a group's services, so that a change of the node's data labels will stop them. Returns the
+    completed one-offs, which it scales to 0 so that they do not run again."""
     completed = [service.name for service in group.services if would_run_again(group, service)]
     survey.save()
     for service in group.services:
@@ -55,8 +57,8 @@ def prepare(survey: Survey, group: Group) -> list[str]:
 
 
 def pin(survey: Survey, group: Group, service: Service, is_completed: bool) -> None:
-    """A constraint that its node meets restarts no task. A completed one-off loses its replicas in the same
-    update."""
+    """Pins a service to the group's node, which restarts no task because the node already meets the
+    constraint. Scales a completed one-off to 0 in the same update."""
 
     def changed(body: Json) -> Json:
         spec = without_tasks(ServiceSpec(body)).body if is_completed else body
@@ -73,7 +75,8 @@ def without_tasks(spec: ServiceSpec) -> ServiceSpec:
 
 
 def restart(survey: Survey, services: Sequence[Service]) -> None:
-    """Starts the services that the swarm does not start again by itself, as with `restart: "no"`."""
+    """Forces an update of the services that the swarm does not restart automatically, such as those with
+    `restart: "no"`."""
 
     def forced(spec: Json) -> Json:
         task = spec["TaskTemplate"]
@@ -85,7 +88,7 @@ def restart(survey: Survey, services: Sequence[Service]) -> None:
 
 
 def poll(survey: Survey, services: Sequence[Service]) -> list[Service]:
-    """Returns services with the tasks that they have now."""
+    """Returns these services again, with their current tasks from the engine."""
     tasks = tasks_of_services(survey.who, [service.id for service in services])
     return list(parse_services([entry_of(survey, service) for service in services], tasks).values())
 

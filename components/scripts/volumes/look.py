@@ -1,4 +1,5 @@
-"""Tells where data is, how many tasks the services run, and which rules they violate. It changes nothing."""
+"""Reports where data is, how many tasks each service runs, and which checks the services fail. Changes
+nothing."""
 
 import posixpath
 
@@ -10,7 +11,7 @@ from deploy.model.service import Lifecycle, Service
 from deploy.model.swarm import Node, Swarm
 from deploy.verify.checks import isolation_violations, task_counts, violations
 from shared.engine import Json
-from volumes.dialog import COMMAND, tell
+from volumes.dialog import COMMAND, reply
 from volumes.templates import is_template, patterns_of
 
 
@@ -27,10 +28,10 @@ def look() -> None:
     ]
     missed = [
         {"name": name, "services": [service["Spec"]["Name"] for service in waiting]}
-        for (name, mark), waiting in survey.missed().items()
+        for (name, mark), waiting in survey.missing_data().items()
         if mark != MEMORY
     ]
-    tell(
+    reply(
         {
             "copies": sorted(copies, key=lambda copy: (copy["name"], copy["hostname"])),
             "missed": missed,
@@ -44,7 +45,8 @@ def look() -> None:
 
 
 def describe_copy(survey: Survey, swarm: Swarm, node: Node, listed: Json, name: str) -> Json:
-    """listed: the node as the survey has it."""
+    """Describes a node's copy of a volume or path for the CLI. listed: the same node, as an entry of
+    `survey.nodes`."""
     users, value = survey.users_on(listed, name), node.records[name]
     states = {INCOMING: "incomplete", MOVED: "old"}
     return {
@@ -54,7 +56,7 @@ def describe_copy(survey: Survey, swarm: Swarm, node: Node, listed: Json, name: 
         "services": users,
         "state": "held" if value.startswith(HELD) else states.get(value, "current"),
         "isPinned": all(is_pinned(swarm.services[user].spec.body) for user in users),
-        "outlivesNode": node.lasts(name),
+        "outlivesNode": node.is_persistent(name),
         "holdsNode": name in survey.at_stake(listed) and name not in survey.may_be_deleted,
         "mayBeDeleted": name in survey.may_be_deleted,
         **({"patterns": patterns_of(swarm, node, name)} if is_template(name) else {}),

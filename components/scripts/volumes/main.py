@@ -1,4 +1,5 @@
-"""Runs one request. The first line of stdin has it as JSON: `action`, and the arguments of that function."""
+"""Runs one request from the CLI. The first line of stdin is a JSON object: `action` selects a function in
+ACTIONS, and the other keys are that function's arguments."""
 
 import json
 import sys

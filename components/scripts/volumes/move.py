@@ -1,4 +1,5 @@
-"""Moves the records of data to another node, once the command has copied it there."""
+"""The manager's part of `volumes move`: once the CLI has copied data to another node, moves the data labels
+there, so that the services follow."""
 
 import time
 from collections.abc import Collection, Sequence
@@ -15,7 +16,7 @@ from shared.engine import Json
 from shared.swarm import membership_lock
 from shared.tasks import STEADY_SECONDS
 from volumes import obstacles
-from volumes.dialog import COMMAND, Content, Refusal, expect, inspect_disk, tell
+from volumes.dialog import COMMAND, Content, Refusal, expect, inspect_disk, reply
 from volumes.group import Group, group_to_move, live_tasks
 from volumes.hold import held, poll, restart
 from volumes.records import find_node, find_origin, listed, refuse_tmpfs, set_records
@@ -23,7 +24,7 @@ from volumes.templates import template_of
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600
-# A service has failed on the new node if so many tasks of one replica have.
+# A service counts as failed on the new node once this many tasks of the same replica have failed.
 MOST_FAILURES = 3
 
 
@@ -44,36 +45,38 @@ def move(name: str, to: str, source: str) -> None:
         if origin is target:
             stale = [node for node in swarm.nodes if node.records.get(name) in (MOVED, INCOMING)]
             old = [node.hostname for node in stale if name not in survey.at_stake(listed(survey, node))]
-            tell({"isThere": True, "old": old})
+            reply({"isThere": True, "old": old})
             return
         swarm = inspect_swarm(survey)
         origin, target = find_node(swarm, origin.hostname), find_node(swarm, to)
         group = group_to_move(survey, swarm, origin, name)
         copied = check(swarm, group, target)
         uncreated = [other for other in group.data if other not in copied]
-        tell({"from": origin.hostname, "names": copied, "uncreated": uncreated})
+        reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
         set_records(survey, target, dict.fromkeys(copied, INCOMING))
         with held(survey, group) as hold:
-            tell(hold.announcement)
+            reply(hold.announcement)
             expect("done")
             hold.stays = False
-            tell(switch(survey, group, target, copied))
+            reply(switch(survey, group, target, copied))
 
 
 def record_if_made_by_hand(survey: Survey, swarm: Swarm, name: str, source: str) -> None:
-    """An external volume has no record until a service has mounted it."""
+    """Searches the nodes for a volume that was created by hand, and records it in its node's labels. Such a
+    volume is not recorded until a service has mounted it."""
     nodes = [node for node in swarm.nodes if node.is_ready and source in ("", node.hostname)]
     unrecorded = (node for node in nodes if name not in node.records)
     found = [node for node in unrecorded if inspect_disk(node, [name])[name].content is not Content.MISSING]
     if len(found) > 1:
-        raise Refusal(f"there is a {name} on {titles(found)}; name one by --from")
+        raise Refusal(f"there is a {name} on {titles(found)}; choose a node with --from")
     for node in found:
         survey.record(listed(survey, node), name)
 
 
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
-    """Returns whether a move to a node only chooses the copy that it has."""
+    """Returns whether the target node already has a usable copy while no other copy is in use. The move then
+    only selects that copy, and transfers no files."""
     others = [holder for holder in swarm.holders(name) if holder is not node]
     if not node.mark(name) or any(is_in_use(swarm, other, name) for other in others):
         return False
@@ -86,10 +89,10 @@ def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
 
 
 def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
-    """Makes a node's copy the one for the services that wait for such data, and for new ones. This also
-    releases the copies that are still held, as they are if the manager was lost during a move."""
+    """Makes a node's copy of `name` the copy that waiting services and new services use. Also removes a
+    leftover HELD prefix from the node's labels, which remains if the manager was lost during a move."""
     marks = dict(group_to_move(survey, swarm, node, name).marks)
-    missed = [mark for other, mark in survey.missed() if other == name]
+    missed = [mark for other, mark in survey.missing_data() if other == name]
     if not is_in_use(swarm, node, name):
         if len(missed) == 1:
             marks[name] = missed[0]
@@ -99,7 +102,8 @@ def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
 
 
 def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
-    """Refuses a move that cannot finish. Returns the data to copy: a record may have no volume yet."""
+    """Refuses a move that could not finish. Returns the volumes and paths to copy, without those that are
+    recorded in labels but do not exist on disk yet."""
     obstacles.refuse(
         obstacles.against_moving(group),
         obstacles.against_stopping(swarm, group),
@@ -115,8 +119,9 @@ def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
 
 
 def switch(survey: Survey, group: Group, target: Node, copied: Collection[str]) -> Json:
-    """Gives the new copy the marks, and returns what came of it. If no task that writes becomes healthy
-    there, the old copy gets them back. If one does, it may have written there, and the data stays."""
+    """Switches the services to the new copy by moving the data labels, and returns the outcome. If a service
+    fails and no service that writes the data becomes healthy on the target, the labels are moved back. Once
+    such a service is healthy, it may have written to the new copy, so the data stays on the target."""
     due = [service for service in group.due if obstacles.may_run_on(target, group, service)]
     earlier = {task.id for service in poll(survey, due) for task in service.tasks if task.node_id}
     give_marks(survey, group, target, group.node, copied)
@@ -124,21 +129,22 @@ def switch(survey: Survey, group: Group, target: Node, copied: Collection[str]) 
     awaited = [service for service in due if not was_failing(service)]
     start = await_start(survey, target, awaited, earlier)
     writers = [service for service in awaited if service.spec.data & group.marks.keys()]
-    goes_back = bool(start.failures) and not any(
+    rolls_back = bool(start.failures) and not any(
         service.name in start.healthy for service in writers or awaited
     )
-    if goes_back:
+    if rolls_back:
         give_marks(survey, group, group.node, target, copied)
         restart(survey, group.due)
     return {
         "excluded": [service.name for service in group.due if service not in due],
         "failures": start.failures,
-        "wentBack": goes_back,
+        "wentBack": rolls_back,
     }
 
 
 def was_failing(service: Service) -> bool:
-    """Returns whether a service was between two failures before the move, which cannot be blamed then."""
+    """Returns whether a service was already failing and restarting before the move, in which case a failure
+    after the move is ignored."""
     return all(
         not task.is_running and not task.has_no_node and service.follows_failure(task)
         for task in live_tasks(service)
@@ -146,7 +152,8 @@ def was_failing(service: Service) -> bool:
 
 
 def give_marks(survey: Survey, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
-    """Changes both records. At no moment do both fit a pin, and at no moment is the data without a record."""
+    """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
+    never both match a service's constraint, and that one of them always records the data."""
     set_records(survey, other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()})
     set_records(survey, to, group.marks)
     set_records(survey, other, {name: MOVED if name in copied else None for name in group.marks})
@@ -161,8 +168,8 @@ class Start:
 
 
 def await_start(survey: Survey, node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
-    """Waits until each service runs all its replicas steadily on a node, or has failed. earlier: the IDs of
-    the tasks from before the move."""
+    """Waits until each service has either failed or run all its replicas on `node` for STEADY_SECONDS.
+    earlier: the IDs of the tasks from before the move, which are ignored."""
     start, began, left = Start(), time.monotonic(), list(services)
     since: dict[str, float] = {}
     while left:
@@ -201,9 +208,9 @@ def failure_reason(service: Service, tasks: Sequence[Task]) -> str:
 
 
 def forget(name: str, hostname: str) -> None:
-    """Removes the record of an old or incomplete copy that the command has deleted."""
+    """Removes the node label of an old or incomplete copy, after the CLI has deleted that copy."""
     survey = Survey(COMMAND)
     node = find_node(inspect_swarm(survey), hostname)
     if node.records.get(name) in (MOVED, INCOMING):
         set_records(survey, node, {name: None})
-    tell({})
+    reply({})

@@ -1,4 +1,4 @@
-"""Finds the reasons why a copy could not be finished. These functions change nothing."""
+"""Preflight checks that find the reasons why data could not be copied. These functions change nothing."""
 
 import shlex
 from collections import Counter
@@ -15,7 +15,7 @@ from volumes.group import Group, live_tasks, would_run_again
 from volumes.templates import is_template
 
 MIB = 2**20
-# What must stay free on the target's disk, as the services need room to start.
+# The disk space that must stay free on the target node, because the services need room to start.
 SPARE_BYTES = 16 * MIB
 
 
@@ -29,7 +29,7 @@ def refuse(*found: Iterable[str]) -> None:
 def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
     node = group.node
     if group.due and node.availability is Availability.PAUSE:
-        yield f"{node.title} is paused, and the swarm stops no task there: make it active first"
+        yield f"{node.title} is paused, so the swarm would not stop its tasks: make the node active first"
     for service in group.services:
         name, tasks = service.name, live_tasks(service)
         has_begun = any(task.node_id or task.state is State.COMPLETE for task in service.replicas)
@@ -46,7 +46,8 @@ def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
 
 
 def may_be_scaled_down(service: Service) -> bool:
-    """A deployment runs a job anyway, but it would take any other one-off without replicas for completed."""
+    """Returns whether a one-off may be scaled to 0. A job may, because a deployment runs it regardless. Any
+    other one-off must have completed, because a deployment treats a one-off without replicas as completed."""
     return service.spec.mode.is_job or service.has_completed
 
 
@@ -72,12 +73,13 @@ def against_reading(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
 
 
 def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator[str]:
-    """disk: what the group's node has."""
+    """Yields the reasons why data cannot be copied with its services stopped. disk: the state of the data on
+    the group's node."""
     stopped, node = {service.name for service in group.services}, group.node.title
     for name, found in disk.items():
         if found.content is Content.DEVICE:
             yield (
-                f"{name} on {node} has a driver or a device, so its files are not there while its services"
+                f"{name} on {node} has a driver or a device, so its files cannot be read while its services"
                 " are stopped. Export it without --stop, or make a dump"
             )
         for writer in found.writers:
@@ -92,7 +94,7 @@ def against_moving(group: Group) -> Iterator[str]:
         subject = name if name == first else f"{first} is used with {name}, which"
         if is_template(name):
             yield template_refusal(subject)
-        elif is_path(name) and group.node.lasts(name):
+        elif is_path(name) and group.node.is_persistent(name):
             yield (
                 f"{subject} is on a block volume and stays with its node. Use `volumes export` and `volumes"
                 " import`, and change the compose file"
@@ -101,15 +103,15 @@ def against_moving(group: Group) -> Iterator[str]:
 
 def template_refusal(subject: str) -> str:
     return (
-        f"{subject} is named by a template, so each task may have its own. Use `volumes export` and `volumes"
-        " import`, and give the volume a fixed `name` in the compose file"
+        f"{subject} is named by a template, so each task may have its own volume. Use `volumes export` and"
+        " `volumes import`, and give the volume a fixed `name` in the compose file"
     )
 
 
 def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
     if group.due and not target.takes_tasks:
         yield (
-            f"{target.title} takes no tasks, as its availability is {target.availability.value}. Make it"
+            f"{target.title} accepts no tasks, as its availability is {target.availability.value}. Make it"
             " active, or choose another node"
         )
     for name in group.marks:
@@ -123,7 +125,7 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
 
 
 def may_run_on(node: Node, group: Group, service: Service) -> bool:
-    """Returns whether a node meets a service's constraints once it has the group's records."""
+    """Returns whether a node would meet a service's constraints after receiving the group's data labels."""
     has_the_rest = all(
         name in group.marks or node.mark(name) == mark for name, mark in service.spec.pins.items()
     )
@@ -155,10 +157,12 @@ def shortages(swarm: Swarm, group: Group, specs: Sequence[ServiceSpec], target: 
 def against_overwriting(
     target: Node, source: Mapping[str, OnDisk], disk: Mapping[str, OnDisk]
 ) -> Iterator[str]:
-    """source and disk: what the origin and the target have."""
+    """Yields the reasons why the target node cannot receive the data. source and disk: the state of the data
+    on the source node and on the target node."""
     needed: Counter[str] = Counter()
     for name, found in disk.items():
-        # An old or incomplete copy may be replaced, but not by nothing.
+        # An old or incomplete copy on the target may be overwritten, but only if the data exists on the
+        # source node.
         is_leftover = name in target.records and not target.mark(name) and found.content is Content.FILES
         if found.writers:
             yield f"{found.writers[0].title} writes to another {name} on {target.title}. Stop it first"
@@ -177,6 +181,7 @@ def against_overwriting(
 def occupied(node: Node, name: str) -> str:
     word = shlex.quote(name)
     return (
-        f"{node.title} has a {name} with files already, and nothing is overwritten. `digitalocean-swarm"
-        f" volumes export {word} --from {node.hostname}` saves them. If nobody needs them, remove them there"
+        f"{node.title} has a {name} with files already, and nothing is overwritten. To save those files, run"
+        f" `digitalocean-swarm volumes export {word} --from {node.hostname}`. If nobody needs them, remove"
+        " them from that node"
     )

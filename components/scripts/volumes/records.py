@@ -1,4 +1,4 @@
-"""Finds the node that a request means, and changes its records."""
+"""Finds the node that a request refers to, and changes that node's data labels (records)."""
 
 from collections.abc import Mapping
 from typing import Optional
@@ -20,19 +20,20 @@ def find_node(swarm: Swarm, hostname: str) -> Node:
 
 
 def find_origin(swarm: Swarm, name: str, source: str) -> Node:
-    """Returns the node whose copy is meant: the one that is named, in use, the first, or the only one."""
+    """Returns the node to read `name` from. In order of preference: the node named by `source`, the node
+    whose copy is in use, the node with the first copy, or the only node with a copy."""
     holders = swarm.holders(name)
     if not holders:
-        raise Refusal(f"no node has a record of {name}; {LISTED}")
+        raise Refusal(f"no node is known to have {name}; {LISTED}")
     if source:
         holders = [node for node in holders if node.hostname == source]
         if not holders:
-            raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` says where it is")
+            raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` shows which node has it")
     in_use = [node for node in holders if node in swarm.nodes_written(name)]
     meant = in_use or [node for node in holders if node.mark(name) == HERE] or holders
     if len(meant) > 1:
         places = " and on ".join(node.title for node in meant)
-        raise Refusal(f"there is a {name} on {places}; name one by --from")
+        raise Refusal(f"there is a {name} on {places}; choose a node with --from")
     return find_node(swarm, meant[0].hostname)
 
 
@@ -44,12 +45,12 @@ def refuse_tmpfs(swarm: Swarm, name: str) -> None:
 
 
 def listed(survey: Survey, node: Node) -> Json:
-    """Returns a node as the survey has it."""
+    """Returns the entry of `survey.nodes` for a node."""
     return next(found for found in survey.nodes if found["ID"] == node.id)
 
 
 def set_records(survey: Survey, node: Node, values: Mapping[str, Optional[str]]) -> None:
-    """Changes records in the swarm, all at once. None removes one."""
+    """Sets several data labels of a node in one update. A value of None removes the label."""
     for name, value in values.items():
         survey.label(listed(survey, node), key_of(name), value)
     survey.save()

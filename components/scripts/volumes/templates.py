@@ -1,5 +1,5 @@
-"""A volume's name may be a template, such as `{{.Service.Name}}-{{.Task.Slot}}`. Its record has the template,
-and the nodes have volumes with the names that the tasks made of it.
+"""Matches volume names against templates such as `{{.Service.Name}}-{{.Task.Slot}}`. A node's data label
+contains the template, while the volumes on the node have the names that Docker expanded for each task.
 
 https://docs.docker.com/reference/cli/docker/service/create/#create-services-using-templates
 """
@@ -20,8 +20,9 @@ def is_template(name: str) -> bool:
 
 
 def patterns_of(swarm: Swarm, node: Node, template: str) -> Mapping[str, str]:
-    """Returns a regular expression for the real names, by service. If the services are gone, it has one for
-    the empty name. JavaScript reads these expressions too."""
+    """Returns a regular expression for the expanded volume names, keyed by service name. If no service uses
+    the template any more, the only key is the empty string. The CLI evaluates these expressions in
+    JavaScript, so they must be valid in both languages."""
     found = {service.name: pattern_of(template, node, service) for service in swarm.writers(template)}
     return found or {"": pattern_of(template, node, None)}
 
@@ -45,7 +46,7 @@ def pattern_of(template: str, node: Node, service: Optional[Service]) -> str:
 
 
 def template_of(swarm: Swarm, node: Node, name: str) -> Optional[str]:
-    """Returns the template that a node has a record of, and that a real name fits."""
+    """Returns the template in a node's data labels that matches the volume name `name`, if there is one."""
     for template in filter(is_template, node.records):
         if any(re.match(pattern, name) for pattern in patterns_of(swarm, node, template).values()):
             return template

@@ -56,7 +56,7 @@ function docker(
 
 /** Returns an error message if `docker buildx` is not available on this machine, and `undefined` otherwise. */
 export async function whyNoBuildx(): Promise<string | undefined> {
-  const { isDone: succeeded, said: output } = await docker(["buildx", "version"], QUERY_SECONDS);
+  const { succeeded, output } = await docker(["buildx", "version"], QUERY_SECONDS);
   if (succeeded) return undefined;
   return output.includes("ENOENT")
     ? "this machine has no `docker`; install Docker with buildx: https://docs.docker.com/get-started/get-docker/"
@@ -93,7 +93,7 @@ export async function buildAndPush(
     env[`BUILD_SECRET_${i}`] = secret.value;
     return `--secret=id=${id},env=BUILD_SECRET_${i}`;
   });
-  const { isDone: succeeded, said: output } = await docker(
+  const { succeeded, output } = await docker(
     [
       "buildx",
       "build",

@@ -64,7 +64,7 @@ export function privateFilesIn(
   const secrets = stack.secretFiles.map(inContext).filter(file => files.includes(file));
   const data = Object.values(stack.folders)
     .filter(({ hasFiles }) => hasFiles)
-    .map(({ place: absolutePath }) => inContext(absolutePath))
+    .map(({ absolutePath }) => inContext(absolutePath))
     .filter(folder => files.some(file => file.startsWith(`${folder}/`)));
   const found = [...new Set([...secrets, ...data])];
   if (found.length === 0) return [];

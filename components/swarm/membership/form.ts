@@ -51,7 +51,7 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
     known: () => pulumi.output({ KNOWN: "manager" }),
-    triggers: asked,
+    triggers,
     server: api.filesOf(node),
   });
   // The host that initialised the swarm is already a member, so there is no need to wait for its join Command.
@@ -65,7 +65,7 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const members = args.nodes.map(other =>
     other === node
       ? first
-      : join(context, other, { admission: asWorker, known, triggers: asked, server: api.filesOf(other) }),
+      : join(context, other, { admission: asWorker, known, triggers, server: api.filesOf(other) }),
   );
   return { clusterId, tokens, first, firstHost, controlAddress, members };
 }

@@ -48,7 +48,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
   const { settings } = context;
   const { timeouts } = settings;
   const { imageCleanup } = context.args;
-  const { admission, known, asked: triggers, server } = details;
+  const { admission, known, triggers, server } = details;
   const stdin = (files?: ServerFiles) =>
     admission.apply(({ clusterId, token, peers: addresses }) =>
       node.host.apply(facts =>

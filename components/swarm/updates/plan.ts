@@ -30,7 +30,7 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
   const asked = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const home = args.ssh.user === "root" ? [] : [args.ssh.user];
-  const { id, isApplied: isThere = false } = software ?? {};
+  const { id, isApplied = false } = software ?? {};
   const change = id ? [id] : [];
 
   const ofWorker = async (
@@ -41,7 +41,7 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
     if (!join || copiedTo === COPY) return copy();
     const cleanup = await cleanups.get(node);
     return pulumi
-      .all([node.identity, change, isThere, cleanup])
+      .all([node.identity, change, isApplied, cleanup])
       .apply(([identity, update, hasChange, cleaning]) => {
         const isJoined = join.identity === identity && join.asked === asked;
         const isUpdated = hasChange || update.every(changeId => updatedFor.includes(changeId));

@@ -49,7 +49,7 @@ export const casesOf = (
     });
     await stage.refuses(
       web("test", router(`Host(\`live.${DOMAIN}\`)`)),
-      /has the rule of a router of labels_web/,
+      /has the same rule as a router of labels_web/,
     );
     const log = await stage.fails(web("test", router(`Host(\`live.${DOMAIN}\`) && PathPrefix(\`/\`)`)));
     assert.match(log, /live.example.org has reached labels_web before this deployment[^]*was rolled back/);
@@ -65,7 +65,7 @@ export const casesOf = (
     const wrongPort = { labels: withLogin("login"), "x-ports": [`login.${DOMAIN}:8080`] };
     assert.match(
       await stack.fails(web("login", wrongPort)),
-      /nothing listens where services.web.x-ports leads/,
+      /nothing listens on the port in services.web.x-ports/,
     );
   },
 

@@ -88,7 +88,7 @@ export const BLOCK_DATA: readonly Scenario[] = [
     const lasting = { ...data, docker: true };
     assert.match(
       (await world.up(pool(lasting))).log,
-      /db-0 keeps Docker's volumes on its droplet's own disk/,
+      /db-0 still stores Docker's volumes on its droplet's own disk/,
     );
     const log = await world.upFails(pool(lasting, { revision: "r2" }));
     assert.match(log, /db-0: error: stays in the swarm, as it has data/);

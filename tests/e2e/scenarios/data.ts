@@ -70,7 +70,7 @@ export const DATA: readonly Scenario[] = [
     await hasFile(world, "shop_db");
 
     const given = await world.up(revised("r3", { ...shop(), deleteData: ["shop_rows", "shop_rose"] }));
-    assert.match(given.log, /deleteData names shop_rose, and no node has such data/);
+    assert.match(given.log, /deleteData names shop_rose, but no node has such data/);
     assert.equal(await inContainer(world, "shop_db", "ls /data"), "");
 
     // The record outlives the service.
@@ -161,7 +161,7 @@ export const DATA: readonly Scenario[] = [
       };
       await world.up({ ...base, ...stacks({ shop: { compose: file, removeVolumes: true } }) });
       await write(world, "shop_db");
-      await fails({ store: { compose: file, removeVolumes: true } }, /`removeVolumes` deletes its data/);
+      await fails({ store: { compose: file, removeVolumes: true } }, /`removeVolumes` would delete its data/);
       await world.up({ ...base, ...stacks({ shop: { compose: file } }) });
       await fails(
         { shop: { compose: compose(keeper("orders"), { orders: null }) } },
@@ -251,7 +251,7 @@ export const DATA: readonly Scenario[] = [
     await write(world, "shop_db");
     await world.lab.deleteDroplet(world.node("manager-0").hostname);
     const anew = (count: number) => ({ ...cluster({ count }), ...shop(), swarm: { generation: 1 } });
-    assert.match(await world.upFails(anew(1), { refresh: true }), /so they are not deleted: worker-1 /);
+    assert.match(await world.upFails(anew(1), { refresh: true }), /so they were not deleted: worker-1 /);
     await world.up(anew(2));
     await hasFile(world, "shop_db");
     assert.match(await world.upFails(anew(1)), REFUSED);

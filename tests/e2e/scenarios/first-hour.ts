@@ -223,7 +223,7 @@ async function builds(world: World, outside: Outside): Promise<void> {
   assert.match(withoutLogin, /warning: .*Add these lines at the end of .*dockerignore:\s+db\.env/);
   assert.match(
     withoutLogin,
-    /nothing was changed[^]*nodes cannot pull it. The registry answers: .+ `registries`/,
+    /nothing was changed[^]*nodes cannot pull it. The registry responds: .+ `registries`/,
   );
   const { outputs } = await app.up(file(), args, { env });
   const [{ image }] = outputs.services as [{ image: string }];
@@ -234,16 +234,16 @@ async function builds(world: World, outside: Outside): Promise<void> {
   await dockerfile("cat /run/secrets/token; exit 7");
   assert.match(
     await app.upFails(file(), args, { env }),
-    /was not changed, as the build has failed[^]*exit code: 7/,
+    /was not changed, because the build failed[^]*exit code: 7/,
   );
   await dockerfile("echo other");
   assert.match(
     await app.upFails(file({ args: { TOKEN: "${PASSWORD}" } }), args, { env }),
-    /build.args: has a secret/,
+    /build.args: contains a secret/,
   );
   assert.match(
     await app.upFails(file(), args, { env: { ...env, DOCKER_HOST: `unix://${folder}/none` } }),
-    /Docker engine does not answer/,
+    /Docker engine does not respond/,
   );
   const tools = path.join(world.dir, "tools");
   await rm(tools, { recursive: true, force: true });
@@ -255,7 +255,7 @@ async function builds(world: World, outside: Outside): Promise<void> {
     /this machine has no `docker`/,
   );
   await outside.logIn("wrong");
-  assert.match(await app.upFails(file(), args, { env }), /the registry has not taken .* run `docker login /);
+  assert.match(await app.upFails(file(), args, { env }), /the registry did not accept .* run `docker login /);
   assert.equal(await world.onControl("docker service inspect shop_web"), before);
 
   const { stdout: state } = await execa("grep", ["-r", "", path.join(world.dir, "state")], {

@@ -20,14 +20,14 @@ import { FIRST_HOUR } from "./first-hour";
 import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
-import { GENERATION } from "./generation";
+
 import { HOST_FIREWALLS } from "./host-firewalls";
-import { HOSTS } from "./hosts";
+import { CLOUD_INITS, HOSTS } from "./hosts";
 import { IMAGE_CLEANUP } from "./image-cleanup";
 import { INGRESS_SCENARIOS } from "./ingress";
 import { STRUCK } from "./injected";
 import { INSTALLED } from "./installed";
-import { INTERRUPTED_BOOTS } from "./interrupted-boots";
+import { FIRST_BOOTS, INTERRUPTED_BOOTS } from "./interrupted-boots";
 import { ISOLATION } from "./isolation";
 import { KILLS } from "./kills";
 import { LAST_STATE } from "./last-state";
@@ -36,7 +36,7 @@ import { LIFECYCLE_RULES } from "./lifecycle-rules";
 import { LIKE_COMPOSE } from "./like-compose";
 import { LOAD_BALANCERS } from "./load-balancers";
 import { LOCAL_PATHS } from "./local-paths";
-import { LOST_HOSTS, LOST_WHILE_CHANGING } from "./lost-hosts";
+import { LOST_HOSTS } from "./lost-hosts";
 import { MESH } from "./mesh";
 import { NEW_DROPLETS } from "./new-droplets";
 import { NODE_VOLUMES } from "./node-volumes";
@@ -63,7 +63,7 @@ import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
-import { STOCK_CLUSTERS } from "./stock-clusters";
+
 import { UPGRADE } from "./upgrade";
 import { VOLUME_COMMANDS } from "./volume-commands";
 import { VOLUME_RULES } from "./volume-rules";
@@ -89,7 +89,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   MESH,
   [RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
-  ...inParts(STRUCK, 7),
+  STRUCK,
   ERRORS,
   CHANGES,
   WORSE_OFF,
@@ -111,7 +111,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,
-  ACCESS,
+  ...inParts(ACCESS, 1),
   PROJECTS,
   INSTALLED,
   ...inParts(ROLLOUTS, 1),
@@ -130,17 +130,17 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(ENGINES, 1),
   COMMANDS,
   ROTATIONS,
-  LOST_WHILE_CHANGING,
+  CLOUD_INITS,
   CHANGING_COMMANDS,
   ...inParts(BACKUPS, 1),
   HOST_FIREWALLS,
   SECRETS,
   PREPARED_IMAGE,
   DESTROY,
-  STOCK_CLUSTERS,
+  FIRST_BOOTS,
   PLANES,
   LIFETIME,
-  GENERATION,
+
   VOLUMES,
   LOAD_BALANCERS,
 ];

@@ -70,7 +70,7 @@ async function behindBalancer(world: World): Promise<void> {
   await world.lab.behave({ undelegated: [], certificatesFail: true });
   assert.match(
     await failing("preview", preview({ stacks: { shop: stackOf({ web: server([`a.b.${DOMAIN}`]) }) } })),
-    /not for a.b.example.org; add b.example.org to the `domains`/,
+    /but not a.b.example.org; add b.example.org to the `domains`/,
   );
   assert.match(await world.upFails(config, { env }), /unexpected state 'error'/);
   await world.lab.behaveAsUsual();
@@ -110,7 +110,7 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
   const wildcard = { ...config, stacks: { shop: stackOf({ web: server([`*.${DOMAIN}`]) }) } };
   assert.match(
     await failing("preview", world.driver.preview(world.config(wildcard), { env })),
-    /needs a wildcard certificate, which only a load balancer has/,
+    /needs a wildcard certificate, which requires a load balancer/,
   );
   const { log } = await world.up(config, { env });
   const site = { name: "", address: world.output("ingressAddress"), ca: await outside.root() };
@@ -214,7 +214,7 @@ async function serves(world: World, config: Config, env: Env, site: Site, log: s
     ) as StatusReport;
     assert.match(
       findings.map(({ what }) => what).join(),
-      /^https:\/\/slow.example.org [^,]+(, and does not reach|than) slow_web$/,
+      /^https:\/\/slow.example.org [^,]+(, and the request does not reach|than) slow_web$/,
     );
   });
   await world.onControl(

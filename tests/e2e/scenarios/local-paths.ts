@@ -104,7 +104,7 @@ export const LOCAL_PATHS: readonly Scenario[] = [
       save(folder, { "site.conf": "three" });
       assert.match(
         (await world.up(config())).log,
-        /warning: .*data\/db is the volume shop_data-db, which does not get the files that are here/,
+        /warning: .*data\/db is the volume shop_data-db, which does not get the folder's local files/,
       );
       const [last, sameDb] = await tasks();
       assert.deepEqual([last === first, sameDb], [false, db]);

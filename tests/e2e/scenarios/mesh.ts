@@ -113,7 +113,7 @@ async function answers(world: World): Promise<void> {
       }),
     ),
   );
-  assert.match(log, /services.closed publishes 9090\/tcp, which the cluster's firewall keeps closed/);
+  assert.match(log, /services.closed publishes 9090\/tcp, which the cluster's firewall blocks/);
   assert.doesNotMatch(log, /services.web publishes/);
   const big = Array.from({ length: 200_000 }, (_, i) => `${i + 1}\n`).join("");
   const tasks = await containersOf(world, "site_web");

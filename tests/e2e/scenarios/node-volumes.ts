@@ -72,7 +72,7 @@ export const NODE_VOLUMES: readonly Scenario[] = [
 
       const more = { volumes: { data: { size: 1 }, logs: { size: 1 } } };
       const { log } = await world.up(cluster(more));
-      assert.match(log, /db-0 keeps volumes data, not data, logs: .* Change its `revision`/);
+      assert.match(log, /db-0 keeps volumes data, not data, logs: .* Change the node's `revision`/);
       await world.up(cluster({ ...more, revision: "r2" }));
       await inside(world, "mountpoint /mnt/data && mountpoint /mnt/logs");
       await world.destroy();

@@ -33,7 +33,10 @@ export const RULES_IN_PULUMI: readonly Scenario[] = [
       });
 
       const preview = await world.driver.preview(world.config(config("admin")));
-      assert.match(preview.log, /services.web.restart:? does not apply to a server. It is always restarted/);
+      assert.match(
+        preview.log,
+        /services.web.restart:? does not apply to a server .*\. A server is always restarted/,
+      );
       const { log } = await world.up(config("admin"));
       assert.match(
         log,

@@ -190,7 +190,10 @@ export const UPGRADE: readonly Scenario[] = [
       try {
         await world.upgrade(releasedProgram(commit, released), config);
         const heal = await powerOff(world, world.node("worker-1"));
-        assert.match((await world.up(config)).log, /worker-1 does not answer SSH, so it gets `imageCleanup`/);
+        assert.match(
+          (await world.up(config)).log,
+          /worker-1 does not respond to SSH, so a later `pulumi up` will apply `imageCleanup`/,
+        );
         await world.unchanged(config);
         await world.upgrade(withEditedScripts(edited), config);
         await heal();

@@ -103,7 +103,7 @@ async function copiesWithReaders(world: World): Promise<void> {
   await refused("volumes export --stop shop_files", /the container by-hand writes to shop_files/);
   await must(world, origin, "docker rm --force by-hand");
   await world.onControl(`docker node update --availability drain ${target.nodeId}`);
-  await refused(move, /takes no tasks, as its availability is drain/);
+  await refused(move, /accepts no tasks, as its availability is drain/);
   await world.onControl(`docker node update --availability active ${target.nodeId}`);
   await must(world, target, `docker volume create shop_files && mount -t tmpfs -o size=1m small ${folder}`);
   await refused(move, /the copy needs \d+ MiB, and .* has 1 MiB free/);

@@ -1,4 +1,5 @@
-"""Takes short names from running services, also from those of other stacks, by a rolling update."""
+"""Removes network aliases (short names) from running services with a rolling update. The services may belong
+to other stacks."""
 
 from collections import defaultdict
 from collections.abc import Sequence
@@ -17,7 +18,8 @@ from shared.progress import wait_until
 
 
 def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRemoval]) -> None:
-    """No other deployment may be running. If an update fails, the service gets its spec back."""
+    """Removes the aliases, and rolls a service back if its update fails. The caller must ensure that no other
+    deployment is running."""
     by_service: dict[str, list[AliasRemoval]] = defaultdict(list)
     for removal in removals:
         by_service[removal.service].append(removal)
@@ -38,7 +40,8 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
 def update(
     client: StackClient, swarm: Swarm, service: Service, removals: Sequence[AliasRemoval]
 ) -> list[str]:
-    """Returns why the service has failed. One that was failing before only has to lose its old tasks."""
+    """Updates a service to remove its aliases, and returns the errors. If the service was already failing, it
+    is enough that its old tasks stop."""
     name, seconds = service.name, client.request.seconds
     monitor = Monitor(client.who, service.spec.stack)
     current = monitor.services[name]

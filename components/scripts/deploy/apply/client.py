@@ -37,7 +37,8 @@ class StackClient:
         return retry(self.who, lambda: ask(method, path, body, headers)) or {}
 
     def deploy(self, service: ServicePlan) -> None:
-        """Sends a complete spec. An update keeps the service's count of forced updates."""
+        """Creates or updates a service with its complete spec. An update carries over the service's
+        ForceUpdate counter, which would otherwise restart the tasks."""
         spec = self.with_content_ids(service.spec)
         login = auth_header(spec.template.image, self.request.registries) if service.gets_login else None
 
@@ -56,7 +57,8 @@ class StackClient:
     def update(
         self, name: str, change: Callable[[ServiceSpec], ServiceSpec], login: Optional[Json] = None
     ) -> None:
-        """Without a login, the service keeps the one that it has. An update also resumes a paused one."""
+        """Applies `change` to a service's spec. If `login` is None, the service keeps its current registry
+        login. Any update also resumes a paused update."""
 
         def attempt() -> None:
             current = ask("GET", f"/services/{name}")
@@ -66,8 +68,8 @@ class StackClient:
         retry(self.who, attempt)
 
     def restore(self, spec: ServiceSpec) -> None:
-        """Gives a service an earlier spec. If that is its previous one, the swarm's own rollback does it,
-        which follows `rollback_config` and restores the registry login."""
+        """Restores an earlier spec of a service. If that spec is the service's PreviousSpec, this uses the
+        swarm's own rollback, which follows `rollback_config` and restores the registry login."""
 
         def attempt() -> None:
             current = ask("GET", f"/services/{spec.name}")
@@ -87,7 +89,8 @@ class StackClient:
     def create_contents(
         self, contents: Iterable[Content], external: Mapping[ContentKind, Mapping[str, str]]
     ) -> None:
-        """Creates the configs and secrets that the swarm lacks. external: the IDs of the others."""
+        """Creates the configs and secrets that the swarm lacks. external: the IDs of the external configs and
+        secrets."""
         for kind in CONTENT_KINDS:
             own = list_of_stack(self.who, kind, self.request.name)
             self.content_ids[kind] = {
@@ -111,7 +114,8 @@ class StackClient:
         return spec.with_template(template)
 
     def remove_unused_contents(self) -> None:
-        """The swarm refuses to remove the versions that a service uses."""
+        """Removes the stack's unused configs and secrets. It tries all of them, because the swarm refuses to
+        remove those that a service uses."""
         for kind in CONTENT_KINDS:
             for version in list_of_stack(self.who, kind, self.request.name):
                 try:
@@ -149,7 +153,7 @@ class StackClient:
 
 
 def remove_network(network: Network) -> bool:
-    """The engine refuses while a task or a container has it."""
+    """Removes a network. The engine returns an error while a task or a container is attached to it."""
     try:
         ask("DELETE", f"/networks/{network.id}")
     except EngineError as error:

@@ -1,4 +1,5 @@
-"""Decides whether a service that is not healthy yet has failed for good, and whose failure that is."""
+"""Decides whether a service that is not healthy yet has failed permanently, and whether another service
+caused the failure."""
 
 import time
 from collections import Counter
@@ -18,7 +19,7 @@ WARM_UP_SECONDS = 15
 
 
 class Reason(Enum):
-    # A one-off that gets no second try.
+    # A one-off has failed, and must not be retried.
     ONE_OFF_FAILED = auto()
     UPDATE_FAILED = auto()
     REJECTED = auto()
@@ -26,7 +27,7 @@ class Reason(Enum):
     NOT_RESTARTED = auto()
     NO_NODE = auto()
     TIMEOUT = auto()
-    # The time is over, and a one-off is left running.
+    # The deployment has timed out while a one-off is still running.
     STILL_RUNNING = auto()
     REMOVED = auto()
 
@@ -38,12 +39,15 @@ class Failure:
 
 
 class Blame(Enum):
-    """A task may exit because it needs another service, such as a database that restarts."""
+    """Whether a task's exit is its own service's fault. A task may also exit because it needs another
+    service, such as a database that is restarting."""
 
     OWN = auto()
-    # Another service was restarting. The exit does not fail an update, but counts towards a crash loop.
+    # The task exited while another service was restarting. The exit does not fail an update, but counts
+    # towards a crash loop.
     DOUBTFUL = auto()
-    # Another service was still starting, or had not been deployed. The exit does not count.
+    # The task exited while another service was still starting, or had not been deployed yet. The exit is
+    # ignored.
     EXCUSED = auto()
 
 
@@ -51,9 +55,10 @@ class FailureDetector:
     def __init__(self, monitor: Monitor, seconds: float) -> None:
         self.monitor = monitor
         self.deadline = time.monotonic() + seconds
-        # By the ID of a task that has exited.
+        # The blame for each exit, keyed by task ID.
         self.blame: dict[str, Blame] = {}
-        # When each task was first seen without a node, with nothing under way that could free one.
+        # The time since which each task has had no node, while nothing was in progress that could make a node
+        # available.
         self.stuck_since: dict[str, float] = {}
 
     @property
@@ -61,15 +66,17 @@ class FailureDetector:
         return time.monotonic() >= self.deadline
 
     def failures(self, pending: Sequence[str], early: Collection[str] = ()) -> list[Failure]:
-        """pending: the services that are not healthy. early: those of them that may need a later stage."""
+        """Returns the permanent failures. pending: the services that are not healthy yet. early: the pending
+        services that may need a service from a later stage of the deployment."""
         removed = [name for name in pending if self.monitor.health(name) is Health.REMOVED]
         if removed:
             return [Failure(name, Reason.REMOVED) for name in removed]
         self.assign_blame(pending, early)
-        self.note_stuck_tasks(pending, early)
+        self.track_stuck_tasks(pending, early)
         failures = []
         for name in pending:
-            # If only others hold up the next stage, the timeout is theirs.
+            # A service that may need a later stage does not time out while other services are delaying that
+            # stage.
             is_late = self.is_late and (name not in early or len(early) == len(pending))
             reason = self.reason(name) or (self.timeout(name) if is_late else None)
             if reason:
@@ -105,12 +112,12 @@ class FailureDetector:
         )
         return any(may_not_serve(other) for other in changed if other != name)
 
-    def note_stuck_tasks(self, pending: Sequence[str], early: Collection[str]) -> None:
+    def track_stuck_tasks(self, pending: Sequence[str], early: Collection[str]) -> None:
         services = [self.monitor.services[name] for name in pending]
         stuck = {
             service.name: [task for task in service.replicas if task.has_no_node] for service in services
         }
-        # Another service's update may free memory or a port.
+        # A task without a node is not stuck while another service's update may still free memory or a port.
         is_moving = bool(self.monitor.stopping(self.monitor.tasks())) or any(
             service.update is UpdateState.UPDATING for service in services if not stuck[service.name]
         )
@@ -125,7 +132,7 @@ class FailureDetector:
         return [node for node in fitting if node.availability is Availability.ACTIVE]
 
     def reason(self, name: str) -> Optional[Reason]:
-        """Returns why a service has failed for good; None if it may still become healthy."""
+        """Returns why a service has failed permanently; None if it may still become healthy."""
         service, watched = self.monitor.services[name], self.monitor.watched[name]
         exits = self.monitor.unexpected_exits(name)
         if watched.plan.runs_once and any(task.state is State.FAILED for task in exits):
@@ -146,7 +153,8 @@ class FailureDetector:
         return self.blame[task.id] is not Blame.EXCUSED and not task.lacks_a_path
 
     def is_given_up(self, service: Service, exits: Sequence[Task]) -> bool:
-        """A task that a drain has shut down is not among the exits, and may not be restarted either."""
+        """Returns whether the swarm has stopped restarting a replica. This includes tasks that a drain has
+        shut down, which are not in `exits`."""
         stopped = [task for task in service.stopped_replicas if service.is_current(task)]
         return any(task in exits or task.state is State.SHUTDOWN for task in stopped)
 
@@ -154,8 +162,9 @@ class FailureDetector:
         return task.has_no_node and time.monotonic() - self.stuck_since[task.id] >= NO_NODE_SECONDS
 
     def is_rejected(self, service: Service, exits: Sequence[Task]) -> bool:
-        """Returns whether nodes reject a service's tasks again and again. The swarm may still be looking for
-        the node that has a path, and it tries one node five times before it prefers another."""
+        """Returns whether nodes keep rejecting a service's tasks. Rejections for a missing host path do not
+        count while some nodes are untried, because the swarm tries the same node five times before it prefers
+        another."""
         rejected = [task for task in exits if task.state is State.REJECTED]
         if most_of_one_replica(rejected) < MOST_REJECTIONS:
             return False
@@ -163,8 +172,8 @@ class FailureDetector:
         return not (untried and all(task.lacks_a_path for task in rejected))
 
     def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:
-        """Returns whether the swarm has paused or rolled back an update for an exit that was not the
-        service's own fault, and the cause is gone."""
+        """Returns whether to resume an update that the swarm has paused or rolled back: the task's exit was
+        caused by another service, and that cause is gone."""
         service, watched = self.monitor.services[name], self.monitor.watched[name]
         is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED
         if not is_rolled_back and not service.update.is_paused:

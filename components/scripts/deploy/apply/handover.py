@@ -8,7 +8,7 @@ from deploy.apply.client import StackClient
 from deploy.apply.monitor import Monitor
 from deploy.model.service import Lifecycle
 from deploy.model.spec import Scale, ServiceSpec
-from deploy.plan.order import outlasts_update
+from deploy.plan.order import may_overlap_new_task
 from shared.engine import EngineError
 from shared.progress import wait_until
 
@@ -20,8 +20,9 @@ def release_for(
     final: Mapping[str, ServiceSpec],
     seconds: float,
 ) -> None:
-    """takers: the specs that are about to get new tasks. final: the spec that each service has in the end;
-    one that is removed has none."""
+    """Stops services, or removes their ports, so that new tasks can have those volumes and ports. takers: the
+    specs that are about to get new tasks. final: each service's spec at the end of the deployment; removed
+    services are absent."""
     ports = frozenset(port.name for spec in takers for port in spec.ports)
     data = frozenset(name for spec in takers for name in spec.data)
     replaced = {spec.name: spec for spec in takers}
@@ -31,7 +32,7 @@ def release_for(
         lost_ports = (ports & port_names(service.spec)) - port_names(kept)
         # A service that marks its mounts as disposable shares them on purpose.
         passing[name] = data - (kept.mounted if kept else frozenset()) - service.spec.disposable
-        if name in replaced and outlasts_update(service.spec, replaced[name]):
+        if name in replaced and may_overlap_new_task(service.spec, replaced[name]):
             passing[name] |= service.spec.data & replaced[name].data
         lost_data = service.spec.data & written_by(monitor, name) & passing[name]
         if service.lifecycle is not Lifecycle.ONE_OFF and (lost_ports or lost_data):
@@ -53,7 +54,8 @@ def release_for(
 
 
 def written_by(monitor: Monitor, name: str) -> frozenset[str]:
-    """Returns what the running containers of a service write to. They may be of an older spec."""
+    """Returns the volumes and paths that a service's running containers write to. Those containers may have
+    an older spec than the service."""
     tasks = monitor.swarm.active_tasks(monitor.services[name]) if name in monitor.services else []
     return frozenset(written for task in tasks for written in task.template.written)
 

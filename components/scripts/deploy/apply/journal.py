@@ -1,4 +1,5 @@
-"""What a deployment leaves for the next one, in the stack's folder. `Facts` says what the lists mean."""
+"""The lists of services that a deployment stores in the stack's folder for the next deployment. The class
+`Facts` explains each list."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,8 @@
-"""Lets one deployment of a stack run at a time, and one stack at a time choose its nodes and names.
+"""Locks that allow only one deployment per stack at a time, and only one stack at a time to choose its nodes
+and aliases.
 
-A deployment runs in the folder `swarm-stacks/STACK`. If its `pulumi up` is interrupted it goes on by itself,
-until the next one takes over.
+A deployment runs in the folder `swarm-stacks/STACK`. If its `pulumi up` is interrupted, the deployment keeps
+running on the manager until it finishes or the next deployment takes over.
 """
 
 import fcntl
@@ -19,7 +20,8 @@ from deploy.model.exposure import Exposure
 from deploy.model.spec import ServiceSpec
 from shared.progress import wait_until
 
-# Has the volumes and the names of a stack. It counts only while its deployment holds a lock on it.
+# The file that lists the volumes and names that a stack has reserved. The list is valid only while the
+# stack's deployment holds a lock on the file.
 CLAIMS = "claims"
 
 Specs = Mapping[str, ServiceSpec]
@@ -30,10 +32,11 @@ class DeploymentLock:
 
     def __init__(self, console: Console, owner: str, seconds: int) -> None:
         self.console = console
-        # Pulumi runs one `up` of its stack at a time. So nobody listens to an earlier deployment of the same
-        # Pulumi stack, and only that one finds the pipe. Specs have secrets, which a pipe keeps off the disk.
+        # A new deployment takes over from an earlier one through this named pipe. The name depends on the
+        # Pulumi stack: Pulumi runs one `up` per stack at a time, so an earlier deployment of the same Pulumi
+        # stack must have been interrupted. Unlike a file, a pipe keeps the secrets in the specs off the disk.
         self.pipe = Path(f"takeover-{hashlib.sha256(repr(owner.split('::')[:2]).encode()).hexdigest()[:12]}")
-        # What the earlier deployment would have rolled back to, if this one has taken over.
+        # After a takeover: the specs that the earlier deployment would have restored in a rollback.
         self.inherited: Optional[Specs] = None
         folder = os.open(".", os.O_RDONLY)
         if not try_lock(folder):
@@ -64,11 +67,12 @@ class DeploymentLock:
             }
 
     def hand_over_if_asked(self, fallback: Specs) -> None:
-        """Exits if a later deployment is waiting, and tells it what a rollback restores."""
+        """If a later deployment is waiting to take over, sends it the specs to restore in a rollback, and
+        exits."""
         try:
             writer = os.open(self.pipe, os.O_WRONLY | os.O_NONBLOCK)
         except OSError:
-            # There is no pipe, or its reader was killed.
+            # No deployment is waiting: the pipe does not exist, or its reader was killed.
             return
         os.set_blocking(writer, True)
         with open(writer, "w", encoding="utf-8") as pipe:
@@ -78,7 +82,8 @@ class DeploymentLock:
 
 @contextmanager
 def placement_lock(console: Console, seconds: int) -> Iterator[None]:
-    """Locks the folder of all stacks. Two stacks that share a new volume must choose the same node."""
+    """Lets only one stack at a time place its volumes, because two stacks that share a new volume must choose
+    the same node."""
     folder = os.open("..", os.O_RDONLY)
     if not wait_until(console.who, seconds, "other stacks to place their data", lambda: try_lock(folder)):
         console.fail("the deployment of another stack hangs; see 'pgrep -af deploy-stack' on the manager")
@@ -89,7 +94,8 @@ def placement_lock(console: Console, seconds: int) -> Iterator[None]:
 
 
 class SwarmLock:
-    """Each deployment shares this lock until it exits. One that changes another stack needs it alone."""
+    """A swarm-wide lock that every deployment holds in shared mode until it exits. A deployment that changes
+    another stack's services takes it exclusively."""
 
     def __init__(self, console: Console, seconds: int) -> None:
         self.console = console
@@ -104,7 +110,8 @@ class SwarmLock:
         self.take(fcntl.LOCK_SH)
 
     def take(self, kind: int) -> None:
-        # Two deployments that wait for the whole lock must not keep their shares.
+        # Release the shared lock first. Otherwise two deployments that both want the exclusive lock would
+        # deadlock.
         fcntl.flock(self.file, fcntl.LOCK_UN)
         what = "the deployments of other stacks"
         if not wait_until(self.console.who, self.seconds, what, lambda: try_lock(self.file, kind)):
@@ -114,7 +121,8 @@ class SwarmLock:
 
 
 def claim(volumes: Iterable[str], exposures: Iterable[Exposure]) -> None:
-    """Tells other stacks of volumes and names whose services may not exist yet, or may still be stopping."""
+    """Reserves volumes and names for this stack. Other stacks cannot see them in the swarm while the services
+    do not exist yet, or are still stopping."""
     file = os.open(CLAIMS, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     fcntl.flock(file, fcntl.LOCK_EX)
     with open(file, "w", encoding="utf-8", closefd=False) as stream:
@@ -127,7 +135,7 @@ def claims_of_others() -> tuple[Mapping[str, str], Sequence[Exposure]]:
     volumes: dict[str, str] = {}
     exposures: list[Exposure] = []
     for path in Path("..").glob(f"*/{CLAIMS}"):
-        # A stack may be removed meanwhile.
+        # The file disappears if its stack is being removed at the same time.
         with suppress(FileNotFoundError), path.open(encoding="utf-8") as file:
             if not try_lock(file.fileno()):
                 claimed = json.load(file)

@@ -12,22 +12,24 @@ from deploy.model.spec import ServiceSpec
 from deploy.plan.operations import Action, ServicePlan
 from shared.tasks import STEADY_SECONDS
 
-# The pause between two polls. It grows with the time that a poll takes, to leave a busy manager some room.
+# The pause between two polls. It grows with the time that a poll takes, to limit the load on a busy manager.
 SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.2, 1.0, 4
-# How long the swarm has to begin an update that changes no container, such as that of a port.
+# How long to wait for the swarm to begin an update that changes no container setting, such as a change of a
+# published port.
 BEGIN_SECONDS = 2
 SINCE_BEFORE = float("-inf")
 
 
 class Health(Enum):
-    # Not all replicas of its version run yet.
+    # Some replicas of the service's new version are not running yet.
     STARTING = auto()
-    # They run, so its dependents may start. But they are too young to count, or old tasks are still stopping.
+    # All replicas are running, so dependent services may start. But the replicas have not run long enough to
+    # count as healthy, or old tasks are still stopping.
     STARTED = auto()
     HEALTHY = auto()
-    # All its replicas have exited with 0, as they may.
+    # All replicas have exited with status 0, which is expected of this service.
     COMPLETED = auto()
-    # Somebody has removed it.
+    # Somebody else has removed the service during the deployment.
     REMOVED = auto()
 
     @property
@@ -46,17 +48,20 @@ class Watched:
     plan: ServicePlan
     # The spec as the swarm has stored it.
     spec: ServiceSpec
-    # What its tasks have shown of it, if the plan did not know.
+    # Whether the service is a server or a one-off. If the plan left that undecided, the behaviour of the
+    # tasks decides it.
     lifecycle: Lifecycle
-    # Before this time its old tasks may look like new ones.
+    # Until this time, the swarm may not have begun the update, so old tasks could be mistaken for new tasks.
     not_before: float
     healthy_since: Optional[float] = None
-    # Its tasks that have exited during the deployment. The swarm keeps only the last few.
+    # The service's tasks that have exited during the deployment. They are collected here because the swarm
+    # retains only the last few.
     exits: dict[str, Task] = field(default_factory=dict)
 
 
 class Monitor:
-    """Create it before the change, so that it can tell new tasks from old ones."""
+    """Polls the tasks of a stack. Create the monitor before changing any service, so that it can distinguish
+    new tasks from old tasks."""
 
     def __init__(self, who: str, stack: str) -> None:
         self.who = who
@@ -65,7 +70,7 @@ class Monitor:
         self.watched: dict[str, Watched] = {}
         # When each task was first seen to run.
         self.running_since: dict[str, float] = {}
-        # The nodes, by ID, on which a container has mounted each volume or path.
+        # Pairs of a node ID and a volume or path that a container has mounted on that node.
         self.mounted: set[tuple[str, str]] = set()
         self.swarm, self.orphans = poll_stack(who, stack)
         self.earlier_exits = {task.id for task in self.tasks() if task.has_exited}
@@ -74,7 +79,7 @@ class Monitor:
                 self.running_since.update(
                     {task.id: SINCE_BEFORE for task in service.tasks if task.is_running}
                 )
-        self.note()
+        self.observe()
 
     @property
     def services(self) -> Mapping[str, Service]:
@@ -86,14 +91,14 @@ class Monitor:
     def poll(self) -> None:
         start = time.monotonic()
         self.swarm, self.orphans = poll_stack(self.who, self.stack)
-        self.note()
+        self.observe()
         self.pause = min(max(SHORTEST_PAUSE, PAUSE_FACTOR * (time.monotonic() - start)), LONGEST_PAUSE)
 
     def pause_and_poll(self) -> None:
         time.sleep(self.pause)
         self.poll()
 
-    def note(self) -> None:
+    def observe(self) -> None:
         for task in self.tasks():
             if task.state is State.RUNNING:
                 self.running_since.setdefault(task.id, time.monotonic())
@@ -101,9 +106,9 @@ class Monitor:
                 self.mounted |= {(task.node_id, mount.name or mount.source) for mount in task.template.mounts}
         for name, watched in self.watched.items():
             if name in self.services:
-                self.note_service(self.services[name], watched)
+                self.observe_service(self.services[name], watched)
 
-    def note_service(self, service: Service, watched: Watched) -> None:
+    def observe_service(self, service: Service, watched: Watched) -> None:
         exits = (task for task in service.tasks if task.has_exited and task.id not in self.earlier_exits)
         watched.exits.update({task.id: task for task in exits})
         if watched.lifecycle is Lifecycle.UNDECIDED:
@@ -125,10 +130,11 @@ class Monitor:
             self.watched[plan.name] = Watched(plan, spec, plan.lifecycle, time.monotonic() + delay)
             if new and plan.action is Action.ADOPT:
                 self.earlier_exits -= {task.id for task in new.stopped_replicas}
-        self.note()
+        self.observe()
 
     def health(self, name: str) -> Health:
-        """A service that is not watched is judged as it is."""
+        """Returns a service's health. A service that this deployment has not sent to the swarm is judged by
+        its current state alone."""
         service = self.services.get(name)
         if service is None:
             return Health.REMOVED
@@ -155,8 +161,8 @@ class Monitor:
         )
 
     def is_steady(self, service: Service, task: Task, lifecycle: Lifecycle) -> bool:
-        """Returns whether a task has done its work, or has run for `monitor` and at least as long as Docker's
-        own client waits."""
+        """Returns whether a task has completed, or has run for `update_config.monitor` and at least as long
+        as the docker CLI waits."""
         if not service.is_serving(task, lifecycle):
             return False
         seconds = max(STEADY_SECONDS, service.spec.monitor_seconds)
@@ -174,7 +180,8 @@ class Monitor:
         return name in self.services and bool(self.swarm.active_tasks(self.services[name]))
 
     def unexpected_exits(self, name: str) -> Sequence[Task]:
-        """Returns the tasks of the version that a service was given which have exited, and were not to."""
+        """Returns the tasks of a service's newly deployed version that have exited although they should have
+        kept running, or that have failed."""
         service, watched = self.services[name], self.watched[name]
         may_exit = service.may_exit and watched.lifecycle is not Lifecycle.SERVER
         exits = (task for task in watched.exits.values() if service.is_current(task, watched.spec))

@@ -1,4 +1,4 @@
-"""Keeps the nodes' records of volumes in step with a deployment."""
+"""Updates the node labels that record which node has which volume, as a deployment proceeds."""
 
 from collections.abc import Collection, Iterable
 
@@ -10,7 +10,8 @@ from deploy.plan.operations import Record
 
 
 def pin_running_services(survey: Survey, stack: str) -> None:
-    """Saves what the survey has recorded, and pins the stack's services of one replica where they run."""
+    """Saves the nodes' data labels, and pins each single-replica service of the stack to the node that it
+    runs on."""
     pin_services(
         survey, lambda service: (spec := ServiceSpec(service["Spec"])).stack == stack and not spec.is_step
     )
@@ -27,8 +28,9 @@ def save_records(survey: Survey, records: Iterable[Record]) -> None:
 def forget_unused_records(
     survey: Survey, records: Iterable[Record], mounted: Collection[tuple[str, str]]
 ) -> None:
-    """Removes the records of volumes that a failed deployment has not created, unless a service that stays
-    is waiting for them. mounted: the IDs of nodes, each with a volume that a container has had there."""
+    """After a failed deployment, removes the node labels of volumes that were never created, unless a
+    remaining service is pinned to them. mounted: pairs of a node ID and a volume that a container has mounted
+    on that node."""
     pins = {pin for service in survey.services for pin in pins_of(service["Spec"]).items()}
     unused = [
         Record(record.node, record.name, None)

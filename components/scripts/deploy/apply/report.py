@@ -1,4 +1,4 @@
-"""Puts the outcome of a deployment into words."""
+"""Formats the outcome of a deployment as messages and outputs."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Optional
@@ -24,7 +24,7 @@ REASONS = {
     Reason.STILL_RUNNING: "has not finished after {seconds} s (timeoutSeconds).",
     Reason.REMOVED: "was removed by somebody else during the deployment.",
 }
-# For the states in which the swarm gives no reason.
+# Explanations for the task states in which the swarm reports no error.
 STATES = {
     State.PREPARING: "a node is still pulling its image",
     State.STARTING: "its health check has not succeeded yet",
@@ -35,7 +35,7 @@ SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
 def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[str]:
-    """Returns each failure with the swarm's reason, and the log tail of the task that shows it best."""
+    """Describes each failure, with the swarm's reason and the last log lines of the most relevant task."""
     lines = []
     for failure in failures:
         name = failure.service
@@ -43,7 +43,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         if failure.reason in (Reason.STILL_RUNNING, Reason.REMOVED):
             lines.append(line)
             continue
-        task = telling_task(monitor, failure)
+        task = most_relevant_task(monitor, failure)
         lines.append(
             f"{line}: {reason_of_task(monitor, name, task) if task else reason_of_service(monitor, name)}"
         )
@@ -59,7 +59,8 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
 
 
 def quoted(console: Console, lines: Sequence[str]) -> list[str]:
-    """A secret is masked before a line is cut."""
+    """Formats log lines for an error. Secrets are masked before a line is truncated, so that no partial
+    secret remains."""
     return [f"  | {console.mask(line)[:LONGEST_LINE]}" for line in lines]
 
 
@@ -80,7 +81,7 @@ def describe_health_check(console: Console, monitor: Monitor, task: Task) -> lis
     ]
 
 
-def telling_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
+def most_relevant_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
     service, lifecycle = monitor.services[failure.service], monitor.watched[failure.service].lifecycle
     unsteady = [task for task in service.replicas if not monitor.is_steady(service, task, lifecycle)]
     if failure.reason is Reason.NO_NODE:
@@ -105,8 +106,8 @@ def reason_of_service(monitor: Monitor, name: str) -> str:
 
 def left_running(name: str) -> str:
     return (
-        f"{name} is still running, and is left alone with all that it needs. The next `pulumi up` waits for"
-        f" it and takes its result. To stop it instead, run 'docker service rm {name}' on a manager."
+        f"{name} is still running, and is left alone with its dependencies. The next `pulumi up` waits for"
+        f" it and uses its result. To stop it instead, run 'docker service rm {name}' on a manager."
     )
 
 

@@ -1,7 +1,7 @@
-"""Gives the services of a failed deployment the specs that they had. There are three exceptions:
+"""Restores the previous specs of the services after a failed deployment. There are three exceptions:
 
 - A one-off is never run again. If it has failed it is removed, so that the swarm does not retry it.
-- A one-off that is still running is left alone, with all that it needs.
+- A one-off that is still running is left alone, and so are the services that it depends on.
 - A database whose new image has started is not downgraded, unless it is the service that failed.
 """
 
@@ -30,8 +30,8 @@ class Outcome:
 
 
 def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mapping[str, frozenset[str]]:
-    """Returns the one-offs that are at work, each with itself and the services that it needs. One that has
-    failed in this deployment is only being retried."""
+    """Maps each running one-off to a set of itself and the services that it depends on. Excludes a one-off
+    that has failed in this deployment and is only being retried."""
     found = {}
     for name, service in monitor.services.items():
         watched = monitor.watched.get(name)
@@ -48,14 +48,14 @@ def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mappi
 class Rollback:
     client: StackClient
     plan: Plan
-    # The monitor of the failed deployment, and what it has found.
+    # The monitor of the failed deployment, and the failures that it detected.
     failed: Monitor
     failures: Sequence[Failure]
-    # The specs as they were last healthy.
+    # The last healthy spec of each service, which the rollback restores.
     fallback: Mapping[str, ServiceSpec]
     # The services that were failing before. The rollback does not wait for them.
     were_failing: Collection[str]
-    # The running one-offs and what they need.
+    # The running one-offs and the services that they depend on. The rollback leaves them unchanged.
     protected: frozenset[str]
     before_poll: Callable[[], None]
 
@@ -91,12 +91,12 @@ class Rollback:
         removed: set[str],
         upgraded: Mapping[str, ServiceSpec],
     ) -> list[str]:
-        """Returns why the restored services are not healthy."""
+        """Performs the rollback, and returns errors for the restored services that do not become healthy."""
         client, services = self.client, self.failed.services
         changed = {name: spec for name, spec in sorted(restored.items()) if self.is_changed(spec)}
         if changed or removed:
             client.console.say("rolls back")
-        # This comes first, because the swarm would start them again within seconds.
+        # Failed one-offs are removed first, because the swarm would restart them within seconds.
         for name in sorted(stopped):
             client.remove(name)
         self.failed.poll()
@@ -122,7 +122,8 @@ class Rollback:
         return errors
 
     def is_changed(self, spec: ServiceSpec) -> bool:
-        """Labels alone are not restored while a task waits for a node: see plan/actions.py."""
+        """Returns whether a service needs an update to get `spec` back. A difference in labels alone is
+        ignored while a task waits for a node: see `Unscheduled` in plan/actions.py."""
         service = self.failed.services[spec.name]
         has_same_tasks = self.as_plan(spec, service.spec).action is Action.KEEP
         return spec != service.spec and not (has_same_tasks and service.has_unscheduled_task)
@@ -152,7 +153,8 @@ class Rollback:
         return lifecycle is Lifecycle.ONE_OFF or (lifecycle is Lifecycle.UNDECIDED and has_run)
 
     def has_failed(self, name: str) -> bool:
-        """Returns whether a one-off has failed in this deployment, or has not got as far as a container."""
+        """Returns whether a one-off has failed in this deployment, or has not been able to start a
+        container."""
         if name not in self.failed.watched or self.failed.services[name].has_completed:
             return False
         is_idle = not self.failed.is_active(name) and self.failed.services[name].wanted > 0
@@ -167,7 +169,8 @@ class Rollback:
             yield f"{name} has run {times}, and {outcome}. A rollback does not undo what it did."
 
     def has_upgraded_data(self, name: str) -> bool:
-        """Returns whether a database has started with another image than the one that it would go back to."""
+        """Returns whether a database has already started with a different image than the image that the
+        rollback would restore."""
         service, planned, old = (
             self.failed.services[name],
             self.plan.services.get(name),

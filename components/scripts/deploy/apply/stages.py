@@ -1,4 +1,4 @@
-"""Sends the services of a plan to the swarm, each one as soon as those that it waits for are ready."""
+"""Sends the services of a plan to the swarm, each as soon as the services that it depends on are ready."""
 
 from collections.abc import Callable, Collection, Sequence
 
@@ -15,7 +15,8 @@ from shared.service_labels import LIFECYCLE_LABEL
 
 
 class Stages:
-    """before_poll: may exit the script."""
+    """Deploys a plan's services in stages, in the order of their dependencies. before_poll: a callback that
+    runs before each poll, and may exit the script."""
 
     def __init__(
         self, client: StackClient, monitor: Monitor, plan: Plan, before_poll: Callable[[], None]
@@ -69,8 +70,8 @@ class Stages:
         )
 
     def next_stage(self) -> list[ServicePlan]:
-        """Returns the services that can be sent now. One whose tasks stay holds up nobody, so it shares a
-        stage with those that wait for it."""
+        """Returns the services that can be sent to the swarm now. A service that keeps its tasks delays
+        nothing, so it is sent in the same stage as the services that depend on it."""
         stage: dict[str, ServicePlan] = {}
 
         def is_due(service: ServicePlan) -> bool:
@@ -94,7 +95,8 @@ class Stages:
         )
         if condition is Condition.COMPLETED:
             return health is Health.COMPLETED or service.spec.replicas == 0
-        # A service that was failing before holds up no hotfix. But a migration must not waste its try on it.
+        # A dependency that was already failing does not block a hotfix. The exception is a migration that
+        # needs it healthy, because the migration gets only one attempt.
         is_migration = dependent.lifecycle is Lifecycle.ONE_OFF and dependent.action.changes_tasks
         return health.is_started or (
             service.was_failing and not (is_migration and condition is Condition.HEALTHY)
@@ -106,7 +108,8 @@ class Stages:
         )
 
     def blocking(self) -> set[str]:
-        """Returns the services that have been sent, and hold up others."""
+        """Returns the services that were sent to the swarm but are not ready, and that other services are
+        waiting for."""
         return {
             name
             for service in self.waiting.values()
@@ -115,7 +118,8 @@ class Stages:
         }
 
     def awaited_one_offs(self) -> list[str]:
-        """Returns the one-offs of earlier deployments that hold up a change, or their own removal."""
+        """Returns the one-offs from earlier deployments that must finish before another service can change,
+        or before they can be removed."""
         changing = {name for name, service in self.waiting.items() if service.action.changes_tasks}
         return [
             name
@@ -140,8 +144,8 @@ class Stages:
             self.monitor.watch(sent)
 
     def park_one_offs(self) -> None:
-        """Stops the new services that have exited with 0, before the swarm restarts them. Another restart
-        policy would not do, because any change of a task's spec runs it again."""
+        """Scales down new services that have exited with status 0, before the swarm restarts them. Changing
+        the restart policy would not work, because any change to the task spec runs the task again."""
         for name, watched in self.monitor.watched.items():
             service = self.monitor.services.get(name)
             if not service or not watched.plan.may_be_one_off or watched.lifecycle is not Lifecycle.UNDECIDED:
@@ -158,8 +162,9 @@ class Stages:
                     watched.spec = self.monitor.services[name].spec
 
     def park(self, name: str) -> None:
-        """The swarm fails to remove the next task if that reports its state at the same moment, and would
-        start it. It tries again only after another update."""
+        """Scales a completed one-off to 0, and repeats the update until no task is due to run. The swarm
+        fails to remove a replacement task that reports its state at the same moment, and retries only after
+        another update."""
         labels = {LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}
 
         def stop() -> None:
@@ -182,13 +187,15 @@ class Stages:
                 self.label(name, Lifecycle.ONE_OFF)
 
     def label_servers(self) -> None:
-        """This waits until no rollback can follow, because the swarm remembers only one previous spec."""
+        """Labels the services that turned out to be servers. Call this only when no rollback can follow,
+        because the update overwrites the single previous spec that the swarm stores."""
         for name, watched in self.monitor.watched.items():
             if watched.lifecycle is Lifecycle.SERVER:
                 self.label(name, Lifecycle.SERVER)
 
     def label(self, name: str, lifecycle: Lifecycle) -> None:
-        """Notes on an undecided service what its tasks have shown. A label restarts no task."""
+        """If a service's lifecycle label is still "undecided", sets it to `lifecycle`. Changing a service
+        label restarts no task."""
         if self.monitor.watched[name].spec.label(LIFECYCLE_LABEL) == Lifecycle.UNDECIDED.value:
             self.client.update(name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value}))
 

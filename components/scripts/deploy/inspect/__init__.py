@@ -1,1 +1,1 @@
-"""Reads what the planner needs to know."""
+"""Reads the planner's inputs from the swarm and from the registries."""

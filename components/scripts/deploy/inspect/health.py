@@ -10,9 +10,11 @@ from shared.engine import EngineError, Json, ask
 
 @dataclass(frozen=True)
 class HealthCheck:
-    # Empty if it is that of the image, and the task is on another node.
+    # The health check's command. Empty if the image defines the check and the task is on another node, where
+    # it cannot be inspected.
     command: str
-    # Of its last run. Only the task's own node knows these.
+    # The exit code and output of the check's last run. They are available only if the task ran on this
+    # manager.
     exit_code: Optional[int] = None
     output: str = ""
 
@@ -23,7 +25,8 @@ def health_check_of(task: Task) -> HealthCheck:
     except EngineError:
         return HealthCheck(command_of(task.template.container))
     runs = (container["State"].get("Health") or {}).get("Log") or [{}]
-    # Docker kills a check that runs while it stops the container.
+    # Prefers the last run that has output, because Docker kills a check that is running when it stops the
+    # container.
     last = next((run for run in reversed(runs) if run.get("Output")), runs[-1])
     return HealthCheck(command_of(container["Config"]), last.get("ExitCode"), last.get("Output", ""))
 

@@ -42,12 +42,13 @@ def read_image_volumes(images: Iterable[str], registries: Sequence[Login]) -> Ma
 
 
 def volumes_of(image: str, registries: Sequence[Login]) -> ImageVolumes:
-    """Reads the manager's copy of the image if it has one, and otherwise asks the registry."""
+    """Returns the VOLUME paths of an image, from the manager's local copy if there is one, and otherwise from
+    the registry."""
     try:
         config = ask("GET", f"/images/{quote(image, safe='/:@')}/json").get("Config")
     except EngineError as local:
         if "@" not in image:
-            return ImageVolumes(error=f"no registry has it, and the manager says: {local}")
+            return ImageVolumes(error=f"no registry has the image, and the manager's engine reports: {local}")
         try:
             config = read_image_config(image, credentials_for(image, registries))
         except (RegistryError, EngineError) as remote:

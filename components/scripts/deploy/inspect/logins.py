@@ -28,7 +28,8 @@ def server_key(server: str) -> str:
 
 
 def credentials_for(image: str, registries: Sequence[Login]) -> Mapping[str, str]:
-    """Returns Docker's AuthConfig. Without any `registries`, the user's own `docker login` counts."""
+    """Returns Docker's AuthConfig for an image. If the stack has no `registries`, the SSH user's own `docker
+    login` on the manager is used."""
     server = server_key(registry_of(image))
     given = [login for login in registries if server_key(login["server"]) == server]
     if given:
@@ -59,7 +60,7 @@ def stored_login(server: str) -> Mapping[str, str]:
 def ask_helper(helper: str, server: str) -> Mapping[str, str]:
     command = ["timeout", str(HELPER_SECONDS), f"docker-credential-{helper}", "get"]
     result = subprocess.run(command, input=server, capture_output=True, text=True, check=False)
-    # A helper fails if it has no login for the server.
+    # A credential helper exits with an error if it has no login for the server.
     if result.returncode != 0:
         return {}
     login = json.loads(result.stdout)

@@ -92,7 +92,8 @@ def index_of(version: Optional[Json]) -> Optional[int]:
 
 
 def parse_time(text: str) -> float:
-    """Reads `2026-01-31T12:00:00.123456789Z`, whose fraction Python 3.9 cannot parse."""
+    """Parses a timestamp such as `2026-01-31T12:00:00.123456789Z`. Python 3.9 cannot parse the nanoseconds
+    itself."""
     date, _, clock = text.removesuffix("Z").partition("T")
     hour, minute, second = clock.split(":")
     return calendar.timegm((*map(int, date.split("-")), int(hour), int(minute), 0)) + float(second)

@@ -34,7 +34,7 @@ class RegistryError(Exception):
 
 
 def read_image_config(image: str, credentials: Mapping[str, str]) -> Json:
-    """image: with a digest."""
+    """Downloads an image's config from its registry. `image` must include a digest."""
     host = registry_of(image)
     name, _, digest = image.removeprefix(f"{host}/").partition("@")
     repository = name.partition(":")[0]
@@ -53,7 +53,8 @@ def read_image_config(image: str, credentials: Mapping[str, str]) -> Json:
 
 
 def connections_to(host: str) -> list[tuple[str, ssl.SSLContext]]:
-    """Trusts what the engine trusts. It tries an insecure registry with any certificate, then without TLS."""
+    """Returns the ways to connect to a registry, trusting the same certificates as the engine. An insecure
+    registry is tried with any certificate first, and then without TLS."""
     context = ssl.create_default_context()
     if is_insecure(host):
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
@@ -105,7 +106,8 @@ class Repository:
         return self.fetch(f"{self.url}/{path}", self.authorization)
 
     def answer(self, challenge: str) -> str:
-        """https://distribution.github.io/distribution/spec/auth/token/"""
+        """Returns the Authorization header for a registry's authentication challenge:
+        https://distribution.github.io/distribution/spec/auth/token/"""
         if not challenge.lower().startswith("bearer"):
             return self.basic
         fields = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
@@ -118,10 +120,11 @@ class Repository:
     def fetch(self, url: str, authorization: str) -> Json:
         request = Request(url, headers={"Accept": ", ".join(MANIFEST_TYPES)})
         if authorization:
-            # A blob redirects to a storage service, which must not get the login.
+            # A request for a blob is redirected to a storage service, which must not receive the registry
+            # credentials.
             request.add_unredirected_header("Authorization", authorization)
         with urlopen(request, timeout=REQUEST_SECONDS, context=self.context) as response:
             body = json.loads(response.read(LARGEST_ANSWER))
         if not isinstance(body, dict):
-            raise ValueError("its answer is not a JSON object")
+            raise ValueError("the registry's response is not a JSON object")
         return body

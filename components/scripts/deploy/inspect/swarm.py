@@ -37,8 +37,8 @@ def inspect_swarm(survey: Survey) -> Swarm:
 
 
 def inspect_for_stack(survey: Survey, stack: str) -> Swarm:
-    """Returns the nodes and all services. Those of other stacks have their tasks only if nothing else says
-    where their data is."""
+    """Returns the nodes and all services. For services of other stacks, tasks are fetched only if they are
+    the only way to locate the service's data."""
     tasks = list_of_stack(survey.who, "tasks", stack)
     others = [service for service in survey.services if labels_of(service["Spec"]).get(STACK_LABEL) != stack]
     unpinned = [
@@ -77,7 +77,8 @@ def with_tasks(survey: Survey, tasks: Iterable[Json]) -> Swarm:
 
 
 def inspect_networks(who: str) -> Mapping[str, Network]:
-    """If the manager has a local network with the name of one of the swarm, that of the swarm counts."""
+    """Returns the networks by name. If a local network on the manager has the same name as a swarm network,
+    the swarm network wins."""
     networks = sorted(
         map(parse_network, list_objects(who, "networks")), key=lambda found: found.is_swarm_scoped
     )
@@ -93,11 +94,12 @@ def external_contents(who: str, request: Request, kind: ContentKind) -> Mapping[
 
 
 def reserved_ports(nodes: Iterable[Json], settings: Json) -> Mapping[str, str]:
-    """Returns the ports of the nodes that can be configured. components/stack/ports.ts checks the others."""
+    """Returns the configurable ports that the nodes themselves use, each with its purpose.
+    components/stack/ports.ts checks the fixed ports."""
     addresses = [node["ManagerStatus"]["Addr"] for node in nodes if node.get("ManagerStatus")]
     return {
         **{f"{address.rpartition(':')[2]}/tcp": "the swarm's managers" for address in addresses},
         f"{settings.get('DataPathPort') or DEFAULT_DATA_PATH_PORT}/udp": "the swarm's overlay networks",
-        # The last word is the port at which this login has arrived.
+        # The last field of SSH_CONNECTION is the server port of this SSH session.
         f"{os.environ.get('SSH_CONNECTION', '22').split()[-1]}/tcp": "SSH",
     }

@@ -2,7 +2,8 @@
 
 A manager cannot list the volumes of other nodes. But a node checks the bind mounts of a task before it looks
 for the task's image. So a global service that binds the volume's folder, with an image that does not exist,
-is rejected by every node with an error that has the answer. No container starts and nothing is pulled.
+is rejected by every node with an error that reveals whether the folder exists. No container starts and
+nothing is pulled.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -19,7 +20,7 @@ from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL
 
-# A node pulls no image that is named by its ID.
+# An image ID that does not exist. Nodes never try to pull an image that is specified by ID.
 NO_IMAGE = f"sha256:{'0' * 64}"
 ANSWER_SECONDS = 60
 
@@ -42,7 +43,8 @@ def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
         return VolumeSearch(is_remote=True)
     folder = f"{ask('GET', '/info')['DockerRootDir']}/volumes"
     answers = ask_nodes(who, request, swarm, name, [folder, f"{folder}/{name}"])
-    # A node with another data-root lacks the first mount, and names that one.
+    # On a node with a different data-root, the error names the first mount instead. Whether that node has the
+    # volume stays unknown.
     lacking = {
         node for node, task in answers.items() if task.lacks_a_path and f"{folder}/{name}" in task.error
     }
@@ -53,7 +55,8 @@ def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
 def ask_nodes(
     who: str, request: Request, swarm: Swarm, name: str, paths: Sequence[str]
 ) -> Mapping[str, Task]:
-    """Returns the rejected task of each active node, by the node's ID. name: what the paths stand for."""
+    """Runs the probe service for `paths`, and returns each active node's rejected task, keyed by node ID.
+    name: the volume or path, for messages."""
     service = retry(who, lambda: ask("POST", "/services/create", probe(request, paths)))["ID"]
     active = {node.id for node in swarm.nodes if node.takes_tasks}
     answers: dict[str, Task] = {}
@@ -64,14 +67,15 @@ def ask_nodes(
         return active <= answers.keys()
 
     try:
-        wait_until(who, ANSWER_SECONDS, f"the nodes to say whether they have {name}", have_all_answered)
+        wait_until(who, ANSWER_SECONDS, f"the nodes to report whether they have {name}", have_all_answered)
     finally:
         retry(who, lambda: ask("DELETE", f"/services/{service}"))
     return answers
 
 
 def nodes_with(answers: Mapping[str, Task]) -> frozenset[str]:
-    """Returns the nodes that have all paths, and so went on to look for the image."""
+    """Returns the nodes that have all the paths. Their tasks passed the check of the mounts, and failed on
+    the missing image."""
     return frozenset(node for node, task in answers.items() if NO_IMAGE in task.error)
 
 
@@ -88,7 +92,8 @@ def is_remote(name: str) -> bool:
 
 
 def probe(request: Request, paths: Sequence[str]) -> Json:
-    """The engine chooses its name. With these labels, the next deployment removes one that is left."""
+    """Returns the spec of the probe service, whose name the engine generates. If the service is left behind,
+    its labels make the next deployment remove it."""
     sources = enumerate(paths)
     mounts = [{"Type": "bind", "Source": path, "Target": f"/{i}", "ReadOnly": True} for i, path in sources]
     return {

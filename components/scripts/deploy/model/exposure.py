@@ -14,30 +14,33 @@ from shared.service_labels import EXPLICIT_ALIASES_LABEL, OWNER_LABEL, STACK_LAB
 
 @dataclass(frozen=True)
 class Exposure:
-    """It has no secret, and only types of JSON, because a deployment writes it to the disk for others."""
+    """The names that a service exposes to other stacks. A deployment writes this to disk as JSON for other
+    deployments, so it must contain no secrets and only JSON types."""
 
     service: str
     stack: str
-    # Its aliases on each of its networks, by the network's name.
+    # The service's aliases on each of its networks, by the network's name.
     aliases: Mapping[str, Sequence[str]]
-    # For each network that is not its stack's: the aliases that the compose file has not asked for.
+    # For each network outside the service's stack: the implicit aliases, which the compose file does not list
+    # under `aliases`.
     short_names: Mapping[str, Sequence[str]]
     # Docker resolves a container's hostname on all its networks.
     hostname: str
-    # False for a one-off, which takes no requests.
+    # Whether the service accepts requests. False for a one-off.
     answers: bool
-    # The priority of the router of each URL.
+    # The priority of the Traefik router for each of the service's URLs.
     urls: Mapping[str, int]
-    # A hash of each object that it defines in Traefik, by `str(Name)`.
+    # A hash of each Traefik object (such as a router or middleware) that the service defines, keyed by
+    # `str(Name)`.
     definitions: Mapping[str, str]
-    # The hashes of its routers' rules.
+    # The hashes of the rules of the service's Traefik routers.
     rules: Sequence[str]
-    # The objects that it refers to in Traefik, by `str(Name)`.
+    # The Traefik objects that the service's labels refer to, each as `str(Name)`.
     references: Sequence[str]
 
     @property
     def names(self) -> frozenset[str]:
-        """The names by which its own stack calls it."""
+        """The host names by which other services of the same stack can reach the service."""
         aliases = (alias for aliases in self.aliases.values() for alias in aliases)
         return frozenset(name for name in (key_of(self.service, self.stack), self.hostname, *aliases) if name)
 
@@ -78,7 +81,8 @@ def exposure_of(swarm: Swarm, spec: ServiceSpec, answers: bool = True) -> Exposu
 
 
 def aliases_of(swarm: Swarm, spec: ServiceSpec) -> Mapping[str, Sequence[str]]:
-    """Leaves out `host` and `bridge`, which have no aliases and no DNS."""
+    """Returns a service's aliases by network name. Omits the networks `host` and `bridge`, which have no
+    aliases and no DNS."""
     attachments = spec.template.body.get("Networks") or []
     found = {swarm.network_name(entry["Target"]): entry.get("Aliases") or [] for entry in attachments}
     return {
@@ -97,7 +101,8 @@ def short_names(spec: ServiceSpec, network: str, aliases: Sequence[str]) -> list
         return [alias for alias in aliases if f"{network}={alias}" not in explicit]
     if not spec.label(OWNER_LABEL):
         return []
-    # Before the label, `x-ports` took no aliases, and the service's key came on top of the explicit ones.
+    # This service has no EXPLICIT_ALIASES_LABEL, so the implicit aliases are inferred. With `x-ports`, all
+    # its aliases on the ingress's network are implicit. Elsewhere, only its compose name is.
     if network == INGRESS_NETWORK and traefik.urls_of(spec):
         return list(aliases)
     key = key_of(spec.name, spec.stack)

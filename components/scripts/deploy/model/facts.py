@@ -1,4 +1,4 @@
-"""What the planner needs to know beside the swarm's own state."""
+"""The planner's inputs other than the request and the swarm's state."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -8,7 +8,7 @@ from deploy.model.exposure import Exposure
 
 @dataclass(frozen=True)
 class Lookup:
-    """A registry's answer for a tag: its digest, or the reason why there is none."""
+    """The result of looking up an image tag in its registry: the digest, or the reason why there is none."""
 
     digest: str = ""
     error: str = ""
@@ -16,11 +16,12 @@ class Lookup:
 
 @dataclass(frozen=True)
 class VolumeSearch:
-    """The result of asking the nodes for an external volume that has no record. The sets have node IDs."""
+    """The result of searching the nodes for an external volume that no node label records. The sets contain
+    node IDs."""
 
     found_on: frozenset[str] = frozenset()
     unanswered: frozenset[str] = frozenset()
-    # Whether the manager has it with a network driver, so that it is the same on every node.
+    # Whether the manager has the volume with a network driver, so that its files are the same on every node.
     is_remote: bool = False
 
 
@@ -28,13 +29,15 @@ class VolumeSearch:
 class Facts:
     lookups: Mapping[str, Lookup] = field(default_factory=dict)
     searches: Mapping[str, VolumeSearch] = field(default_factory=dict)
-    # The services that an earlier deployment has changed, and has not seen healthy.
+    # The services that an earlier deployment has changed, but that were never confirmed as healthy.
     unproven: frozenset[str] = frozenset()
-    # The one-offs that an earlier deployment has left running, so that nobody has seen their result.
+    # The one-offs that an earlier deployment has left running, and whose result no deployment has checked
+    # yet.
     unfinished: frozenset[str] = frozenset()
-    # The stack that is being deployed at this moment and writes to a volume, by the volume's name.
+    # For each volume that a concurrent deployment will write to: the name of that deployment's stack.
     claims: Mapping[str, str] = field(default_factory=dict)
-    # The services of the stacks that are being deployed at this moment, as they will be.
+    # The names that the services of concurrent deployments will expose once they are deployed.
     claimed_names: Sequence[Exposure] = ()
-    # The IDs of the nodes that have a host path, for the paths that an earlier plan has asked about.
+    # For each host path that an earlier planning round asked to search for: the IDs of the nodes that have
+    # the path.
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)

@@ -1,4 +1,5 @@
-"""Running services have these hashes in their labels and names, so the function must never change."""
+"""The hash function for labels and names. Running services already carry these hashes, so the function must
+never change."""
 
 import hashlib
 import json

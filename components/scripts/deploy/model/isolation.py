@@ -1,7 +1,7 @@
 """The rule of isolation: a short name such as `api` resolves inside its own stack, or not at all.
 
-Docker resolves an alias on every network that has it. So a service must not answer to a name on a shared
-network if another stack there has a service of that name.
+Docker resolves an alias on every network that the caller is attached to. So a service must not have an alias
+on a shared network if another stack on that network has a service of the same name.
 """
 
 from collections import defaultdict
@@ -14,7 +14,8 @@ from deploy.model.traefik import INGRESS_NETWORK
 
 @dataclass(frozen=True)
 class Leak:
-    """The calls of a stack to one of its own names can reach a service of another stack."""
+    """A case in which a stack's requests to one of its own service names can reach a service of another
+    stack."""
 
     caller: str
     name: str
@@ -34,9 +35,9 @@ class NameIndex:
     def __init__(self, exposures: Iterable[Exposure]) -> None:
         self.exposures = list(exposures)
         self.stacks_with_name: dict[str, set[str]] = defaultdict(set)
-        # By the name and the network of the service that has it.
+        # The stacks that have a service of a given name on a given network, keyed by (name, network).
         self.stacks_with_name_on: dict[tuple[str, str], set[str]] = defaultdict(set)
-        # By network, and then by stack.
+        # The services attached to each network, keyed by network and then by stack.
         self.attached: dict[str, dict[str, list[Exposure]]] = defaultdict(lambda: defaultdict(list))
         for exposure in self.exposures:
             for network in exposure.aliases:
@@ -47,14 +48,16 @@ class NameIndex:
                     self.stacks_with_name_on[name, network].add(exposure.stack)
 
     def rivals(self, exposure: Exposure, network: str, name: str) -> set[str]:
-        """Returns the stacks for whose sake a service gives up a short name. A network of the user's is there
-        for calls between stacks, so a name goes only if it is ambiguous for every caller."""
+        """Returns the other stacks that also use the alias `name`, and so force this service to drop it. On
+        the ingress's network, every stack with that name counts. A user-defined network exists for calls
+        between stacks, so there only services on that same network count."""
         is_ingress = network == INGRESS_NETWORK
         stacks = self.stacks_with_name[name] if is_ingress else self.stacks_with_name_on[name, network]
         return stacks - {exposure.stack}
 
     def is_only_link(self, exposure: Exposure, network: str) -> bool:
-        """Returns whether a service of the same stack reaches this one only over a network of the user's."""
+        """Returns whether a user-defined shared network is the only network over which some service of the
+        same stack can reach this service."""
         own = exposure.aliases.keys() - exposure.short_names.keys()
         peers = (peer for peer in self.attached[network][exposure.stack] if peer.service != exposure.service)
         return network != INGRESS_NETWORK and any(own.isdisjoint(peer.aliases) for peer in peers)
@@ -63,14 +66,15 @@ class NameIndex:
         return bool(self.rivals(exposure, network, name)) and not self.is_only_link(exposure, network)
 
     def is_unintended(self, exposure: Exposure, leak: Leak) -> bool:
-        """Returns whether the name is one that the service would give up if it could."""
+        """Returns whether the leaked name is an implicit alias or hostname, rather than an alias that the
+        compose file asks for."""
         if leak.network not in exposure.short_names:
             return False
         is_implicit = leak.name in (exposure.hostname, *exposure.short_names[leak.network])
         return is_implicit and leak.caller in self.rivals(exposure, leak.network, leak.name)
 
     def leaks(self) -> Iterator[tuple[Exposure, Leak]]:
-        """Yields each leak, with the service that answers."""
+        """Yields each leak, together with the service that would wrongly receive the requests."""
         for exposure in (exposure for exposure in self.exposures if exposure.answers):
             for network, aliases in exposure.aliases.items():
                 for name in sorted({*aliases, exposure.hostname} - {""}):
@@ -80,11 +84,14 @@ class NameIndex:
 
 
 def how_to_close(exposure: Exposure, leak: Leak) -> str:
-    """Returns the fix, as a sentence without its full stop."""
+    """Returns advice on how to fix a leak, as a sentence without a final full stop."""
     if leak.name == exposure.hostname:
         return f"Remove the `hostname` of {leak.service}, or put the name of its stack into it"
     if leak.name not in exposure.short_names.get(leak.network, ()):
-        return f"Give one of the two another name, or call it as `{leak.caller}_{leak.name}`"
+        return (
+            "Give one of the two services another name, or call the intended service as"
+            f" `{leak.caller}_{leak.name}`"
+        )
     if leak.network == INGRESS_NETWORK:
         return "The next deployment of either stack removes that alias"
     return (

@@ -17,7 +17,8 @@ class Login(TypedDict):
 
 
 class Release(TypedDict, total=False):
-    """The keys of a service that no service spec has: components/stack/compose/translate/release.ts."""
+    """The compose settings of a service that are not part of Docker's service spec.
+    components/stack/compose/translate/release.ts produces them."""
 
     depends_on: dict[str, str]
     once: bool
@@ -37,7 +38,8 @@ class FilledFolder(TypedDict):
 
 
 class NestedFolder(TypedDict):
-    """A local folder that is a volume, inside another one. `outer` is the key of that one's volume."""
+    """A local folder that becomes a volume, and lies inside another such folder. `outer` is the key of the
+    outer folder's volume."""
 
     key: str
     at: str
@@ -46,15 +48,16 @@ class NestedFolder(TypedDict):
 
 
 class UploadedMount(TypedDict):
-    """A mount of a local folder that is uploaded, unless the swarm has the volume with this key."""
+    """A mount of a local folder whose files are uploaded as configs and secrets, unless the swarm already has
+    the volume named by `key`."""
 
     key: str
     path: str
     service: str
     target: str
-    # The targets of its configs and secrets.
+    # The container paths of the configs and secrets that hold the folder's files.
     files: list[str]
-    # What the service mounts in their place.
+    # The mounts that the service gets instead of the uploaded files, if the swarm has the volume.
     volumes: list[Mount]
 
 
@@ -68,7 +71,7 @@ class Request:
     compose: File
     # The data of the configs and secrets, in base64.
     contents: Mapping[ContentKind, Mapping[str, str]]
-    # `timeoutSeconds`.
+    # The SwarmStack's `timeoutSeconds` argument.
     seconds: int
     redeploy: str = ""
     prune: bool = True
@@ -83,7 +86,7 @@ class Request:
     # Messages mask the values in `hidden`, except those that are also in `plain`.
     hidden: Sequence[str] = ()
     plain: Sequence[str] = ()
-    # The stacks that the same `pulumi up` removes, after it has deployed this one.
+    # The stacks that the same `pulumi up` removes, after it has deployed this stack.
     removed_stacks: Sequence[str] = ()
 
     def scoped(self, key: str) -> str:

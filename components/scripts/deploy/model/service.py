@@ -11,7 +11,7 @@ from shared.service_labels import LIFECYCLE_LABEL, ROUTES_LABEL
 
 # A service counts as failing for this long after a failed task was replaced.
 RECOVERY_SECONDS = 60
-# A service from before the lifecycle label is taken for a one-off if it completed within this time.
+# A service without the lifecycle label counts as a one-off if it completed within this many seconds.
 ONE_OFF_SECONDS = 60
 
 
@@ -54,20 +54,20 @@ class UpdateState(Enum):
 
 
 class Lifecycle(Enum):
-    # It must run. An exit is a failure, whatever its status.
+    # A long-running service. Any exit is a failure, even with status 0.
     SERVER = "server"
-    # It is done when it has exited with 0.
+    # A service that is done once it has exited with status 0.
     ONE_OFF = "one-off"
-    # Neither the compose file nor its tasks have shown which of the two it is.
+    # Neither the compose file nor its tasks have shown whether the service is a server or a one-off.
     UNDECIDED = "undecided"
 
 
 @dataclass(frozen=True)
 class Task:
     id: str
-    # Empty until it is scheduled.
+    # Empty until the task has been assigned to a node.
     node_id: str
-    # The replica that it stands for: its slot, or its node if the service is global.
+    # Identifies the replica that the task belongs to: the task's slot, or its node if the service is global.
     replica: str
     template: TaskTemplate
     state: State
@@ -76,7 +76,7 @@ class Task:
     created_at: float = 0
     state_since: float = 0
     error: str = ""
-    # Empty until its node has created the container.
+    # Empty until the task's node has created the container.
     container_id: str = ""
     job_iteration: Optional[int] = None
 
@@ -86,7 +86,7 @@ class Task:
 
     @property
     def is_unhealthy(self) -> bool:
-        """Whether its health check has stopped it, or has not let it start yet."""
+        """Whether the task was stopped by its health check, or has not passed the check yet."""
         return "unhealthy container" in self.error or (self.state is State.STARTING and self.has_container)
 
     @property
@@ -95,13 +95,14 @@ class Task:
 
     @property
     def is_running(self) -> bool:
-        """A task with a health check is in this state only after it has passed the check. That of a job
-        never is, because its desired state is `complete`."""
+        """Whether the task is running and should be. A task with a health check counts only after it has
+        passed the check. A job's task never counts, because its desired state is `complete`."""
         return self.state is self.desired_state is State.RUNNING
 
     @property
     def has_process(self) -> bool:
-        """Whether its container runs. The swarm never learns that one on a dead node has stopped."""
+        """Whether the swarm lists the task's container as starting or running. On a dead node, that state is
+        never updated."""
         return self.state in (State.STARTING, State.RUNNING)
 
     @property
@@ -110,17 +111,17 @@ class Task:
 
     @property
     def has_exited(self) -> bool:
-        """Whether it is over without having been told to stop."""
+        """Whether the task has failed or completed, as opposed to being shut down by the swarm."""
         return self.has_failed or self.state is State.COMPLETE
 
     @property
     def has_no_node(self) -> bool:
-        """Whether the scheduler has found no node for it."""
+        """Whether the scheduler has found no node for the task."""
         return self.state is State.PENDING and bool(self.error)
 
     @property
     def lacks_a_path(self) -> bool:
-        # The engine has no code for this error.
+        # The engine has no error code for a missing bind source, so this matches the message.
         return "bind source path does not exist" in self.error
 
 
@@ -128,11 +129,11 @@ class Task:
 class Service:
     id: str
     spec: ServiceSpec
-    # The oldest first. The swarm keeps the last few of each replica.
+    # The service's tasks, oldest first. The swarm retains only the last few tasks of each replica.
     tasks: Sequence[Task] = ()
     update: UpdateState = UpdateState.NONE
     job_iteration: Optional[int] = None
-    # Its published ports, with those whose numbers Docker has chosen.
+    # The service's published ports, including those whose numbers Docker has assigned.
     ports: Sequence[Port] = ()
 
     @property
@@ -141,7 +142,8 @@ class Service:
 
     @cached_property
     def replicas(self) -> Sequence[Task]:
-        """One task for each replica: the newest that is to run, or else the last if nothing replaces it."""
+        """One task for each replica: the newest task that should run, or the replica's last task if the swarm
+        will not replace it."""
         tasks = [
             task
             for task in self.tasks
@@ -152,31 +154,33 @@ class Service:
         return list({**final, **{task.replica: task for task in tasks if task.is_wanted}}.values())
 
     def is_final(self, last: Task) -> bool:
-        """Returns whether the restart policy may leave a replica without a task after this one."""
+        """Returns whether the restart policy may leave a replica without a task after the task `last`."""
         if self.spec.template.always_restarts and not self.spec.mode.is_job:
             return False
         return last.has_exited or (self.spec.mode is Mode.REPLICATED and not last.is_wanted)
 
     @property
     def wanted(self) -> int:
-        """How many replicas it is to have. A global service has a task on each node that fits."""
+        """The desired number of replicas. A global service has one task on each node that meets its
+        constraints."""
         if self.spec.mode.is_global and not self.spec.is_parked:
             return max(1, len(self.replicas))
         return self.spec.replicas
 
     def is_current(self, task: Task, spec: Optional[ServiceSpec] = None) -> bool:
-        """Returns whether a task has the container of a spec, by default of the service's own."""
+        """Returns whether a task runs the container settings of `spec`, which defaults to the service's
+        current spec."""
         wanted = (spec or self.spec).template.body
         keys = ("ContainerSpec", "ForceUpdate")
         return all((task.template.body.get(key) or None) == (wanted.get(key) or None) for key in keys)
 
     @property
     def may_exit(self) -> bool:
-        """Whether the swarm leaves a task alone that has exited with 0."""
+        """Whether a task of this service may exit with status 0 without being restarted by the swarm."""
         return self.spec.mode.is_job or self.spec.template.restart is not Restart.ANY
 
     def is_serving(self, task: Task, lifecycle: Lifecycle) -> bool:
-        """Returns whether a task of the current version runs, or has done its work."""
+        """Returns whether a task of the current version is running, or has completed as expected."""
         is_done = task.state is State.COMPLETE and self.may_exit and lifecycle is not Lifecycle.SERVER
         return self.is_current(task) and (task.is_running or is_done)
 
@@ -201,12 +205,13 @@ class Service:
 
     @property
     def node_ids(self) -> Sequence[str]:
-        """The nodes on which its containers run, or else the node of its last container."""
+        """The nodes on which the service's containers run, or else the node of its last container."""
         running = [task.node_id for task in self.tasks if task.has_process and task.is_wanted]
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
 
     def is_failing(self, lifecycle: Lifecycle, now: float) -> bool:
-        """Returns whether it lacks a task that is not just starting, or has one only between two failures."""
+        """Returns whether the service lacks a running task for another reason than a normal start, or has one
+        only briefly between failures."""
 
         def is_sound(task: Task) -> bool:
             if self.is_serving(task, lifecycle):
@@ -228,11 +233,13 @@ class Service:
 
     @cached_property
     def lifecycle(self) -> Lifecycle:
-        """Its lifecycle as far as the swarm shows it, without the compose file."""
+        """Whether the service is a server or a one-off, judged from the swarm's state alone, without the
+        compose file."""
         spec, label = self.spec, self.spec.label(LIFECYCLE_LABEL)
         if spec.mode.is_job or spec.is_step or label == Lifecycle.ONE_OFF.value:
             return Lifecycle.ONE_OFF
-        # Before the label, only services that others awaited got this failure action.
+        # A service without the lifecycle label has this failure action only if other services waited for it
+        # to complete, so it is a one-off.
         if not label and self.may_exit and spec.update_config.get("FailureAction") == "continue":
             return Lifecycle.ONE_OFF
         has_clients = spec.has_ports or bool(spec.label(ROUTES_LABEL))
@@ -242,6 +249,7 @@ class Service:
 
     @property
     def has_completed_quickly(self) -> bool:
-        """Whether it has completed like a script. With a health check it may have been a server."""
+        """Whether the service completed quickly, as a script would. A service with a health check never
+        counts, because it may be a server."""
         is_quick = all(task.state_since - task.created_at < ONE_OFF_SECONDS for task in self.replicas)
         return self.has_completed and is_quick and not self.spec.template.has_health_check

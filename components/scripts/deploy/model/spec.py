@@ -1,4 +1,5 @@
-"""Typed views of the Engine API's service specs. They keep every field, also those that they do not know."""
+"""Typed views of the Engine API's service specs. They preserve every field, including fields that this module
+does not know."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -45,9 +46,9 @@ class Scale(Enum):
     """Why a service has its number of replicas."""
 
     FILE = "file"
-    # It is stopped so that another task can write to its data.
+    # The service was scaled to 0 so that another service's task can write to its data.
     STOPPED = "stopped"
-    # It turned out to be a one-off, and is stopped so that the swarm does not run it again.
+    # The service turned out to be a one-off, and was scaled to 0 so that the swarm does not run it again.
     COMPLETED = "completed"
 
 
@@ -67,18 +68,18 @@ class Mount:
     target: str
     subpath: str
     is_read_only: bool
-    # The local volume or host path. None if the mount keeps nothing on its node.
+    # The local volume or host path. None if the mount stores no data on the node.
     name: Optional[str]
     is_disposable: bool
-    # Whether it is a named tmpfs volume.
+    # Whether the mount is a named tmpfs volume.
     is_in_memory: bool
-    # None unless it is a volume that the stack declares, as opposed to an external one.
+    # The volume's settings, if the stack declares the volume. None for external volumes and other mounts.
     declaration: Optional[VolumeDeclaration]
 
 
 @dataclass(frozen=True)
 class Port:
-    # `80/tcp`.
+    # The published port and its protocol, such as `80/tcp`.
     name: str
     is_on_host: bool
 
@@ -121,7 +122,8 @@ class TaskTemplate:
 
     @property
     def networks(self) -> Sequence[str]:
-        """The names of its networks, or their IDs if the swarm has returned it."""
+        """The task's networks: names in a spec that was translated from the compose file, and IDs in a spec
+        that the swarm has returned."""
         return [network["Target"] for network in self.body.get("Networks") or []]
 
     @property
@@ -145,7 +147,7 @@ class TaskTemplate:
 
     @property
     def stop_seconds(self) -> float:
-        """`stop_grace_period`; 0 if the spec does not say."""
+        """The `stop_grace_period` in seconds, or 0 if the spec does not set it."""
         return float(self.container.get("StopGracePeriod") or 0) / NANOSECONDS
 
     def reserved(self, resource: str) -> int:
@@ -205,7 +207,7 @@ class ServiceSpec:
 
     @property
     def is_parked(self) -> bool:
-        """Whether it has completed, and is kept from running again."""
+        """Whether the service is a completed one-off that was scaled down so that it does not run again."""
         return self.label(SCALE_LABEL) == Scale.COMPLETED.value and (
             NO_NODE in self.template.constraints or self.body["Mode"].get("Replicated") == {"Replicas": 0}
         )
@@ -216,7 +218,7 @@ class ServiceSpec:
 
     @property
     def has_ports(self) -> bool:
-        """Whether it has any port, also one whose number Docker chooses."""
+        """Whether the service publishes any port, including a port whose number Docker assigns."""
         return bool((self.body.get("EndpointSpec") or {}).get("Ports"))
 
     @property
@@ -239,48 +241,50 @@ class ServiceSpec:
 
     @cached_property
     def may_have_data(self) -> bool:
-        """False for a global service, and for one that is marked as disposable."""
+        """Whether the service's mounts can count as data. False for a global service, and for a service that
+        is labelled as disposable."""
         return may_have_data(self.body)
 
     @cached_property
     def data(self) -> frozenset[str]:
-        """The volumes and paths that it writes to, and that must not be lost."""
+        """The volumes and paths that the service writes to, and that must not be lost."""
         return frozenset(data_of(self.body))
 
     @cached_property
     def disposable(self) -> frozenset[str]:
-        """The other volumes and paths that it writes to."""
+        """The volumes and paths that the service writes to, and that may be lost."""
         return frozenset(disposable_of(self.body))
 
     @cached_property
     def mounted(self) -> frozenset[str]:
-        """All its local volumes and paths, also those that it only reads."""
+        """All local volumes and host paths that the service mounts, including read-only mounts."""
         return frozenset(mount.name for mount in self.template.mounts if mount.name)
 
     @cached_property
     def in_memory(self) -> frozenset[str]:
-        """Its named tmpfs volumes."""
+        """The service's named tmpfs volumes."""
         return frozenset(mount.source for mount in self.template.mounts if mount.is_in_memory)
 
     @cached_property
     def owned(self) -> frozenset[str]:
-        """The volumes that it writes to, and that its stack does not mark as external."""
+        """The volumes that the service writes to, and that its stack does not mark as external."""
         declared = {mount.source for mount in self.template.mounts if mount.declaration}
         return frozenset(name for name in self.data & declared if "{{" not in name)
 
     @cached_property
     def pins(self) -> Mapping[str, str]:
-        """The marks of the copies that it is pinned to, by the name of the volume or path."""
+        """The label values (marks) that the service's constraints require, keyed by volume name or path."""
         return records.pins_of(self.body)
 
     @property
     def pinned_to(self) -> str:
-        """The name of the node that it is pinned to for a path on a block volume; otherwise empty."""
+        """The name of the node that the service is pinned to because it mounts a path on that node's block
+        volume. Empty if there is no such pin."""
         return records.pinned_to(self.body)
 
     @cached_property
     def own_constraints(self) -> Sequence[str]:
-        """Its constraints without those that a deployment has added."""
+        """The service's constraints, without those that a deployment has added to pin or stop the service."""
         added = [NO_NODE, records.pin_to_node(self.pinned_to)]
         return [text for text in records.unpinned_constraints(self.body) if text not in added]
 
@@ -301,14 +305,15 @@ class ServiceSpec:
         return self.changed(Mode={Mode.REPLICATED.value: {"Replicas": replicas}})
 
     def stopped(self, why: Scale) -> "ServiceSpec":
-        """Returns the spec without tasks."""
+        """Returns the spec scaled to 0 tasks, with the reason in a label."""
         labelled = self.with_labels({SCALE_LABEL: why.value})
         if self.mode.is_global:
             return labelled.with_constraints([*self.own_constraints, NO_NODE])
         return labelled.with_replicas(0)
 
     def without_aliases(self, network: str, aliases: Sequence[str]) -> "ServiceSpec":
-        """network: as the spec has it, by name or by ID."""
+        """Returns the spec without these aliases on one network. network: its name or ID, whichever the spec
+        uses."""
         attachments = [
             {**entry, "Aliases": [alias for alias in entry.get("Aliases") or [] if alias not in aliases]}
             if entry["Target"] == network

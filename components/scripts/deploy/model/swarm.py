@@ -7,7 +7,7 @@ from enum import Enum
 from functools import cached_property
 from typing import Optional
 
-from data.labels import HELD, MEMORY, lasts, mark_in
+from data.labels import HELD, MEMORY, is_persistent, mark_in
 from deploy.model.request import ContentKind
 from deploy.model.service import Service, Task
 from shared.placement import fits
@@ -22,21 +22,21 @@ class Availability(Enum):
 @dataclass(frozen=True, eq=False)
 class Node:
     id: str
-    # Its name in the program; empty if it has none.
+    # The node's name in the Pulumi program. Empty for a node that the program does not manage.
     name: str
     hostname: str
     is_ready: bool = True
     availability: Availability = Availability.ACTIVE
     # The values that constraints refer to: `node.role`, `node.labels.tier`.
     facts: Mapping[str, str] = field(default_factory=dict)
-    # The value of each record, by the name of its volume or path.
+    # The values of the node's data labels (records), keyed by volume name or path.
     records: Mapping[str, str] = field(default_factory=dict)
-    # What outlives its droplet.
+    # The paths and volumes that survive the deletion of the node's droplet.
     lasting: Sequence[str] = ()
-    # `NanoCPUs` and `MemoryBytes`, as far as it has reported them.
+    # The node's `NanoCPUs` and `MemoryBytes`, if the node has reported them.
     resources: Mapping[str, int] = field(default_factory=dict)
     engine_version: str = ""
-    # New data goes to the node with the lowest value.
+    # The node's rank as a place for new volumes. The node with the lowest rank is preferred.
     rank: tuple[bool, ...] = ()
 
     @property
@@ -56,13 +56,13 @@ class Node:
     def is_copying(self, name: str) -> bool:
         return self.records.get(name, "").startswith(HELD)
 
-    def lasts(self, name: str) -> bool:
-        return lasts(self.lasting, name)
+    def is_persistent(self, name: str) -> bool:
+        return is_persistent(self.lasting, name)
 
 
 @dataclass(frozen=True)
 class Network:
-    """A network of the swarm, or one that a compose file declares, which has no ID."""
+    """A network in the swarm, or a network that a compose file declares. A declared network has no ID."""
 
     name: str
     id: str = ""
@@ -78,7 +78,7 @@ class Network:
 
 @dataclass(frozen=True)
 class Swarm:
-    # The oldest first.
+    # The swarm's nodes, oldest first.
     nodes: Sequence[Node]
     services: Mapping[str, Service] = field(default_factory=dict)
     networks: Mapping[str, Network] = field(default_factory=dict)
@@ -88,7 +88,7 @@ class Swarm:
     may_be_deleted: frozenset[str] = frozenset()
     # What the nodes themselves use each port for: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
-    # When the swarm was created, as the engine writes it.
+    # When the swarm was created, in the engine's timestamp format.
     created_at: str = ""
     # The Unix time of the inspection.
     now: float = 0
@@ -104,11 +104,11 @@ class Swarm:
         return self._nodes.get(node_id)
 
     def node_named(self, name: str) -> Optional[Node]:
-        """Returns the newest node of a name. Two nodes have the same while one replaces the other."""
+        """Returns the newest node with this name. Two nodes share a name while one replaces the other."""
         return next((node for node in reversed(self.nodes) if node.name == name), None)
 
     def fitting(self, constraints: Sequence[str]) -> Sequence[Node]:
-        """Returns the nodes that meet constraints, also those that are down or drained."""
+        """Returns the nodes that meet these constraints, including nodes that are down or drained."""
         key = tuple(constraints)
         if key not in self._fitting:
             self._fitting[key] = [node for node in self.nodes if node.meets(key)]

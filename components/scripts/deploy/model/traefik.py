@@ -1,4 +1,4 @@
-"""Reads the labels that configure Traefik, and the URLs of `x-ports` that they stand for:
+"""Reads the labels that configure Traefik, and the URLs of `x-ports` that those labels implement:
 https://doc.traefik.io/traefik/reference/routing-configuration/other-providers/swarm/"""
 
 import re
@@ -11,14 +11,15 @@ from deploy.model.spec import ServiceSpec
 from shared.service_labels import ROUTE_IDS_LABEL, ROUTES_LABEL
 
 INGRESS_NETWORK = "zz-ingress"
-# Each response has the ID of the service whose router has matched.
+# The response header that identifies the service whose router matched the request.
 ID_HEADER = "X-Route-Id"
 # A request with a route's token in this header reaches the service without the user's middlewares.
 CHECK_HEADER = "X-Route-Check"
 
 HTTP_ROUTER, HTTP_MIDDLEWARE = "http.routers", "http.middlewares"
 LABEL = re.compile(r"traefik\.((?:http|tcp|udp)\.\w+)\.([^.]+)\.(.+)", re.IGNORECASE)
-# The options that name other objects, by the kind that they name.
+# The Traefik options whose values refer to other Traefik objects, with the kind of object that each refers
+# to.
 REFERENCES = {
     "middlewares": re.compile(r"(chain\.)?middlewares(\[\d+\])?"),
     "services": re.compile(r"(errors\.|mirroring\.|failover\.)?service|failover\.fallback|.+\[\d+\]\.name"),
@@ -29,7 +30,7 @@ REFERENCES = {
 class Name(NamedTuple):
     """The name of a router, service, middleware or transport. Traefik has one namespace for each kind."""
 
-    # `http.routers`.
+    # The protocol and type of the object, such as `http.routers`.
     kind: str
     name: str
 
@@ -44,24 +45,26 @@ class Name(NamedTuple):
         return Name(self.kind, f"{self.name}--{service}")
 
 
-# The options of each object, as they are written.
+# The options of each Traefik object, spelled as in the labels.
 Objects = Mapping[Name, Mapping[str, str]]
 
 
 @dataclass(frozen=True)
 class Route:
-    # `shop.example.com/api`.
+    # The host and optional path, such as `shop.example.com/api`.
     url: str
-    # The name of its service.
+    # The name of the swarm service that the URL leads to.
     service: str
-    # The IDs of the services that may answer. An earlier version has deployed a service that has none.
+    # The route IDs of the services that may respond at this URL. Empty for a service that was deployed
+    # without the route-ids label.
     ids: tuple[str, ...]
-    # Empty unless this deployment has written the route.
+    # The token for CHECK_HEADER. Empty unless this deployment has written the route's labels.
     token: str = ""
 
     @property
     def host(self) -> str:
-        """The name to request. For a wildcard it is an example."""
+        """The host name to send a test request to. For a wildcard route, `*` is replaced with an example
+        name."""
         return self.url.partition("/")[0].replace("*", "ingress-check")
 
     @property
@@ -95,14 +98,15 @@ def objects_of(spec: ServiceSpec) -> Objects:
 
 
 def with_objects(spec: ServiceSpec, objects: Objects) -> ServiceSpec:
-    """Returns the spec with these objects in place of its own."""
+    """Returns the spec with its Traefik labels replaced by the labels of `objects`."""
     others = {key: value for key, value in spec.labels.items() if not LABEL.fullmatch(key)}
     labels = {f"{name}.{key}": value for name, options in objects.items() for key, value in options.items()}
     return spec.changed(Labels={**others, **labels})
 
 
 def option(options: Mapping[str, str], key: str) -> str:
-    """Traefik ignores the case of a key. key: in lower case."""
+    """Returns an option's value, ignoring the case of its key as Traefik does. `key` must be in lower
+    case."""
     return next((value for written, value in options.items() if written.lower() == key), "")
 
 
@@ -111,13 +115,14 @@ def with_option(options: Mapping[str, str], key: str, value: str) -> Mapping[str
 
 
 def priority_of(router: Mapping[str, str]) -> int:
-    """Of the routers that match a request, that with the highest priority gets it."""
+    """Returns a router's priority. If several routers match a request, Traefik uses the router with the
+    highest priority."""
     written = re.fullmatch(r"-?\d+", option(router, "priority"))
     return (int(written[0]) if written else 0) or len(option(router, "rule"))
 
 
 def referred_names(owner: Name, key: str, value: str) -> list[Name]:
-    """Returns the objects that an option names."""
+    """Returns the names of the Traefik objects that an option's value refers to."""
     protocol = owner.kind.partition(".")[0]
     kinds = (f"{protocol}.{kind}" for kind, pattern in REFERENCES.items() if pattern.fullmatch(key.lower()))
     return [Name(kind, entry.strip().removesuffix("@swarm")) for kind in kinds for entry in value.split(",")]

@@ -1,4 +1,5 @@
-"""Decides what happens to the tasks of a service that has its spec and its node."""
+"""Decides whether a service's tasks are created, restarted, scaled or kept, once its spec and its node are
+known."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -15,14 +16,15 @@ from deploy.plan.lifecycle import may_be_one_off
 from deploy.plan.operations import Action, Needs, ServicePlan
 from deploy.plan.placement import Placement
 
-# A host name in a URL or before a port, and the value of a variable such as DB_HOST.
+# Finds host names in an environment variable: in a URL, before a port, or as the value of a variable such as
+# DB_HOST.
 HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTNAME|SERVER|ADDR)=([\w.-]+)$")
 
 
 class Unscheduled(Enum):
-    """The scheduler forgets a task that waits for a node if its service is updated in a way that keeps the
-    task, even by a label. It then stays pending when the node is back. See noSuitableNode in
-    https://github.com/moby/swarmkit/blob/master/manager/scheduler/scheduler.go"""
+    """How to update a service that has a task waiting for a node. Docker's scheduler forgets such a task
+    after any update that keeps the task, even a label change. The task then stays pending after its node is
+    back. See noSuitableNode in https://github.com/moby/swarmkit/blob/master/manager/scheduler/scheduler.go"""
 
     NOT_AFFECTED = auto()
     SKIP_UPDATE = auto()
@@ -38,7 +40,7 @@ def plan_service(
     needs: Needs,
     is_needed: bool,
 ) -> ServicePlan:
-    """is_needed: whether other services depend on it."""
+    """Plans the deployment of one service. is_needed: whether other services depend on this service."""
     spec, running, lifecycle = placement.specs[draft.key], draft.running, draft.lifecycle
     misplaced = misplaced_tasks(swarm, spec, running, placement.nodes.get(draft.key))
     action = action_of(facts, draft, spec, bool(misplaced))
@@ -79,8 +81,8 @@ def action_of(facts: Facts, draft: Draft, spec: ServiceSpec, is_misplaced: bool)
 
 
 def needs_another_try(facts: Facts, draft: Draft, running: Service) -> bool:
-    """Returns whether the swarm has given up a replica that must run. One that has
-    exited with 0 runs again only if it is known to be a server."""
+    """Returns whether the swarm has stopped restarting a replica that should run. A replica that exited with
+    status 0 is rerun only if the service is known to be a server."""
     stopped = running.stopped_replicas if draft.spec.replicas and not draft.spec.mode.is_job else []
     if draft.lifecycle is Lifecycle.SERVER:
         return bool(stopped)
@@ -97,7 +99,8 @@ def handle_unscheduled(
         return Unscheduled.NOT_AFFECTED
     if spec.template.constraints != running.spec.template.constraints:
         return Unscheduled.NOT_AFFECTED
-    # If it could run, an earlier update may have made the scheduler forget it.
+    # If a suitable node exists and the task is still pending, an earlier update may have made the scheduler
+    # forget the task.
     could_run = any(node.takes_tasks for node in swarm.fitting(spec.template.constraints))
     if not swarm.active_tasks(running) and (could_run or action is Action.SCALE):
         return Unscheduled.REPLACE
@@ -107,7 +110,8 @@ def handle_unscheduled(
 def misplaced_tasks(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], node: Optional[Node]
 ) -> frozenset[str]:
-    """Returns the tasks whose node does not meet the new constraints. node: the one it is pinned to."""
+    """Returns the tasks whose node does not meet the new constraints. node: the node that the service is
+    pinned to."""
     if running is None or spec.mode.is_job or spec.template.constraints == running.spec.template.constraints:
         return frozenset()
     allowed = {"", *(other.id for other in ([node] if node else swarm.fitting(spec.own_constraints)))}
@@ -115,9 +119,9 @@ def misplaced_tasks(
 
 
 def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
-    """Returns whether the tasks of an unchanged service stay if it gets another registry login. The swarm
-    keeps a task whose login or whose placement differs from its service's, but not both. And it runs a
-    completed task again for another login."""
+    """Returns whether an otherwise unchanged service can get a new registry login without its tasks being
+    replaced. The swarm keeps a task that differs from its service in the login or in the placement, but not
+    in both. A new login also makes the swarm rerun a completed task."""
     return spec.mode.is_job or all(
         task.state is not State.COMPLETE
         and task.template.constraints == spec.template.constraints
@@ -127,8 +131,9 @@ def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
 
 
 def needed_by_others(drafts: Sequence[Draft], needs: Mapping[str, Needs]) -> frozenset[str]:
-    """Returns the names of the services that others depend on. A swarm ignores `depends_on`, so many files
-    leave it out. A service that another one names as a host in a variable counts too."""
+    """Returns the names of the services that other services depend on. Many compose files omit `depends_on`,
+    because `docker stack deploy` ignores it. So a service also counts if its name appears as a host in
+    another service's environment."""
     names = {host: draft.name for draft in drafts for host in (draft.key, draft.name)}
     named = {
         names[host]

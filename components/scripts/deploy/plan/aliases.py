@@ -1,7 +1,7 @@
-"""Decides which short names services have on the networks that they share with other stacks.
+"""Decides which implicit aliases (short names) services have on networks shared with other stacks.
 
-- A new service has none on the network of the ingress.
-- A service keeps those that it has, until another stack needs the name: see model/isolation.py.
+- A new service gets no short name on the network of the ingress.
+- A service keeps its short names until another stack needs the name: see model/isolation.py.
 - The aliases that a compose file asks for always stay.
 """
 
@@ -28,7 +28,8 @@ class IsolationPlan:
 def isolate(
     request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[Exposure]
 ) -> Mapping[str, ServiceSpec]:
-    """Returns the specs without the short names that they must not have. specs: by key."""
+    """Returns the specs without the implicit aliases that are not allowed on shared networks. `specs` is
+    keyed by compose service name."""
     labelled = {key: with_explicit_aliases(request, swarm, key, spec) for key, spec in specs.items()}
     exposures = {key: exposure_of(swarm, spec) for key, spec in labelled.items()}
     index = NameIndex([*others, *exposures.values()])
@@ -36,7 +37,8 @@ def isolate(
 
 
 def with_explicit_aliases(request: Request, swarm: Swarm, key: str, spec: ServiceSpec) -> ServiceSpec:
-    """Notes in a label which aliases the file asks for. The key and `container_name` come on top of them."""
+    """Records in a label which aliases the compose file lists explicitly. The service's compose name and its
+    `container_name` are implicit aliases, and are left out."""
     shared = {
         network: list(aliases)
         for network, aliases in aliases_of(swarm, spec).items()
@@ -72,11 +74,13 @@ def plan_isolation(
     running: Sequence[Exposure],
     others: Sequence[Exposure],
 ) -> IsolationPlan:
-    """own: the stack after the deployment. running: the stack as it is."""
+    """Plans which aliases to remove from running services. own: the stack's names after the deployment.
+    running: the stack's current names."""
     before, after = NameIndex([*others, *running]), NameIndex([*others, *own])
     staying = {exposure.service for exposure in own}
     candidates = [*others, *(exposure for exposure in running if exposure.service in staying)]
-    # So an upgrade of the ingress repairs all stacks.
+    # A deployment of the ingress removes the ambiguous aliases of all stacks, not only those that involve its
+    # own stack.
     is_ingress = any(
         service.spec.label(INGRESS_LABEL) for service in swarm.services_of(request.name).values()
     )
@@ -102,7 +106,8 @@ def plan_isolation(
 
 
 def contested_names(index: NameIndex, exposure: Exposure) -> Iterator[tuple[str, str]]:
-    """A one-off keeps its names, because it would run again for any change."""
+    """Yields the (network, alias) pairs that a service must drop. A one-off keeps its aliases, because any
+    change would run it again."""
     for network, names in exposure.short_names.items() if exposure.answers else ():
         yield from ((network, name) for name in names if index.must_give_up(exposure, network, name))
 
@@ -112,5 +117,5 @@ def kept_names(exposure: Exposure, removed: set[tuple[str, str, str]]) -> Iterat
         if (exposure.service, INGRESS_NETWORK, name) not in removed:
             yield Notice(
                 f"other stacks reach {exposure.service} as `{name}` only until one of them has a service of"
-                f" that name. Let them call it `{exposure.service}`"
+                f" that name. Make those stacks call it `{exposure.service}`"
             )

@@ -25,14 +25,14 @@ def exceeded(reserved: Mapping[str, int], node: Node) -> Sequence[str]:
 
 
 def shortage(drafts: Sequence[Draft], node: Node) -> str:
-    """Returns why the tasks of some services cannot all run on a node; empty if they can. One-offs can take
-    turns."""
+    """Returns why the tasks of some services cannot all run on a node; empty if they can. One-offs are
+    ignored, because they can take turns."""
     specs = [draft.spec for draft in drafts if draft.lifecycle is not Lifecycle.ONE_OFF]
     ports: Counter[str] = Counter()
     for spec in specs:
         ports.update({port.name: spec.replicas for port in spec.ports if port.is_on_host})
     contested = [port for port, count in ports.items() if count > 1]
     if contested:
-        return f"each needs the port {contested[0]} of its host"
+        return f"each task needs the port {contested[0]} of its host"
     lacking = exceeded(reservations(specs), node)
     return f"together they reserve more {lacking[0]} than {node.title} has" if lacking else ""

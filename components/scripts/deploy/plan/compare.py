@@ -1,4 +1,5 @@
-"""Compares a spec that the swarm has returned with a translated one. The engine adds defaults and IDs."""
+"""Compares a spec that the swarm has returned with a spec translated from the compose file. The engine adds
+defaults and IDs."""
 
 import json
 from collections.abc import Mapping
@@ -8,12 +9,13 @@ from deploy.plan.translate import PREDEFINED_NETWORKS, familiar
 
 IDS = ("SecretID", "ConfigID")
 DEFAULTS = {"Isolation": "default", "Runtime": "container", "Condition": "any"}
-# Lists whose order means nothing, and depends on the client that has written them.
+# The list fields of a spec whose order is irrelevant, and depends on which client wrote the spec.
 UNORDERED = ("Mounts", "Networks", "Secrets", "Configs", "Aliases", "Ports")
 
 
 def same_tasks(running: TaskTemplate, wanted: TaskTemplate, network_names: Mapping[str, str]) -> bool:
-    """Returns whether two templates differ in nothing but their placement. network_names: by ID."""
+    """Returns whether two templates differ in nothing but their placement. network_names: the network names,
+    keyed by ID."""
 
     def comparable(template: TaskTemplate, names: list[str]) -> object:
         attachments = zip(template.body.get("Networks") or [], names)
@@ -21,7 +23,8 @@ def same_tasks(running: TaskTemplate, wanted: TaskTemplate, network_names: Mappi
         plain = template.with_container(Image=familiar(template.image))
         return normal(plain.changed(Networks=networks, Placement=None, ForceUpdate=None).body)
 
-    # The engine does not list the IDs that predefined networks have in the swarm.
+    # The engine does not list the swarm IDs of predefined networks such as `host`, so their names are unknown
+    # here.
     known = [network_names.get(target, "") for target in running.networks]
     asked = ["" if name in PREDEFINED_NETWORKS else name for name in wanted.networks]
     return comparable(running, known) == comparable(wanted, asked)

@@ -13,12 +13,14 @@ from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
 from shared.service_labels import OWNER_LABEL, STACK_LABEL
 
-# Older engines silently ignore these fields of a spec. Without a subpath, they mount the whole volume.
+# The Docker versions that introduced these spec fields. Older engines silently ignore the fields: for
+# example, they mount the whole volume instead of a subpath.
 SUBPATH_VERSION, TMPFS_OPTIONS_VERSION, START_INTERVAL_VERSION, NO_NEW_PRIVILEGES_VERSION = 28, 27, 25, 25
 
 
 def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
-    """Finds the services of another Pulumi stack: staging must not deploy over production."""
+    """Refuses to deploy over services that another Pulumi stack owns, so that staging cannot overwrite
+    production."""
     for name, service in swarm.services_of(request.name).items():
         owner = service.spec.label(OWNER_LABEL)
         if owner and owner.split("::")[:2] != request.owner.split("::")[:2]:
@@ -47,8 +49,8 @@ def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterat
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         if (before.driver, before.options) != (wanted.driver, wanted.options):
             yield (
-                f"volumes: {name} has another `driver` or `driver_opts`, and nodes keep a volume as they made"
-                " it; give it another `name`"
+                f"volumes: {name} has another `driver` or `driver_opts`, but nodes cannot change an existing"
+                " volume; give it another `name`"
             )
 
 
@@ -88,8 +90,8 @@ def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
     fitting = swarm.fitting(spec.own_constraints)
     if not fitting:
         yield (
-            f".deploy.placement.constraints: no node has {' and '.join(spec.own_constraints)}; change them,"
-            " or the labels of a pool"
+            f".deploy.placement.constraints: no node has {' and '.join(spec.own_constraints)}; change the"
+            " constraints, or the labels of a pool"
         )
     for resource, word in RESOURCES.items():
         most = max((node.resources.get(resource, 0) for node in fitting), default=0)
@@ -102,8 +104,8 @@ def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
 
 
 def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
-    """The swarm applies a new limit only to new tasks. An update that cannot place them all would stop
-    replicas that not even its rollback could start again."""
+    """Refuses a `max_replicas_per_node` that leaves too little room for all replicas. The swarm applies the
+    limit only to new tasks, so the update would stop replicas that not even a rollback could start again."""
     spec, limit = draft.spec, draft.spec.template.placement.get("MaxReplicas") or 0
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
         return
@@ -122,12 +124,12 @@ def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
     if draft.running and draft.running.spec.mode is not draft.spec.mode:
         yield (
             f".deploy.mode: is {draft.running.spec.mode.in_compose} in the swarm, which cannot change a mode;"
-            " give the service another name, or take it out for one deployment"
+            " give the service another name, or remove it for one deployment"
         )
 
 
 def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
-    """Two services can publish one port only if both have it on their own nodes."""
+    """Finds port conflicts. Two services can publish the same port only if both use `mode: host`."""
     wanted = {draft.name for draft in drafts}
     publishers: dict[str, list[tuple[str, Port]]] = defaultdict(list)
     for name, service in swarm.services.items():
@@ -144,7 +146,10 @@ def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iter
                 )
             for name, other in publishers[port.name]:
                 if not (port.is_on_host and other.is_on_host):
-                    yield f"{at}: {name} has {port.name}; publish another port, or take it from there"
+                    yield (
+                        f"{at}: {name} has {port.name}; publish another port, or remove the port from that"
+                        " service"
+                    )
         for port in draft.spec.ports:
             publishers[port.name].append((draft.name, port))
 
@@ -168,4 +173,4 @@ def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}
         if changed - {STACK_LABEL, DISPOSABLE_LABEL}:
-            yield Notice(f"nodes that have the volume {name} keep its labels as they made it")
+            yield Notice(f"nodes that have the volume {name} keep the labels that it was created with")

@@ -31,13 +31,15 @@ def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft])
 
 
 def is_protected(swarm: Swarm, name: str) -> bool:
-    """Returns whether a volume or path has data that `deleteData` does not give up. A node may be gone."""
+    """Returns whether a volume or path has data that `deleteData` does not list. Data on a lost node counts
+    too, while a service is pinned to it."""
     is_awaited = any(name in service.spec.pins for service in swarm.writers(name))
     return (swarm.has_data(name) or is_awaited) and name not in swarm.may_be_deleted
 
 
 def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
-    """Returns what the label permits. It may be under `labels` or `deploy.labels`, and may name a key."""
+    """Returns the volumes and paths that UNMOUNT_LABEL allows the service to stop mounting. The label may be
+    under `labels` or `deploy.labels`, and may name a volume by its compose key."""
     values = (spec.label(UNMOUNT_LABEL), spec.template.container["Labels"].get(UNMOUNT_LABEL, ""))
     names = {re.sub(r"(?<=.)/+$", "", name.strip()) for value in values for name in value.split(",")}
     return frozenset(names | {request.scoped(name) for name in names})
@@ -53,7 +55,7 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, before: Service
         if name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name):
             yield (
                 f"services.{draft.key}: has data in {name} at {mount.target}, and would no longer mount it."
-                f" To keep the data, {how_to_keep(name, successor)}. To go on without it, add the label"
+                f" To keep the data, {how_to_keep(name, successor)}. To continue without it, add the label"
                 f" `{UNMOUNT_LABEL}: {name}` to the service's `deploy.labels`; the data stays on its node"
             )
 
@@ -78,7 +80,8 @@ def rename_or_copy(name: str, new: str) -> str:
 def renamed_with_service(
     request: Request, swarm: Swarm, drafts: Sequence[Draft], empty: Sequence[str]
 ) -> Iterator[str]:
-    """empty: the volumes and paths that no node has yet."""
+    """Refuses an edit that removes a service with data and also adds an empty volume, which looks like a
+    rename. empty: the volumes and paths that no node has yet."""
     wanted = {draft.name for draft in drafts}
     running = swarm.services_of(request.name)
     removed = [service.spec for name, service in running.items() if request.prune and name not in wanted]
@@ -97,7 +100,8 @@ def renamed_with_service(
 
 
 def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], former: str) -> Iterator[str]:
-    """former: a stack that this `pulumi up` removes after it has deployed this new one."""
+    """Refuses a new stack that looks like a renamed stack with data. former: a stack that this `pulumi up`
+    removes after deploying the new stack."""
     advice = (
         f'If this is {former} under a new name, give the SwarmStack `name: "{former}"`. Otherwise remove'
         f" {former} in a `pulumi up` of its own"
@@ -107,8 +111,8 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
         old, new = f"{former}_{key}", request.scoped(key)
         if new in written and not swarm.holders(new) and is_protected(swarm, old):
             yield (
-                f"volumes.{key}: would begin empty, while the stack {former} goes and {old} has data."
-                f" {advice}"
+                f"volumes.{key}: would begin empty, while the stack {former} is being removed and {old} has"
+                f" data. {advice}"
             )
     needed = written | {port.name for draft in drafts for port in draft.spec.ports}
     for name, service in swarm.services_of(former).items():
@@ -118,7 +122,8 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
 
 
 def continuity_warnings(draft: Draft) -> Iterator[Notice]:
-    """Warns of mounts that are emptied, or that put the data somewhere else in the container."""
+    """Warns about anonymous volumes, which each update empties, and about data that is now mounted at another
+    path in the container."""
     spec, at = draft.spec, f"services.{draft.key}"
     places = {(mount.name, mount.target, mount.subpath) for mount in spec.template.mounts}
     before = draft.running.spec if draft.running else spec

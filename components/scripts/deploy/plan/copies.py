@@ -1,9 +1,9 @@
 """Finds the copy of each volume and host path that a service must use, or exempts the service.
 
-These never tie a service to a node: the mounts of global and disposable services, network drivers, and
-volumes that nobody writes and no node has. A service is also left unpinned, with a warning, if it asks to be
-spread or if its replicas have copies on several nodes already. And a violation that the swarm has already
-gives a warning too, so that it never blocks a hotfix.
+Some mounts never pin a service to a node: those of global and disposable services, volumes with network
+drivers, and volumes that no service writes to and no node has. A service is also left unpinned, with a
+warning, if it asks to be spread or if its replicas already have copies on several nodes. A problem that
+already exists in the swarm causes only a warning, so that it never blocks a hotfix.
 """
 
 from collections import Counter
@@ -22,18 +22,18 @@ from deploy.plan.capacity import shortage
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
 
-IF_A_CACHE = f"If it is a cache, give the volume or the service the label {DISPOSABLE_LABEL}=true"
+IF_A_CACHE = f"If the data is a cache, give the volume or the service the label {DISPOSABLE_LABEL}=true"
 
 
 class Whereabouts(Enum):
     FOUND = auto()
-    # No node has it yet. The first task creates it.
+    # No node has the volume yet. The first task creates it.
     NEW = auto()
-    # Services are pinned to it, and its node has left the swarm.
+    # Services are pinned to the volume, but its node has left the swarm.
     LOST = auto()
-    # Several nodes have it, and nothing says which copy is the right one.
+    # Several nodes have the volume, and nothing says which copy is the right one.
     AMBIGUOUS = auto()
-    # It is external, and no node has it.
+    # The volume is external, and no node has it.
     MISSING = auto()
 
 
@@ -41,13 +41,13 @@ class Whereabouts(Enum):
 class Copy:
     name: str
     whereabouts: Whereabouts
-    # Only if it was found.
+    # The node that has the copy. Set only if `whereabouts` is FOUND.
     node: Optional[Node] = None
 
 
 @dataclass(frozen=True)
 class Requirement:
-    """The copies that a service must run beside."""
+    """The copies of volumes and paths that must be on the node where a service runs."""
 
     draft: Draft
     copies: Sequence[Copy]
@@ -55,7 +55,8 @@ class Requirement:
 
 
 def is_per_node(name: str) -> bool:
-    """Returns whether a name may stand for different data on each node: a path, or a template."""
+    """Returns whether a name may refer to different data on each node, as a host path or a templated volume
+    name does."""
     return is_path(name) or "{{" in name
 
 
@@ -65,12 +66,13 @@ class CopyFinder:
     swarm: Swarm
     drafts: Sequence[Draft]
     searches: Mapping[str, VolumeSearch]
-    # What some service will write to as data, and what a label marks as disposable instead.
+    # The volumes and paths that some service writes to as data, and those that are only labelled as
+    # disposable.
     written: set[str] = field(init=False)
     disposable: set[str] = field(init=False)
     # The tmpfs volumes that two services share.
     shared_memory: set[str] = field(init=False)
-    # What only services write to that are not pinned.
+    # The volumes and paths that only unpinned services write to.
     spread: set[str] = field(init=False)
 
     def __post_init__(self) -> None:
@@ -104,7 +106,7 @@ class CopyFinder:
         return Requirement(draft, copies, [*warnings, *exemptions])
 
     def names_of(self, draft: Draft) -> Sequence[str]:
-        """Returns the mounts that may tie a service to a node."""
+        """Returns the mounts that may pin a service to a node."""
         spec = draft.spec
         if spec.mode.is_global or draft.is_settled:
             return []
@@ -119,14 +121,16 @@ class CopyFinder:
         if name in draft.spec.data or self.is_pinned_to(draft, name):
             return True
         if is_per_node(name):
-            # A path that it only reads may be a network file system. A running reader is left where it is.
+            # A path that the service only reads may be a network file system, so it pins the service only if
+            # another service writes to it. An unchanged service is left where it runs.
             return is_path(name) and name in self.written and draft.is_edited
         if search:
             return not {node.id for node in self.fitting(draft)} <= search.found_on
         return name in self.written or len(self.swarm.holders(name)) == 1
 
     def reason_to_spread(self, draft: Draft) -> str:
-        """Returns why none of a service's mounts ties it to a node; empty if they do."""
+        """Returns the reason to leave a service unpinned despite its mounts, or an empty string if there is
+        none."""
         if draft.spec.asks_to_be_spread:
             return "it asks to be spread over the nodes"
         if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
@@ -140,18 +144,21 @@ class CopyFinder:
         return wrote_it or len(self.swarm.nodes_written(name)) != 1
 
     def reason_not_to_pin(self, draft: Draft, name: str) -> str:
-        """Returns why one mount does not tie a service to a node; empty if it does."""
+        """Returns the reason why the mount `name` does not pin a service to a node, or an empty string if
+        there is none."""
         if name in draft.spec.data:
             is_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
-            is_loose = is_unknown and draft.spec.replicas > 1 and not self.lasts_somewhere(draft, name)
+            is_loose = (
+                is_unknown and draft.spec.replicas > 1 and not self.is_persistent_on_one_node(draft, name)
+            )
             return "it has several replicas, and each may have its own copy" if is_loose else ""
         is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
         if (name in self.spread or is_split) and not self.is_pinned_to(draft, name):
             return "the services that write there may run on several nodes"
         return ""
 
-    def lasts_somewhere(self, draft: Draft, name: str) -> bool:
-        return is_path(name) and sum(node.lasts(name) for node in self.fitting(draft)) == 1
+    def is_persistent_on_one_node(self, draft: Draft, name: str) -> bool:
+        return is_path(name) and sum(node.is_persistent(name) for node in self.fitting(draft)) == 1
 
     def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> Notice:
         holders = ((name, self.swarm.holders(name)) for name in names)
@@ -180,7 +187,8 @@ class CopyFinder:
         return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
 
     def choose(self, draft: Draft, name: str, holders: Sequence[Node], last: Sequence[Node]) -> Copy:
-        """Chooses among copies. last: the nodes on which the service has written to it."""
+        """Chooses which node's copy of `name` a service uses. last: the nodes on which the service has
+        written to `name`."""
         fitting = [node for node in holders if node in self.fitting(draft)]
         first = [node for node in fitting if node.mark(name) == HERE]
         in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
@@ -195,33 +203,35 @@ class CopyFinder:
         return Copy(name, Whereabouts.AMBIGUOUS)
 
     def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[Notice]]:
-        """Leaves out the copies that a service cannot run beside, if it does not today or need not."""
+        """Drops the copies whose nodes the service cannot run on, if the service already runs elsewhere or
+        does not need them. Returns the remaining copies, and warnings."""
         kept, warnings = [], []
-        home = self.home_of(draft, copies)
+        main_node = self.main_node_of(draft, copies)
         for copy in copies:
             node = copy.node
-            reason = self.reason_to_stay_apart(draft, node, home) if node else ""
+            reason = self.reason_to_stay_apart(draft, node, main_node) if node else ""
             if not node or not reason or not self.may_be_apart(draft, copy.name, node):
                 kept.append(copy)
                 continue
             text = f"{draft.name} does not share the {copy.name} on {node.title}, {reason}"
-            warnings.append(Notice(f"{text}. It sees another copy, which may be empty", draft.name))
+            warnings.append(Notice(f"{text}. The service sees another copy, which may be empty", draft.name))
             if copy.name in draft.spec.data:
                 kept.append(Copy(copy.name, Whereabouts.NEW))
         return kept, warnings
 
-    def home_of(self, draft: Draft, copies: Sequence[Copy]) -> Optional[Node]:
-        """Returns the node of the copy that matters most: one that the service uses, then one it writes."""
+    def main_node_of(self, draft: Draft, copies: Sequence[Copy]) -> Optional[Node]:
+        """Returns the node of a service's most important copy. Prefers a node where the service already runs,
+        then a copy that the service writes to."""
         located = [(copy.name, copy.node) for copy in copies if copy.node in self.fitting(draft)]
         used = draft.running.node_ids if draft.running else []
         located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
         return located[0][1] if located else None
 
-    def reason_to_stay_apart(self, draft: Draft, node: Node, home: Optional[Node]) -> str:
+    def reason_to_stay_apart(self, draft: Draft, node: Node, main_node: Optional[Node]) -> str:
         if node not in self.fitting(draft):
             return "which its constraints exclude"
-        if home and home is not node:
-            return f"because its other volumes are on {home.title}"
+        if main_node and main_node is not node:
+            return f"because its other volumes are on {main_node.title}"
         if not node.takes_tasks:
             return "which is down or drained"
         return "because its replicas do not fit on one node" if shortage([draft], node) else ""
@@ -233,7 +243,8 @@ class CopyFinder:
             return True
         if not is_per_node(name) or self.is_pinned_to(draft, name):
             return False
-        # Nodes may well have different data at one path. A service that takes over from another needs its.
+        # Nodes can have different data at the same path. But a service that replaces a removed service needs
+        # the removed service's copy.
         users = [user for user in self.swarm.writers(name) if user is not running]
         stay = (self.is_foreign(user) or self.is_wanted(user) for user in users)
         return name not in draft.spec.data or (not had_it and any(stay))

@@ -1,4 +1,5 @@
-"""Drafts the spec of each service, and finds out whether its tasks stay. Placement comes afterwards."""
+"""Drafts the spec of each service, and finds out whether its running tasks can be kept. Placement comes
+afterwards."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -30,11 +31,12 @@ ROUTE_PREFIXES = ("traefik.http.", "traefik.tcp.", "caddy")
 @dataclass(frozen=True, eq=False)
 class Draft:
     key: str
-    # With the constraints of the file only.
+    # The service's spec, with only the constraints from the compose file. Pins are added later.
     spec: ServiceSpec
     lifecycle: Lifecycle
     running: Optional[Service]
-    # Whether the swarm has its version, and has not been changed by hand. New defaults wait for a change.
+    # Whether the swarm already runs this version of the service, without manual changes. An unchanged service
+    # gets new default settings only with its next change.
     is_unchanged: bool
     # Whether a one-off has completed or is still running, and must be left where it is.
     is_settled: bool
@@ -45,12 +47,13 @@ class Draft:
 
     @property
     def answers(self) -> bool:
-        """Whether other services can call it."""
+        """Whether the service accepts requests from other services."""
         return self.lifecycle is not Lifecycle.ONE_OFF and not self.is_settled
 
     @property
     def is_edited(self) -> bool:
-        """Whether the file asks for other tasks than before. Stopping all of them is always possible."""
+        """Whether the compose file changes the service's tasks. Scaling to 0 does not count, because that is
+        always possible."""
         if self.spec.replicas == 0 or self.is_settled:
             return False
         if self.running is None or not self.is_unchanged or self.spec.mode.is_job:
@@ -60,7 +63,8 @@ class Draft:
 
 
 def written_specs(request: Request, file: compose.File) -> Mapping[str, ServiceSpec]:
-    """Returns the specs as the file writes them, with the labels of their version, by key."""
+    """Returns the specs exactly as the compose file defines them, plus their version labels, keyed by compose
+    service name."""
     common = {
         OWNER_LABEL: request.owner,
         REDEPLOY_LABEL: request.redeploy,
@@ -105,7 +109,8 @@ def draft_services(
 def is_same(
     running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
 ) -> bool:
-    """Returns whether a service runs as the file writes it, apart from the settings of its lifecycle."""
+    """Returns whether a service runs as the compose file defines it, apart from the settings of its
+    lifecycle."""
     if running.label(VERSION_LABEL) not in ("", written.label(VERSION_LABEL)):
         return False
     if running.is_parked and lifecycle is Lifecycle.SERVER:
@@ -117,7 +122,8 @@ def is_same(
 
 
 def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecycle) -> ServiceSpec:
-    """Returns a spec for which the swarm keeps the tasks. Only a stopped server gets its restart policy."""
+    """Returns a spec that reuses the running task template, so that the swarm keeps the tasks. Only a server
+    with stopped replicas gets the new restart policy."""
     kept = running.spec.template.changed(Placement=spec.template.placement)
     if lifecycle is Lifecycle.SERVER and running.stopped_replicas:
         kept = kept.changed(RestartPolicy=spec.template.body.get("RestartPolicy"))
@@ -126,7 +132,8 @@ def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecy
 
 
 def with_scale(spec: ServiceSpec, service: compose.Service, running: Optional[Service]) -> ServiceSpec:
-    """Keeps a number of replicas that was set by hand, unless this file or the last one names a number."""
+    """Keeps a number of replicas that was set by hand, unless the current or the previously deployed compose
+    file sets `replicas`."""
     if "replicas" in service.get("deploy", {}):
         return spec.with_labels({SCALE_LABEL: Scale.FILE.value})
     if running and is_scaled_by_hand(spec, running.spec):
@@ -140,7 +147,8 @@ def is_scaled_by_hand(spec: ServiceSpec, running: ServiceSpec) -> bool:
 
 
 def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
-    """Lets the new task of a server start before the old one stops, if its health check can tell when."""
+    """Makes `start-first` the default update order for a server, if a health check shows when the new task is
+    ready and two tasks can run at once."""
     if lifecycle is Lifecycle.ONE_OFF or not (could_start_first(spec) and spec.template.has_health_check):
         return spec
     default = {"Parallelism": 1, "Order": "start-first"}
@@ -151,7 +159,7 @@ def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
 
 
 def could_start_first(spec: ServiceSpec) -> bool:
-    """Returns whether a service without an `order` takes requests, and two of its tasks can run at once."""
+    """Returns whether a service without an `order` accepts requests, and two of its tasks can run at once."""
     template = spec.template
     ports = (spec.body.get("EndpointSpec") or {}).get("Ports") or []
     is_exclusive = (

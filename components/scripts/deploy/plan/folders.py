@@ -1,4 +1,5 @@
-"""A local folder that the swarm has as a volume stays one, and no new volume hides files."""
+"""Rules for mounts of local folders: a folder that already exists as a volume in the swarm remains a volume,
+and a new volume must not hide existing files."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -15,7 +16,8 @@ def has_volume(request: Request, swarm: Swarm, key: str) -> bool:
 
 
 def keep_volumes(request: Request, swarm: Swarm) -> tuple[Request, list[Notice]]:
-    """Returns the request with a volume in place of each uploaded folder that the swarm has as one."""
+    """Returns the request with a volume in place of each uploaded folder that already exists as a volume in
+    the swarm."""
     kept = [mount for mount in request.uploaded if has_volume(request, swarm, mount["key"])]
     if not kept:
         return request, []

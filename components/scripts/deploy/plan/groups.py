@@ -1,4 +1,5 @@
-"""Services that share a copy, directly or through other services, form a group. A group has one node."""
+"""Groups the services that share a volume or path, directly or through other services. All services of a
+group run on the same node."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
@@ -24,16 +25,17 @@ class Group:
 
     @property
     def nodes(self) -> Sequence[Node]:
-        """The nodes that have its copies."""
+        """The nodes that have the group's volumes and paths."""
         return list(dict.fromkeys(copy.node for copy in self.copies if copy.node))
 
     def user_of(self, copy: Copy) -> Draft:
-        """Returns the member that a message about a copy names: one that is changed, if there is one."""
+        """Returns the service to name in a message about `copy`, preferring a service that this deployment
+        changes."""
         users = [member.draft for member in self.members if copy in member.copies]
         return min(users, key=lambda draft: (not draft.is_edited, copy.name not in draft.spec.data))
 
     def without(self, given_up: Sequence[Copy]) -> "Group":
-        """Returns the group with new, empty copies in place of some."""
+        """Returns the group with new, empty copies in place of the copies in `given_up`."""
 
         def replaced(member: Requirement) -> Requirement:
             copies = [
@@ -61,7 +63,8 @@ def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Gro
         leaders.update({member.draft.key: large for member in members[small]})
         members[large] += members.pop(small)
 
-    # A new path links services only if they can run on one node. So these links come last.
+    # A new host path puts services in one group only if they can run on the same node. That depends on their
+    # other volumes, so new paths are handled last.
     for copy, keys in sorted(users.items(), key=lambda entry: is_optional_link(entry[0])):
         for key in keys[1:]:
             join(key, keys[0], is_optional_link(copy))

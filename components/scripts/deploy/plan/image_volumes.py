@@ -1,4 +1,5 @@
-"""An image's own VOLUME that no mount covers is emptied by each new task. Docker Compose would keep it."""
+"""Warns about VOLUME paths of an image that the service does not mount. In a swarm each new task gets an
+empty volume there, whereas Docker Compose would keep the files."""
 
 import posixpath
 import re
@@ -24,7 +25,8 @@ def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
 
 
 def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[Notice]:
-    """paths: the image's volumes. Only a mount at the very same path takes the place of one."""
+    """Yields a warning for each of `paths`, the image's VOLUME paths, that has no mount at exactly that
+    path."""
     key = spec.name.removeprefix(f"{spec.stack}_")
     covered = {posixpath.normpath(mount.target) for mount in spec.template.mounts}
     for path in sorted({posixpath.normpath(path) for path in paths} - covered):
@@ -32,7 +34,7 @@ def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[N
         yield Notice(
             f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
             f" task starts with an empty one. To keep these files, add `- {volume}:{path}` to its `volumes`,"
-            f" and `{volume}:` to those of the file. `digitalocean-swarm volumes` lists the files of earlier"
-            " tasks. If they do not matter, mount a tmpfs there, or give the service the label"
+            f" and `{volume}:` to the file's `volumes`. `digitalocean-swarm volumes` lists the files of"
+            " earlier tasks. If they do not matter, mount a tmpfs there, or give the service the label"
             f" {DISPOSABLE_LABEL}=true"
         )

@@ -1,8 +1,8 @@
 """Decides whether a service is a server or a one-off, and gives it the settings that follow from that.
 
 1. The compose file decides if it can: components/stack/compose/translate/release.ts.
-2. Otherwise the service's tasks do. One that passes a health check makes it a server. One that exits with 0
-   during a deployment makes it a one-off. The service keeps the result as a label.
+2. Otherwise the tasks decide. A task that passes a health check means a server. A task that exits with 0
+   during a deployment means a one-off. The result is stored in a label of the service.
 3. A server is always restarted, unless the file has a `deploy.restart_policy`.
 4. A one-off is never killed by a health check, and is not restarted after it has exited with 0.
 """
@@ -21,7 +21,7 @@ def decide(release: Release, spec: ServiceSpec, running: Optional[Service]) -> L
     if running is None:
         return Lifecycle.UNDECIDED
     if running.lifecycle is Lifecycle.SERVER and not spec.template.has_health_check:
-        # The file no longer has what made it a server.
+        # The service counted as a server because of its health check, which the compose file no longer has.
         return Lifecycle.UNDECIDED
     return running.lifecycle
 
@@ -33,7 +33,7 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
     if lifecycle is Lifecycle.ONE_OFF:
         template = template.with_container(Healthcheck={"Test": ["NONE"]})
         if not spec.mode.is_job:
-            # The swarm would take the exit for a failed update.
+            # Without FailureAction "continue", the swarm would treat the one-off's exit as a failed update.
             spec = spec.changed(
                 UpdateConfig={"Parallelism": 1, **spec.update_config, "FailureAction": "continue"}
             )
@@ -44,20 +44,23 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
     elif is_explicit and not template.always_restarts:
         labels[EXPLICIT_RESTART_LABEL] = "true"
     elif not template.always_restarts and (lifecycle is Lifecycle.SERVER or template.has_health_check):
-        # With a health check it is about to become a server, and another policy would restart it then.
+        # A service with a health check will be classified as a server. Set a server's restart policy now,
+        # because changing the policy later would restart the tasks.
         template = template.with_restart(Restart.ANY)
     return spec.with_template(template).with_labels(labels)
 
 
 def has_one_try(spec: ServiceSpec, release: Release) -> bool:
-    """Returns whether the swarm must not restart a one-off, which may fail while no deployment watches it.
-    One with a host path needs restarts, because they find the node that has the path."""
+    """Returns whether to turn off restarts for a one-off, so that it is not retried if it fails while no
+    deployment is watching. A one-off with a bind mount keeps its restarts, because the swarm needs them to
+    find the node that has the path."""
     return bool(release.get("once")) and not any(mount.kind == "bind" for mount in spec.template.mounts)
 
 
 def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Service]) -> bool:
-    """Returns whether an exit with 0 makes a service a one-off although the swarm would restart it. A worker
-    that the swarm has been restarting stays one."""
+    """Returns whether an exit with status 0 would classify the service as a one-off, although its restart
+    policy would restart it. A service that the swarm has already been restarting, such as a queue worker, is
+    not reclassified."""
     is_worker = (
         running is not None and not running.may_exit and any(task.has_container for task in running.tasks)
     )

@@ -10,7 +10,7 @@ from deploy.model.traefik import INGRESS_NETWORK
 from deploy.plan.translate import PREDEFINED_NETWORKS, networks_of
 from shared.service_labels import STACK_LABEL
 
-# The option that the swarm adds itself.
+# A driver option that the swarm adds to every overlay network. It is not in the compose file.
 VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list"
 
 
@@ -22,7 +22,8 @@ class NetworkPlan:
 
 
 def plan_networks(request: Request, swarm: Swarm, in_use: frozenset[str]) -> NetworkPlan:
-    """in_use: the IDs of the networks that services have, or would get back in a rollback."""
+    """Plans which networks to create and remove. in_use: the IDs of the networks that services use now, or
+    would use after a rollback."""
     wanted = wanted_networks(request)
     unused = unused_networks(request, swarm.networks, in_use)
     staying = {name: network for name, network in swarm.networks.items() if network not in unused}
@@ -58,7 +59,8 @@ def wanted_networks(request: Request) -> Mapping[str, Network]:
 def unused_networks(
     request: Request, networks: Mapping[str, Network], in_use: frozenset[str]
 ) -> list[Network]:
-    """Returns the stack's networks that no service has, and that the file does not declare as they are."""
+    """Returns the stack's networks that no service uses, and that the compose file no longer declares with
+    the same settings."""
     wanted = {network.name: network for network in wanted_networks(request).values()}
     declared = {request.name_of(key, declared) for key, declared in request.compose["networks"].items()}
     return [
@@ -84,7 +86,7 @@ def conflicts(
             if other:
                 yield (
                     f"networks.{key}.ipam: its subnet overlaps that of {other}; give it another one. If"
-                    f" {other} goes with this deployment, the next one can have its subnet"
+                    f" this deployment removes {other}, the next deployment can reuse its subnet"
                 )
         elif existing.labels.get(STACK_LABEL) != request.name:
             yield (
@@ -111,7 +113,8 @@ def missing(request: Request, swarm: Swarm) -> Iterator[str]:
 
 
 def differences(wanted: Network, existing: Network) -> list[str]:
-    """Returns the keys whose values a network does not have. Any subnet will do if the file names none."""
+    """Returns the compose keys in which an existing network differs from the wanted network. Subnets are
+    compared only if the compose file sets them."""
 
     def settings(network: Network) -> Mapping[str, object]:
         return {
@@ -132,5 +135,5 @@ def overlap(subnets: Sequence[str], others: Sequence[str]) -> bool:
             ip_network(own, False).overlaps(ip_network(other, False)) for own in subnets for other in others
         )
     except ValueError:
-        # Docker says what is wrong with an invalid subnet.
+        # An invalid subnet is left for Docker to report when it creates the network.
         return False

@@ -22,7 +22,8 @@ MOVE = "digitalocean-swarm volumes move"
 @dataclass(frozen=True)
 class Obstacle:
     text: str
-    # The copy that is in the way, if giving it up would help.
+    # The copy of a volume that causes the problem. Set only if starting with an empty volume instead would
+    # solve the problem.
     copy: Optional[Copy] = None
 
 
@@ -35,7 +36,8 @@ class Obstacles:
     specs: Mapping[str, ServiceSpec]
 
     def of(self, group: Group) -> Sequence[Obstacle]:
-        """Returns the obstacles of the first kind that has any. The later ones may follow from those."""
+        """Returns the obstacles from the first check that finds any. Later checks are skipped, because their
+        findings may be mere consequences."""
         checks = (self.not_found, self.on_several_nodes, self.excluded, self.unavailable, self.crowded)
         return next(filter(None, (list(check(group)) for check in checks)), [])
 
@@ -44,9 +46,9 @@ class Obstacles:
             name, word, at = copy.name, shlex.quote(copy.name), f"services.{group.user_of(copy).key}"
             if copy.whereabouts is Whereabouts.LOST:
                 yield Obstacle(
-                    f"{at}: the node with its {name} is gone. Restore it: digitalocean-swarm volumes import"
-                    f" {word}. If `digitalocean-swarm volumes` lists a copy, choose it by `volumes move`."
-                    f" {give_up(name)}",
+                    f"{at}: the node with its {name} is gone. Restore the data: digitalocean-swarm volumes"
+                    f" import {word}. If `digitalocean-swarm volumes` lists a copy, choose it with `volumes"
+                    f" move`. {give_up(name)}",
                     copy,
                 )
             elif name in self.searches and copy.node is None:
@@ -73,7 +75,7 @@ class Obstacles:
         return (
             f"{at}: is external, but no node has {name}. Remove `external` to begin with an empty volume, or"
             f" bring the files: digitalocean-swarm volumes import {name} <data.tar"
-            + (f". {silent} could not be asked; if it is there, {record}" if silent else "")
+            + (f". {silent} could not be searched; if the volume is there, {record}" if silent else "")
         )
 
     def on_several_nodes(self, group: Group) -> Iterator[Obstacle]:
@@ -110,7 +112,8 @@ class Obstacles:
                     f" together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
                 )
                 return
-        # A new volume links services whose other volumes are apart.
+        # The remaining case: the services share a new volume, but their existing volumes are on different
+        # nodes.
         copy = next(copy for copy in group.copies if copy.node not in (None, target))
         yield Obstacle(
             f"{listed(group.drafts)}: they share a volume, and their other volumes are on"
@@ -118,8 +121,9 @@ class Obstacles:
         )
 
     def moved_along(self, group: Group) -> Sequence[ServiceSpec]:
-        """Returns the other services that a move of the group's volumes takes along, with the constraints
-        that they have after this deployment. A move follows the pins that services have now."""
+        """Returns the services outside the group that `volumes move` would move together with the group's
+        volumes. They are found by their current pins, and returned with the constraints that they will have
+        after this deployment."""
         names = [copy.name for copy in group.copies]
         found: dict[str, ServiceSpec] = {}
         for name in names:
@@ -133,7 +137,7 @@ class Obstacles:
     def excluded(self, group: Group) -> Iterator[Obstacle]:
         if not group.nodes and not self.common_nodes(group):
             constrained = [draft for draft in group.drafts if draft.spec.own_constraints]
-            # A single service without a node is refused for its constraints alone.
+            # If only one service has constraints, conflicts.py already reports that no node meets them.
             if len(constrained) > 1:
                 yield Obstacle(
                     f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"
@@ -146,7 +150,7 @@ class Obstacles:
                 )
                 yield Obstacle(
                     f"services.{draft.key}: {owner} {copy.name} is on {titles(group.nodes)}, which its"
-                    f" constraints exclude. Take them back, or move the data: {MOVE}"
+                    f" constraints exclude. Revert the constraints, or move the data: {MOVE}"
                     f" {shlex.quote(copy.name)} NODE. {give_up(copy.name)}",
                     copy,
                 )

@@ -15,13 +15,14 @@ from deploy.model.traefik import Route
 
 class Action(Enum):
     CREATE = auto()
-    # Its tasks are replaced. A one-off runs again.
+    # The service's tasks are replaced. A one-off runs again.
     RESTART = auto()
-    # It gets more or fewer tasks, and the others stay.
+    # The number of replicas changes, and the remaining tasks keep running.
     SCALE = auto()
-    # Its tasks stay. Its labels, placement or registry login may change.
+    # The service's tasks keep running. Its labels, placement or registry login may change.
     KEEP = auto()
-    # A one-off that an earlier deployment has started. It is left as it is, and its result counts.
+    # The service is a one-off that an earlier deployment started. It is left unchanged, and this deployment
+    # uses its result.
     ADOPT = auto()
 
     @property
@@ -42,27 +43,29 @@ Needs = Mapping[str, Condition]
 
 @dataclass(frozen=True)
 class ServicePlan:
-    # Complete, except for the IDs of its configs and secrets.
+    # The service's complete spec, except for the IDs of its configs and secrets.
     spec: ServiceSpec
     action: Action
     lifecycle: Lifecycle
-    # The services that must be ready before it is deployed, by name.
+    # The services that must be ready before this service is deployed, by name.
     needs: Needs = field(default_factory=dict)
-    # Whether it needs new tasks even if its spec stays the same.
+    # Whether the service needs new tasks even if its spec stays the same.
     is_forced: bool = False
     # Whether the service is left exactly as it is, without an update.
     is_skipped: bool = False
-    # Whether a one-off gets no second try.
+    # Whether a one-off must not be retried after a failure.
     runs_once: bool = False
-    # Whether it is stopped if it exits with 0, because the swarm would start it again.
+    # Whether the service is scaled to 0 if it exits with status 0, because the swarm would otherwise restart
+    # it.
     may_be_one_off: bool = False
-    # Whether it gets the current login of its registry. Otherwise it keeps the one that it has.
+    # Whether the update sends the current registry login. Otherwise the service keeps its stored login.
     gets_login: bool = True
-    # Whether it is unchanged and was failing before. That does not fail the deployment.
+    # Whether the service is unchanged and was already failing. Such a service does not fail the deployment.
     was_failing: bool = False
-    # Whether it has data and others depend on it. A rollback does not downgrade such a service.
+    # Whether the service has data and other services depend on it. A rollback does not downgrade such a
+    # service.
     is_database: bool = False
-    # The IDs of its tasks that run on a node without their volume.
+    # The IDs of the service's tasks that run on a node without their volume.
     misplaced: frozenset[str] = frozenset()
 
     @property
@@ -72,33 +75,36 @@ class ServicePlan:
 
 @dataclass(frozen=True)
 class Content:
-    """A version of a config or secret. A swarm cannot change one, so each version has its own name."""
+    """A version of a config or secret. Configs and secrets are immutable in a swarm, so each version has its
+    own name."""
 
     kind: ContentKind
     name: str
-    # The body of the API request that creates it, without the name.
+    # The body of the API request that creates the config or secret, without the name.
     body: Mapping[str, object]
 
 
 @dataclass(frozen=True)
 class Record:
-    """Notes that a node has a volume or path. Without a mark, the record is removed."""
+    """A node label to write, which records that the node has a volume or path. If `mark` is None, the label
+    is removed."""
 
     node: Node
     name: str
     mark: Optional[str]
-    # Whether the volume exists only once a task has mounted it.
+    # Whether the volume does not exist yet. It is created when a task first mounts it.
     is_new: bool = True
 
 
 @dataclass(frozen=True)
 class AliasRemoval:
-    """A running service gives up a short name on a shared network."""
+    """The removal of an implicit alias from a running service on a shared network."""
 
     service: str
     network: str
     name: str
-    # Whether it is this deployment that makes the name ambiguous.
+    # Whether this deployment is what makes the alias ambiguous. If so, the deployment fails if the alias
+    # cannot be removed.
     is_required: bool
 
 
@@ -107,21 +113,23 @@ class Notice:
     """A warning."""
 
     text: str
-    # The service whose volumes or state it is about. The checks after the deployment do not repeat it.
+    # The service that the warning is about, if it concerns that service's volumes or state. The checks after
+    # the deployment then do not repeat the warning.
     service: str = ""
 
 
 @dataclass(frozen=True)
 class Plan:
-    """If there is a refusal, nothing may be applied."""
+    """Everything that a deployment will do. If `refusals` is not empty, no part of the plan may be
+    applied."""
 
     refusals: Sequence[str] = ()
     warnings: Sequence[Notice] = ()
-    # With the temporary services of `pre_start`, by name.
+    # The plan for each service by name, including the temporary services that run `pre_start` steps.
     services: Mapping[str, ServicePlan] = field(default_factory=dict)
     # The services to remove once all others are healthy.
     removals: Sequence[str] = ()
-    # The services that stay although the file no longer has them.
+    # The services that are no longer in the compose file, but are kept because `prune` is false.
     unpruned: Mapping[str, ServiceSpec] = field(default_factory=dict)
     # The one-offs that are still running, each with the services that must not change until it exits.
     running_one_offs: Mapping[str, frozenset[str]] = field(default_factory=dict)
@@ -131,20 +139,23 @@ class Plan:
     records: Sequence[Record] = ()
     # The nodes that have, or will have, each volume and path.
     locations: Mapping[str, Sequence[Node]] = field(default_factory=dict)
-    # The host paths to look for on the nodes. Then the deployment is planned again.
+    # The host paths to search the nodes for. After the search, the deployment is planned again.
     paths_to_search: frozenset[str] = frozenset()
-    # These come first, and then the deployment is planned again.
+    # The aliases to remove from running services before anything else. After that, the deployment is planned
+    # again.
     alias_removals: Sequence[AliasRemoval] = ()
-    # The names that the services will have, for the plans of other stacks.
+    # The aliases and Traefik names that the services will have. Concurrent deployments of other stacks need
+    # them for their plans.
     exposures: Sequence[Exposure] = ()
-    # The URLs that must answer afterwards.
+    # The URLs that must respond after the deployment.
     routes: Sequence[Route] = ()
-    # The waits that the services' settings ask for. They come on top of `timeoutSeconds`.
+    # The seconds added to `timeoutSeconds` for delays that the services' own settings cause, such as
+    # `stop_grace_period`.
     extra_seconds: float = 0
 
 
 def with_dependencies(names: Iterable[str], services: Mapping[str, ServicePlan]) -> frozenset[str]:
-    """Returns some services and all that they need, also through others."""
+    """Returns `names` together with all services that they depend on, directly or indirectly."""
     found = set(names)
     pending = list(found)
     while pending:

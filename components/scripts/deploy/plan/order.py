@@ -1,4 +1,5 @@
-"""The order of a deployment: what each service waits for, and how long the waits are that it asks for."""
+"""Determines which services each service waits for, and how much time the services' settings add to a
+deployment."""
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -9,7 +10,8 @@ from deploy.model.spec import NANOSECONDS, Mode, ServiceSpec
 from deploy.model.swarm import Swarm
 from deploy.plan.operations import Condition, Needs, Notice, ServicePlan
 
-# components/stack/deploy.ts allows for this in the script's time limit.
+# The most that the services' settings can add to `timeoutSeconds`. components/stack/deploy.ts includes this
+# in the script's time limit.
 MOST_EXTRA_SECONDS = 3600
 # The swarm starts a new task after a minute, even if the old one has not stopped:
 # https://github.com/moby/swarmkit/blob/v2.0.0/manager/orchestrator/restart/restart.go
@@ -17,8 +19,8 @@ SWARM_WAITS_SECONDS = 55
 
 
 def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[Notice]]:
-    """Returns what each service waits for, by name. The services of a cycle start together, once all that
-    any of them waits for is ready."""
+    """Returns the dependencies of each service, by name. Services in a dependency cycle start together, once
+    all their dependencies outside the cycle are ready."""
     graph = {key: request.release_of(key).get("depends_on", {}) for key in request.compose["services"]}
     needs, warnings = {}, []
     for cycle in components(graph):
@@ -50,7 +52,8 @@ def components(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
 
 
 def post_order(graph: Mapping[str, Iterable[str]], root: str, seen: set[str]) -> Iterator[str]:
-    """Yields the keys that are reached from one and were not seen yet, and adds them to `seen`."""
+    """Yields, in post-order, the keys that are reachable from `root` and not yet in `seen`, and adds them to
+    `seen`."""
     stack = [] if root in seen else [(root, iter(graph[root]))]
     seen.add(root)
     while stack:
@@ -65,8 +68,8 @@ def post_order(graph: Mapping[str, Iterable[str]], root: str, seen: set[str]) ->
 
 
 def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: Sequence[str]) -> float:
-    """Adds up the known waits along the longest chain of dependencies. A writer that is stopped before its
-    update holds up all services, so its wait comes on top."""
+    """Adds up the delays that the services' settings cause, along the longest chain of dependencies. Stopping
+    a service to release its data blocks all other services, so that time is added separately."""
     ends: dict[str, float] = {}
     handovers = 0.0
     for [name] in components({name: service.needs for name, service in services.items()}):
@@ -82,10 +85,10 @@ def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: S
 
 def releases_data(before: ServiceSpec, after: ServiceSpec) -> bool:
     """Returns whether a service may have to stop before a new task gets its data: apply/handover.py."""
-    return bool(before.data if outlasts_update(before, after) else before.data - after.mounted)
+    return bool(before.data if may_overlap_new_task(before, after) else before.data - after.mounted)
 
 
-def outlasts_update(before: ServiceSpec, after: ServiceSpec) -> bool:
+def may_overlap_new_task(before: ServiceSpec, after: ServiceSpec) -> bool:
     """Returns whether the swarm might start a new task while the old one is still stopping."""
     old, new = (spec.template.changed(Placement=None) for spec in (before, after))
     is_replaced = before.mode is Mode.REPLICATED and old != new

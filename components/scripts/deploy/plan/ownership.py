@@ -14,7 +14,8 @@ from deploy.plan.operations import Notice
 def ownership_refusals(
     request: Request, swarm: Swarm, drafts: Sequence[Draft], claims: Mapping[str, str]
 ) -> Iterator[str]:
-    """claims: see `Facts`."""
+    """Refuses a second writer for a volume. claims: the stack of each concurrent deployment, keyed by the
+    volumes that it will write to."""
     running = swarm.services_of(request.name).values()
     owned = {name for service in running for name in service.spec.owned}
     keys = {request.name_of(key, declared): key for key, declared in request.compose["volumes"].items()}
@@ -33,13 +34,15 @@ def ownership_refusals(
         for name, other in added_writers(swarm, draft):
             if other.spec.stack == request.name and not request.prune and other.name not in wanted:
                 yield (
-                    f"services.{draft.key}.volumes: {other.name} has left the file, but `prune` is false, so"
-                    f" both would write to {name}; run 'docker service rm {other.name}' on a manager first"
+                    f"services.{draft.key}.volumes: {other.name} was removed from the file, but `prune` is"
+                    f" false, so both would write to {name}; run 'docker service rm {other.name}' on a"
+                    " manager first"
                 )
 
 
 def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
-    """Yields what a service begins to write to, with each service that writes there already."""
+    """Yields each volume or path that a service newly writes to, paired with each service that already writes
+    to it."""
     before = draft.running.spec.data if draft.running else frozenset()
     for name in sorted(draft.spec.data - before):
         yield from ((name, other) for other in swarm.writers(name) if not other.spec.is_step)

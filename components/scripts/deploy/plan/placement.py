@@ -28,11 +28,13 @@ from deploy.plan.operations import Notice, Record
 
 @dataclass
 class Placement:
-    # The spec of each service with its pins, by key.
+    # The spec of each service, including the constraints that pin it to its data, keyed by compose service
+    # name.
     specs: dict[str, ServiceSpec]
-    # The node of each service that is pinned, by key.
+    # The node of each pinned service, keyed by compose service name.
     nodes: dict[str, Node] = field(default_factory=dict)
-    # The keys of the unchanged services that an obstacle may keep from running.
+    # The compose names of unchanged services that may be unable to run, for example because the node with
+    # their data is down.
     blocked: set[str] = field(default_factory=set)
     records: list[Record] = field(default_factory=list)
     locations: dict[str, list[Node]] = field(default_factory=lambda: defaultdict(list))
@@ -46,7 +48,8 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
     requirements = [finder.requirement(draft) for draft in drafts]
     obstacles = Obstacles(request, swarm, facts.searches, {draft.name: draft.spec for draft in drafts})
     scheduler = Scheduler(request, swarm, drafts, obstacles, finder.shared_memory, facts.paths)
-    # Groups that have a node come first, so that new ones are placed where room is left.
+    # Groups whose volumes already exist are placed first, so that groups with new volumes go to the nodes
+    # that have room left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
         scheduler.place(group)
     scheduler.remove_old_memory_records()
@@ -55,7 +58,8 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
 
 
 class Scheduler:
-    """Places one group after the other, and keeps count of what each node has been given."""
+    """Assigns groups of services to nodes one at a time, and tracks the volumes and resources assigned to
+    each node."""
 
     def __init__(
         self,
@@ -76,7 +80,7 @@ class Scheduler:
         )
         self.volume_count = Counter({node: len(node.records) for node in swarm.nodes})
         self.reserved: dict[Node, Counter[str]] = defaultdict(Counter)
-        # The marks that this plan has given out, by the name of the volume and its node.
+        # The label values (marks) that this plan has assigned, keyed by volume name and then by node.
         self.marks: dict[str, dict[Node, str]] = defaultdict(dict)
         for service in swarm.services.values():
             spec = service.spec
@@ -89,7 +93,7 @@ class Scheduler:
         obstacles = self.obstacles.of(group)
         while given_up := [found.copy for found in obstacles if found.copy and self.may_give_up(found.copy)]:
             for name in sorted({copy.name for copy in given_up} - self.in_memory):
-                self.result.warnings.append(Notice(f"{name} was given up by deleteData, and begins empty"))
+                self.result.warnings.append(Notice(f"{name} is listed in deleteData, so it starts empty"))
             group = group.without(given_up)
             obstacles = self.obstacles.of(group)
         if obstacles and any(draft.is_edited for draft in group.drafts):
@@ -112,7 +116,8 @@ class Scheduler:
             self.result.blocked.add(draft.key)
 
     def choose(self, group: Group) -> Optional[Node]:
-        """Returns the node for a group whose volumes are all new; None to leave that to the swarm."""
+        """Returns the node for a group whose volumes are all new, or None to let the swarm's scheduler
+        choose."""
         if not any(draft.spec.replicas for draft in group.drafts):
             return None
         roomy = [node for node in self.obstacles.common_nodes(group) if not shortage(group.drafts, node)]
@@ -133,20 +138,22 @@ class Scheduler:
         )
 
     def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
-        """Returns those of some nodes that are known to have the new host paths of a group."""
+        """Narrows `nodes` to those that are known to have the host paths that a group newly mounts."""
         paths = [copy.name for copy in group.copies if is_path(copy.name)]
         active = [node for node in nodes if node.takes_tasks] or nodes
         if not paths or len(active) == 1:
             return nodes
-        if lasting := [node for node in active if all(map(node.lasts, paths))]:
+        if lasting := [node for node in active if all(map(node.is_persistent, paths))]:
             return lasting
         has_steps = any(self.services[draft.key].get("pre_start") for draft in group.drafts)
         if not has_steps and sum(draft.spec.replicas for draft in group.drafts) == 1:
-            # The swarm tries one node after the other for a single task. Its service is pinned once it runs.
+            # For a single task, let the swarm try nodes until it finds the path. The service is pinned once
+            # its task is running.
             return []
         self.result.paths_to_search.update(paths)
         found = [node for node in active if all(node.id in self.paths.get(path, ()) for path in paths)]
-        # A deployment that fails for want of a path must not leave copies of a volume on several nodes.
+        # If no node has the paths but the group also has volumes, pin it anyway. Otherwise the failing tasks
+        # would create those volumes on several nodes.
         return found or (nodes if len(paths) < len(group.copies) else [])
 
     def pin(self, group: Group, node: Node) -> None:
@@ -168,10 +175,11 @@ class Scheduler:
                 )
 
     def pinned(self, member: Requirement, node: Node) -> ServiceSpec:
-        """A path on a block volume has no record on the node's next droplet, so the pin names the node."""
+        """Returns a service's spec with constraints that pin it to `node`. A path on a block volume is pinned
+        by the node's name, because a replacement droplet starts without data labels."""
         spec, pins = member.draft.spec, []
         for copy in member.copies:
-            if is_path(copy.name) and node.lasts(copy.name):
+            if is_path(copy.name) and node.is_persistent(copy.name):
                 pins.append(pin_to_node(node.name))
                 spec = spec.with_labels({PINNED_LABEL: node.name})
             else:
@@ -191,13 +199,14 @@ class Scheduler:
         self.marks[name][node] = mark
 
     def new_mark(self, name: str, node: Node) -> str:
-        """Returns a mark that no other copy has, and that no service asks for."""
+        """Returns a label value (mark) for a new copy of `name`, which no other copy has and no service's
+        constraint requires."""
         taken = {holder.mark(name) for holder in self.swarm.holders(name)} | {*self.marks[name].values()}
         taken |= {service.spec.pins.get(name) for service in self.swarm.users(name)}
         return free_mark([HERE, node.name, node.hostname, node.id], taken)
 
     def remove_old_memory_records(self) -> None:
-        """Removes the old records of the tmpfs volumes that are now on another node."""
+        """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""
         for name in sorted(self.in_memory & self.marks.keys()):
             stale = (node for node in self.swarm.holders(name) if node not in self.marks[name])
             self.result.records += [Record(node, name, None) for node in stale]

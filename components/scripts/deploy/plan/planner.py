@@ -1,5 +1,5 @@
-"""Plans a deployment. A violation of a rule that the deployment would introduce is refused. One that the
-swarm has already is a warning."""
+"""Plans a deployment. The plan refuses a deployment that would newly violate a rule, and only warns about
+violations that already exist in the swarm."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -33,7 +33,8 @@ from shared.service_labels import PRE_START_PENDING_LABEL, STEP_LABEL
 def plan_deployment(
     request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[ServiceSpec] = ()
 ) -> Plan:
-    """fallback: the specs that a rollback restores, if they are not those that run."""
+    """Returns the plan for a request. fallback: the specs that a rollback restores, if they differ from the
+    running specs."""
     foreign = list(foreign_services(request, swarm))
     if foreign:
         return Plan(refusals=foreign)
@@ -41,7 +42,8 @@ def plan_deployment(
     resolved = resolve(request, swarm, facts.lookups)
     written = written_specs(request, resolved.file)
     existing = [*running_exposures(swarm), *facts.claimed_names]
-    # A stack that goes may be this one under its former name.
+    # Stacks that this `pulumi up` removes are ignored, because such a stack may be this stack under its
+    # former name.
     others = [found for found in existing if found.stack not in (request.name, *request.removed_stacks)]
     isolated = isolate(request, swarm, written, others)
     published = publish(swarm, isolated, existing) if ingress_of(swarm) else isolated
@@ -123,7 +125,7 @@ def plan_services(
     placement: Placement,
     needs: Mapping[str, Needs],
 ) -> Mapping[str, ServicePlan]:
-    """Returns the plan of each service, and before it those of its `pre_start` steps."""
+    """Returns the plan of each service, preceded by the plans of its `pre_start` steps."""
     needed = needed_by_others(drafts, needs)
     services = {}
     for draft in drafts:
@@ -147,7 +149,8 @@ def is_expected_to_serve(service: ServicePlan) -> bool:
 def running_one_offs(
     request: Request, swarm: Swarm, services: Mapping[str, ServicePlan]
 ) -> Mapping[str, frozenset[str]]:
-    """A running migration is not killed: it, its service and its dependencies stay as they are."""
+    """Maps each running one-off, such as a migration, to the services that must not change until it exits:
+    the one-off itself, the service that it belongs to, and its dependencies."""
     found = {}
     for name, service in swarm.services_of(request.name).items():
         lifecycle = services[name].lifecycle if name in services else service.lifecycle

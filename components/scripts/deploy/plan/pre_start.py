@@ -31,7 +31,8 @@ def has_pending_steps(file: compose.File, draft: Draft) -> bool:
     if draft.running is None:
         return True
     before = draft.running.spec
-    # Before the lifecycle label, a deployment with 0 replicas skipped the steps and left no note of that.
+    # A service with 0 replicas and no lifecycle label may have skipped its steps without getting
+    # PRE_START_PENDING_LABEL.
     may_have_skipped = before.replicas == 0 and not before.label(LIFECYCLE_LABEL)
     is_other = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
     return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
@@ -45,14 +46,16 @@ def plan_steps(
     key: str,
     parent: ServicePlan,
 ) -> Sequence[ServicePlan]:
-    """Returns the steps of a service in their order. The first one waits for what the service waits for."""
+    """Returns the plans of a service's `pre_start` steps, in order. The first step has the same dependencies
+    as the service."""
     service, version = file["services"][key], parent.spec.label(VERSION_LABEL)
     deploy: compose.Deploy = {
         "labels": {OWNER_LABEL: request.owner, STEP_LABEL: key, VERSION_LABEL: version},
         "endpoint_mode": "dnsrr",
         "placement": {"constraints": list(parent.spec.template.constraints)},
         "resources": {"limits": service.get("deploy", {}).get("resources", {}).get("limits", {})},
-        # It is no job, because a failed task of a job is replaced whatever its restart policy is.
+        # A step is not deployed as a swarm job, because the swarm replaces a job's failed task regardless of
+        # the restart policy.
         "restart_policy": {"condition": "none"},
         "update_config": {"failure_action": "continue"},
     }

@@ -14,14 +14,15 @@ from shared.service_labels import INGRESS_LABEL
 
 
 def ingress_of(swarm: Swarm) -> Optional[ServiceSpec]:
-    """Returns the proxy."""
+    """Returns the spec of the ingress's Traefik service, or None if the swarm has no ingress."""
     return next((found.spec for found in swarm.services.values() if found.spec.label(INGRESS_LABEL)), None)
 
 
 def route_refusals(
     request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[Exposure]
 ) -> Iterator[str]:
-    """specs: as the file writes them, by key. others: the services of the other stacks that stay."""
+    """Yields the reasons to refuse the stack's URLs and routers. specs: the specs as the compose file defines
+    them. others: the services of the other stacks that remain deployed."""
     ingress = ingress_of(swarm)
     if ingress is None:
         if any(map(urls_of, specs.values())):
@@ -42,10 +43,11 @@ def route_refusals(
 
 
 def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
-    """components/stack/served-names.ts makes the last two checks in a preview, if it knows the ingress."""
+    """Returns why a URL cannot be served, or an empty string. components/stack/served-names.ts also makes the
+    two certificate checks during a preview, if it knows the ingress."""
     host, names = url.partition("/")[0], certificate_names(ingress)
     if owner:
-        return f"{owner} has the name {url}; take another one, or free it in an earlier deployment"
+        return f"{owner} has the name {url}; choose another name, or free it in an earlier deployment"
     if host.startswith("*") and ingress.label(INGRESS_LABEL) == "direct":
         return f"{host} needs a wildcard certificate, which only a load balancer has; list each name instead"
     if names and not {host, f"*.{host.partition('.')[2]}"} & set(names):
@@ -57,17 +59,22 @@ def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
 
 
 def certificate_names(ingress: ServiceSpec) -> Sequence[str]:
-    """Empty if they are not known. The ingress of an earlier version has only one domain."""
+    """Returns the names on the ingress's certificate, or an empty list if they are unknown. The ingress's
+    labels have either a single domain or a list of names."""
     domain = ingress.label(f"{INGRESS_LABEL}.domain")
     return [domain, f"*.{domain}"] if domain else ingress.label(f"{INGRESS_LABEL}.names").split()
 
 
 def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> Iterator[str]:
-    """rules: the service of another stack that has each rule."""
+    """Finds routers whose rule another stack already uses. rules: the service that has each rule, keyed by
+    the rule's hash."""
     for name, options in custom_routers(spec).items() if is_enabled(spec) else ():
         owner = rules.get(rule_hash(swarm, options))
         if owner and option(options, "rule"):
-            yield f"{name} has the rule of a router of {owner}; give each stack its own host, by a variable"
+            yield (
+                f"{name} has the same rule as a router of {owner}; use a variable to give each stack its own"
+                " host"
+            )
 
 
 def withdrawn_definitions(
@@ -84,7 +91,7 @@ def withdrawn_definitions(
 
 
 def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[Notice]:
-    """Finds the Traefik labels that have no effect. specs: as the file writes them, by key."""
+    """Finds the Traefik labels that have no effect. specs: the specs as the compose file defines them."""
     has_routes = any(map(urls_of, specs.values()))
     for key, spec in specs.items():
         at, own = f"services.{key}.deploy.labels", ", ".join(router_of(url).name for url in urls_of(spec))
@@ -94,7 +101,9 @@ def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[N
                 f" ({own}). If the name depends on the stack, put a variable into it"
             )
         if has_routes and objects_of(spec) and not option(spec.labels, "traefik.enable"):
-            yield Notice(f"{at}: Traefik ignores them. Move them to the service that has the `x-ports`")
+            yield Notice(
+                f"{at}: Traefik ignores these labels. Move them to the service that has the `x-ports`"
+            )
     ingress = ingress_of(swarm)
     is_ingress = any(spec.label(INGRESS_LABEL) for spec in specs.values())
     checked = [found.spec for found in swarm.services.values()] if is_ingress else specs.values()

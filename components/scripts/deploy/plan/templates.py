@@ -1,4 +1,5 @@
-"""A swarm reads some values as Go templates. This keeps `{{` in them as text, except for Docker's fields."""
+"""A swarm expands some values as Go templates. This module escapes `{{` in those values, except in Docker's
+own placeholders such as `{{.Task.Slot}}`."""
 
 import re
 
@@ -9,12 +10,12 @@ ACTION = re.compile(r"\{\{(?:(?!\{\{).)*?\}\}|\{\{", re.DOTALL)
 FIELD = re.compile(
     r"(?<![\w.])\.(Service\.(ID|Name|Labels)|Node\.(ID|Hostname|Platform)|Task\.(ID|Name|Slot))\b"
 )
-# A quoted string, with which people escape braces themselves.
+# Matches a template action that is only a quoted string, which users write to escape braces themselves.
 QUOTED = re.compile(r"""\{\{-? *("[^"]*"|`[^`]*`) *-?\}\}""")
 
 
 def escape_service(service: compose.Service) -> compose.Service:
-    """Returns a copy."""
+    """Returns a copy of a service in which `{{` is escaped in the environment variables."""
     escaped = service.copy()
     if "environment" in service:
         escaped["environment"] = escape_values(service["environment"])
@@ -41,7 +42,8 @@ def escape_values(values: compose.Strings) -> compose.Strings:
 
 def escape(value: str) -> str:
     actions = [action for action in ACTION.findall(value) if FIELD.search(action)]
-    # The other actions of a block belong to it.
+    # If a placeholder is used in an if, range or with block, the whole value is a deliberate template, and is
+    # left unescaped.
     if any(re.match(r"\{\{-? *(if|range|with)\b", action) for action in actions):
         return value
     parts = re.split(f"({QUOTED.pattern})", value)

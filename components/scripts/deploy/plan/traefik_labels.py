@@ -1,8 +1,8 @@
 """Rewrites the Traefik labels of a stack, so that they cannot disturb another stack and can be checked.
 
-Traefik drops a router or middleware that two services define differently, and it spreads requests over all
-services that define one of its own services. So a name that is taken gets the service's name as a suffix. It
-keeps the suffix from then on.
+Traefik drops a router or middleware that two swarm services define differently. If two swarm services define
+the same Traefik service, it balances requests across both. So a name that is already taken gets the swarm
+service's name as a suffix, and keeps that suffix in later deployments.
 """
 
 from collections import defaultdict
@@ -39,14 +39,16 @@ Renames = Mapping[Name, Name]
 def publish(
     swarm: Swarm, specs: Mapping[str, ServiceSpec], existing: Sequence[Exposure]
 ) -> Mapping[str, ServiceSpec]:
-    """Returns the specs with their final labels. specs: by key. existing: all services of the swarm."""
+    """Returns the specs with their final labels. `specs` is keyed by compose service name. existing: all
+    services of the swarm."""
     enabled = {
         spec.name: spec for spec in specs.values() if is_enabled(spec) and not spec.label(INGRESS_LABEL)
     }
     objects = {name: without_unmatched_routers(spec) for name, spec in sorted(enabled.items())}
     namespace = Namespace(swarm, existing, frozenset(spec.name for spec in specs.values()))
     renames = namespace.rename_shared(objects)
-    # The user's own routers may take requests from those of `x-ports`.
+    # Routers that the user has defined in labels may match requests for the URLs in `x-ports`, so their
+    # services may respond too.
     custom = [name for name, spec in enabled.items() if custom_routers(spec).keys() & objects[name].keys()]
     published = {}
     for name, own in objects.items():
@@ -61,14 +63,16 @@ def publish(
 
 
 class Namespace:
-    """The names that Traefik has, and those that this deployment has given out."""
+    """The names of the Traefik objects that exist in the swarm, plus the names that this deployment has
+    assigned."""
 
     def __init__(self, swarm: Swarm, existing: Sequence[Exposure], planned: frozenset[str]) -> None:
         self.swarm = swarm
         self.planned = planned
-        # The hash that each service has for a name.
+        # For each Traefik object name: the hash of its definition, keyed by the swarm service that defines
+        # it.
         self.owners: dict[str, dict[str, str]] = defaultdict(dict)
-        # The priority that each service has for a URL.
+        # For each URL: the priority of its router, keyed by the swarm service that defines the router.
         self.priorities: dict[str, dict[str, int]] = defaultdict(dict)
         for exposure in existing:
             for name, definition in exposure.definitions.items():
@@ -86,7 +90,9 @@ class Namespace:
         return renames
 
     def rename_shared(self, objects: Mapping[str, Objects]) -> Renames:
-        """Renames what all services of the stack may refer to. A chain changes with its middlewares."""
+        """Renames the Traefik objects other than routers whose names are taken. Any service of the stack may
+        refer to them. Repeats until nothing changes, because renaming a middleware changes the definition of
+        each chain that contains it."""
         renames: dict[Name, Name] = {}
         while True:
             more = {
@@ -108,8 +114,8 @@ class Namespace:
         return bool(others - {definition_hash(self.swarm, options)})
 
     def outranking(self, spec: ServiceSpec, objects: Objects) -> Objects:
-        """Lets a service win against the one whose URL it takes over. That one serves until then, and again
-        after a rollback."""
+        """Gives a service's router a higher priority than the router of the service whose URL it takes over.
+        The old service handles the URL until the new router exists, and again after a rollback."""
         changed = dict(objects)
         for url in urls_of(spec):
             former = [priority for name, priority in self.priorities[url].items() if name != spec.name]
@@ -120,7 +126,8 @@ class Namespace:
 
 
 def custom_routers(spec: ServiceSpec) -> Objects:
-    """Returns the routers that are not those of `x-ports`."""
+    """Returns the routers that the user has defined in labels, as opposed to those generated for
+    `x-ports`."""
     own = set(map(router_of, urls_of(spec)))
     return {name: options for name, options in objects_of(spec).items() if name.is_router and name not in own}
 
@@ -158,14 +165,16 @@ def route_id(service: str) -> str:
 
 
 def token_of(swarm: Swarm, spec: ServiceSpec) -> str:
-    """Returns a secret that changes with the labels, so that an answer proves that Traefik has read them.
-    Only those who can read the service's environment know the time of the swarm's creation."""
+    """Returns a secret token that changes with the service's Traefik labels, so that a response to it proves
+    that Traefik has read the current labels. The token is salted with the swarm's creation time, which only
+    users with access to the Docker API know."""
     labels = {key: value for key, value in spec.labels.items() if key.lower().startswith("traefik.")}
     return hash_of([swarm.created_at, spec.name, labels])
 
 
 def with_checks(spec: ServiceSpec, objects: Objects, token: str) -> Objects:
-    """Adds the service's ID to all responses, and for each URL a router that only a deployment uses."""
+    """Adds a middleware that puts the service's ID in all responses, and for each URL a router that matches
+    only the deployment's test requests."""
     marker, check = f"route-{route_id(spec.name)}", f"check-{route_id(spec.name)}"
     routers = {name: options for name, options in objects.items() if name.kind == HTTP_ROUTER}
     added: dict[Name, Mapping[str, str]] = {}

@@ -15,13 +15,14 @@ from shared.service_labels import DOCKER_IMAGE_LABEL, STACK_LABEL
 
 Body = dict[str, object]
 
-# Networks that every engine has. They take no aliases.
+# Networks that every engine has. They do not support aliases.
 PREDEFINED_NETWORKS = ("host", "bridge", "none", "default")
 UNITS = {"ns": 1, "us": 10**3, "µs": 10**3, "ms": 10**6, "s": 10**9, "m": 60 * 10**9, "h": 3600 * 10**9}
 
 
 def translate(request: Request, file: compose.File, key: str, service: compose.Service) -> ServiceSpec:
-    """file: has the volumes, networks, configs and secrets that the service refers to."""
+    """Translates one compose service into a service spec. `file` provides the volumes, networks, configs and
+    secrets that the service refers to."""
     deploy = service.get("deploy", {})
     logging = service.get("logging")
     template = present(
@@ -98,7 +99,8 @@ def familiar(image: str) -> str:
 
 
 def words(command: Optional[compose.Command]) -> Optional[list[str]]:
-    """The compose reader has split the commands already that Python would split differently than Docker."""
+    """Splits a command string into arguments. Commands that shlex would split differently from Docker arrive
+    as lists, already split by the compose reader."""
     return shlex.split(command) if isinstance(command, str) else command
 
 
@@ -108,7 +110,8 @@ def capabilities(written: Iterable[str]) -> set[str]:
 
 
 def privileges(options: Sequence[str]) -> Body:
-    """options: `no-new-privileges`, `label=disable`, or such as `label=type:TYPE`."""
+    """Translates `security_opt` entries, such as `no-new-privileges`, `label=disable` or `label=type:TYPE`,
+    into the spec's Privileges."""
     labels = (option.removeprefix("label=").partition(":") for option in options if "=" in option)
     context: Body = {key.capitalize(): value or True for key, _, value in labels}
     return present(NoNewPrivileges="no-new-privileges" in options or None, SELinuxContext=context or None)

@@ -1,4 +1,5 @@
-"""Resolves a compose file to the exact things that it stands for, and gives each service a version.
+"""Resolves a compose file's image tags to digests, and its configs and secrets to versioned names. Also
+computes a version hash for each service.
 
 Running services have these hashes in their labels and in the names of their configs and secrets. A change of
 what is hashed would restart every task and rerun every migration.
@@ -30,7 +31,8 @@ LONGEST_CONTENT_NAME = 64
 
 @dataclass(frozen=True)
 class Resolved:
-    # Its services have digests, and its configs and secrets are external ones that name a version.
+    # The resolved compose file: images have digests, and configs and secrets are external references to a
+    # specific version.
     file: compose.File
     contents: Sequence[Content]
     refusals: Sequence[str]
@@ -47,13 +49,13 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
         lookup = lookups.get(tag, Lookup()) if key in again or not deployed else Lookup()
         if lookup.error and tag in request.built:
             refusals.append(
-                f"services.{key}.build: {tag} was pushed, but the nodes cannot pull it. The registry answers:"
-                f" {lookup.error}. If the repository is private, give the stack a login that may read it, in"
-                " `registries` or `dockerConfig`"
+                f"services.{key}.build: {tag} was pushed, but the nodes cannot pull it. The registry"
+                f" responds: {lookup.error}. If the repository is private, give the stack a login that may"
+                " read it, in `registries` or `dockerConfig`"
             )
         elif lookup.error and "@" in deployed:
             refusals.append(
-                f"services.{key}.image: its registry has not given {tag} ({lookup.error}); try again later"
+                f"services.{key}.image: the registry has not returned {tag} ({lookup.error}); try again later"
             )
         services[key] = escape_service(service)
         is_other = lookup.digest and not deployed.endswith(lookup.digest)
@@ -93,18 +95,20 @@ def looked_up_again(request: Request, running: Mapping[str, Service]) -> frozens
 
 
 def deployed_image(service: Optional[Service], tag: str) -> str:
-    """Returns what a tag stood for when a service was deployed with it; empty if it has another tag."""
+    """Returns the image, with its digest, that `tag` resolved to when the service was deployed. Empty if the
+    service was deployed with another tag."""
     if service is None:
         return ""
     spec = service.spec
     if spec.label(IMAGE_LABEL):
         return spec.label(DOCKER_IMAGE_LABEL) if spec.label(IMAGE_LABEL) == tag else ""
-    # Docker's own client has resolved the tag.
+    # The service was deployed with the docker CLI, which records the tag in its own label.
     return spec.template.image if spec.label(DOCKER_IMAGE_LABEL) == tag else ""
 
 
 def versions_of(request: Request, kind: ContentKind, salt: str) -> Iterator[tuple[str, Content]]:
-    """salt: keeps those who see the name of a secret from trying out passwords."""
+    """Yields the current version of each config or secret. The version's name contains a hash of the content,
+    so `salt` prevents anyone who sees the name from guessing a password offline."""
     for key, data in request.contents[kind].items():
         declared = request.compose[kind][key]
         labels = {**declared.get("labels", {}), STACK_LABEL: request.name, CONTENT_KEY_LABEL: key}
@@ -120,7 +124,7 @@ def versions_of(request: Request, kind: ContentKind, salt: str) -> Iterator[tupl
 
 
 def version_of(file: compose.File, service: compose.Service) -> str:
-    """Returns the hash of all that the containers of a resolved service are made of."""
+    """Returns a hash of all settings that affect the containers of a resolved service."""
     volumes = [file["volumes"].get(mount.get("source", "")) for mount in service.get("volumes", [])]
     named = [file[kind][entry["source"]] for kind in CONTENT_KINDS for entry in service.get(kind, [])]
     networks = [file["networks"].get(key) for key in networks_of(service)]

@@ -20,7 +20,9 @@ from shared.service_labels import (
 )
 
 REDEPLOY = "give its `SwarmStack` another value of `redeploy`, and run `pulumi up`"
-IF_A_CACHE = f"If it is a cache or a network file system, give the service the label {DISPOSABLE_LABEL}=true"
+IF_A_CACHE = (
+    f"If the data is a cache or a network file system, give the service the label {DISPOSABLE_LABEL}=true"
+)
 
 
 class Rule(Enum):
@@ -49,7 +51,7 @@ class Violation:
     rule: Rule
     # The name of a service.
     service: str
-    # The problem and the fix, each a sentence without its full stop.
+    # `what` describes the problem and `todo` the fix, each as a sentence without a final full stop.
     what: str
     todo: str
     # The volume or path that a task lacks.
@@ -69,7 +71,8 @@ def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
 
 
 def isolation_violations(swarm: Swarm) -> Iterator[Violation]:
-    """Finds the names that no compose file has asked to share. A deployment finds them in its plan."""
+    """Finds the aliases that unintentionally leak between stacks, for the `status` command. A deployment
+    detects the same leaks while planning."""
     index = NameIndex(running_exposures(swarm))
     for exposure, leak in index.leaks():
         if index.is_unintended(exposure, leak):
@@ -118,7 +121,7 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     why = next(iter(errors), "")
     if completed and lifecycle is Lifecycle.SERVER:
         why = "it is a server, and has exited with status 0"
-    todo = f"`docker service ps --no-trunc {spec.name}` on a manager says more"
+    todo = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
         todo = f"The swarm does not start it again. To start it, {REDEPLOY}"
     what = f"{title_of(service)} runs {running} of {wanted} tasks"
@@ -126,11 +129,12 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
-    """Returns how many tasks a service runs, and how many it is to run. Only a one-off is ever done."""
+    """Returns a service's numbers of running and desired tasks. Only for a one-off do completed tasks reduce
+    the desired number."""
     if service.spec.mode.is_job or service.spec.is_step:
         active = len(swarm.active_tasks(service))
         return active, active
-    # The swarm goes on counting the tasks of a node that is down.
+    # The swarm still lists the tasks of a node that is down as running, so they are excluded here.
     running = sum(task.is_running and swarm.is_up(task.node_id) for task in service.replicas)
     completed = sum(task.state is State.COMPLETE for task in service.stopped_replicas)
     done = completed if service.lifecycle is Lifecycle.ONE_OFF else 0
@@ -138,8 +142,8 @@ def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
 
 
 def wanted_tasks(swarm: Swarm, service: Service) -> int:
-    """A global service needs a task on each active node that fits, and at least one if it is a server,
-    or if all nodes that fit are drained or down."""
+    """Returns the desired number of tasks. A global service needs a task on each active node that meets its
+    constraints. It needs at least one task if it is a server, or if all such nodes are drained or down."""
     spec = service.spec
     if not spec.mode.is_global or spec.is_parked:
         return spec.replicas
@@ -199,7 +203,7 @@ def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
-    """Returns the nodes that have the copies of a volume that count."""
+    """Returns the nodes that have the copy of a volume that the service is supposed to use."""
     if name in service.spec.in_memory:
         users = [user for user in swarm.users(name) if not user.spec.mode.is_global and user.node_ids]
         return swarm.holders(name) or (swarm.nodes_used(users[0], name)[:1] if len(users) > 1 else [])
@@ -211,8 +215,8 @@ def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violat
         Rule.ONE_COPY,
         service.name,
         f"{title_of(service)} writes to {name}, of which {titles(nodes)} each have their own copy",
-        f"Save each by `digitalocean-swarm volumes export {shlex.quote(name)} --from NODE`. Then run one"
-        f" replica, give each service its own volume, or use NFS. {IF_A_CACHE}",
+        f"Save each copy with `digitalocean-swarm volumes export {shlex.quote(name)} --from NODE`. Then run"
+        f" one replica, give each service its own volume, or use NFS. {IF_A_CACHE}",
     )
 
 
@@ -227,7 +231,7 @@ def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> s
     if not node.meets(spec.own_constraints) or spec.asks_to_be_spread:
         return f"Change its placement, so that all its tasks may run on {node.title}. {IF_A_CACHE}"
     if spec.label(OWNER_LABEL) and not is_path(name):
-        return f"A deployment moves it there: {REDEPLOY}"
+        return f"A deployment moves the service to that node: {REDEPLOY}"
     return f"Give it the constraint `node.hostname=={node.hostname}`. {IF_A_CACHE}"
 
 

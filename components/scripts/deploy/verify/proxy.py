@@ -31,7 +31,7 @@ class Problem(Enum):
 class Response:
     status: int
     headers: http.client.HTTPMessage
-    # How the body begins, if the status is 503.
+    # The start of the response body, if the status is 503.
     body: bytes
 
 
@@ -46,7 +46,8 @@ class Proxy:
 
     @property
     def address(self) -> str:
-        """The public address. An earlier version has noted it only without a load balancer."""
+        """The ingress's public address, from a label of the proxy. It can be empty for an ingress that has
+        not been redeployed since an upgrade."""
         return self.spec.label(f"{INGRESS_LABEL}.address")
 
     def problems(self, routes: Sequence[Route]) -> Mapping[Route, Problem]:
@@ -55,8 +56,9 @@ class Proxy:
             return {route: problem for route, problem in found if problem}
 
     def problem_of(self, route: Route) -> Optional[Problem]:
-        """Any answer of the service itself counts: not every application has a page at `/`. A middleware may
-        answer in its place, so a route with a token is also requested without its middlewares."""
+        """Requests a route, and returns the problem if there is one. Any response from the service counts as
+        success, because not every application has a page at `/`. A middleware may respond instead of the
+        service, so a route with a token is also requested without its middlewares."""
         try:
             responses = [self.request("HEAD", route, {CHECK_HEADER: route.token})] if route.token else []
             responses.append(self.request("GET", route, {}))
@@ -86,13 +88,14 @@ class Proxy:
         plain = socket.create_connection(("127.0.0.1", port), REQUEST_SECONDS)
         if not self.is_direct:
             return plain
-        # The certificate may still be Traefik's own, and the connection does not leave this host.
+        # The certificate is not verified: Traefik may still serve its default certificate, and the connection
+        # never leaves this host.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         return context.wrap_socket(plain, server_hostname=host)
 
     def await_certificates(self, routes: Sequence[Route]) -> None:
-        """Waits for the certificates of the names that lead here."""
+        """Waits until Traefik has certificates for the host names whose DNS records point to this host."""
         hosts = sorted({route.host for route in routes}) if self.is_direct else []
         lacking = [host for host in hosts if not self.has_certificate(host)]
         coming = [host for host in lacking if self.address in addresses_of(host)]

@@ -24,7 +24,8 @@ PAUSE_SECONDS = 0.3
 
 
 class RouteCheck:
-    """Create it before the change, so that it knows which URLs of other stacks have worked."""
+    """Checks the routes after a deployment. Create this object before changing any service, so that it can
+    record which URLs of other stacks were working."""
 
     def __init__(self, console: Console, request: Request, swarm: Swarm, plan: Plan) -> None:
         self.console = console
@@ -75,7 +76,8 @@ class RouteCheck:
         return self.broken_neighbours(self.proxy)
 
     def patience(self, monitor: Monitor, route: Route, problem: Problem) -> float:
-        """Without a health check, a program that still starts looks like one on another port."""
+        """Returns how many seconds to wait for a problem to clear. Without a health check, a program that is
+        still starting cannot be distinguished from a program that listens on the wrong port."""
         may_be_starting = problem is Problem.NOT_LISTENING and self.may_be_starting(monitor, route)
         return self.request.seconds if may_be_starting else WAIT_SECONDS
 
@@ -90,11 +92,11 @@ class RouteCheck:
         reasons: Mapping[Problem, str] = {
             Problem.NO_ANSWER: f"the proxy gives no answer; see 'docker service ps {proxy.spec.name}'",
             Problem.NO_ROUTE: (
-                f"the proxy has no route for it; 'docker service logs {proxy.spec.name}' says why"
+                f"the proxy has no route for this URL; 'docker service logs {proxy.spec.name}' says why"
             ),
             Problem.OTHER_SERVICE: f"another service answers in place of {at}; narrow the rule of its router",
             Problem.NOT_LISTENING: (
-                f"nothing listens where {at}.x-ports leads; name the container's port, and let the program"
+                f"nothing listens on the port in {at}.x-ports; name the container's port, and let the program"
                 " listen on 0.0.0.0"
             ),
         }
@@ -118,7 +120,8 @@ class RouteCheck:
         ]
 
     def is_ours(self, proxy: Proxy, route: Route, problem: Problem) -> bool:
-        """Returns whether this deployment is the cause. Other stacks may be failing, or being deployed."""
+        """Returns whether this deployment has caused the problem with another stack's route. That stack may
+        instead be failing on its own, or be in the middle of a deployment."""
         if problem is Problem.OTHER_SERVICE:
             own = replace(route, ids=self.own_ids)
             return bool(self.own_ids) and proxy.problem_of(own) is not Problem.OTHER_SERVICE

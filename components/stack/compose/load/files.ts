@@ -105,7 +105,7 @@ export class Files {
   }
 
   private layers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
-    const { faults: errors, disk, project } = this;
+    const { errors, disk, project } = this;
     const file = isText(source) ? "compose" : source;
     const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
       errors.add(file, line, reason),
@@ -117,8 +117,8 @@ export class Files {
         "",
         "is not a compose file: its top level must be a mapping with keys such as `services`",
       );
-    const setting = { file, folder, project, lookUp, faults: errors, budget: disk.budget };
-    return documents.filter(isTree).map(document => layerOf(document, setting));
+    const layerContext = { file, folder, project, lookUp, errors, budget: disk.budget };
+    return documents.filter(isTree).map(document => layerOf(document, layerContext));
   }
 
   private included(entry: unknown, at: string, file: string, { folder, lookUp, chain }: Scope): Tree {

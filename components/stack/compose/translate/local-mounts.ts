@@ -88,7 +88,7 @@ export class LocalMounts {
         mount,
         at: `${list}[${i}]`,
         list,
-        place: this.kinds.absolutePathOf(mount),
+        absolutePath: this.kinds.absolutePathOf(mount),
         isHidden,
       };
       try {
@@ -96,7 +96,7 @@ export class LocalMounts {
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
         if (!code) throw error;
-        this.translation.complain(use.at, `${use.place} cannot be read (${code})`);
+        this.translation.complain(use.at, `${use.absolutePath} cannot be read (${code})`);
         return {};
       }
     });
@@ -128,7 +128,7 @@ export class LocalMounts {
   }
 
   private uploadFile(use: Use, size: number): Translated {
-    const { mount, place: absolutePath, at, list } = use;
+    const { mount, absolutePath, at, list } = use;
     if (!mount.read_only && (size === 0 || /\.(db|sqlite3?)$/.test(absolutePath)))
       return this.refuse(
         use,
@@ -188,7 +188,7 @@ export class LocalMounts {
   /**
    * Returns the subfolders of a mounted folder that are volumes, except where the service mounts something else over them.
    */
-  private innerVolumes({ mount, place: absolutePath, isHidden }: Use): { path: string; target: string }[] {
+  private innerVolumes({ mount, absolutePath, isHidden }: Use): { path: string; target: string }[] {
     return this.kinds
       .volumesIn(absolutePath)
       .map(inner => ({ path: this.kinds.shown(inner), target: targetOf(inner, absolutePath, mount) }))
@@ -196,7 +196,7 @@ export class LocalMounts {
   }
 
   private uploadFolder(use: Use): Translated {
-    const { service, mount, place: absolutePath, at, list } = use;
+    const { service, mount, absolutePath, at, list } = use;
     const [shown, target = ""] = [shownPath(mount), mount.target];
     const paths = filesToUpload(absolutePath, this.kinds.volumes);
     if (!paths)

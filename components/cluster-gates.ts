@@ -1,0 +1,46 @@
+import * as pulumi from "@pulumi/pulumi";
+
+import { later } from "./common/run";
+import { type PreflightResult, runPreflightChecks } from "./guards/guards";
+import type { Wanted } from "./guards/wanted";
+
+/**
+ * Makes resources wait for work that can only be started after those resources have been constructed. A plain `dependsOn`
+ * cannot express that, because its target does not exist yet. A cluster has two such cases:
+ *
+ * 1. The cluster waits for the preflight checks. But the checks query DigitalOcean through the cluster's provider, so they
+ *    need the constructed cluster.
+ * 2. A droplet with volumes waits until `deleteData` is recorded in the swarm. But the swarm is constructed from the
+ *    droplets. This is no real cycle, because the record is written on a manager, and managers have no volumes.
+ */
+export class ClusterGates {
+  /** Resolves when the preflight checks have passed. Rejects if a check refuses the update. */
+  public readonly preflight: Promise<PreflightResult>;
+  /** Resolves when the Command that records `deleteData` in the swarm has run. */
+  public readonly deleteDataRecorded: Promise<unknown>;
+  private readonly resolvePreflight: (result: Promise<PreflightResult>) => void;
+  private readonly resolveDeleteData: (urn: unknown) => void;
+
+  public constructor() {
+    [this.preflight, this.resolvePreflight] = later<PreflightResult>();
+    [this.deleteDataRecorded, this.resolveDeleteData] = later<unknown>();
+  }
+
+  /**
+   * Returns options that delay the cluster's registration until the preflight checks have passed. Children wait for their
+   * parent, so a refused update registers no resource of the cluster. The options add no dependency to the state.
+   */
+  public afterPreflight(opts?: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
+    return pulumi.mergeOptions(opts, { dependsOn: this.preflight.then<never[]>(() => []) });
+  }
+
+  /** Starts the preflight checks, whose outcome settles {@link preflight}. */
+  public startPreflight(name: string, wanted: Wanted, cluster: pulumi.Resource): void {
+    this.resolvePreflight(runPreflightChecks(name, wanted, { parent: cluster }));
+  }
+
+  /** Resolves {@link deleteDataRecorded} as soon as the given Command has run. */
+  public watchDeleteData(command: pulumi.Resource): void {
+    command.urn.apply(this.resolveDeleteData);
+  }
+}
