@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "./common/faults";
+import { UserError } from "./common/errors";
 import { OUTPUTS, type Presence } from "./outputs";
 import { openPortsElsewhere } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";

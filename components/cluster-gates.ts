@@ -1,8 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { later } from "./common/run";
+import type { Findings } from "./account/findings";
+import { deferred } from "./common/run";
 import { type PreflightResult, runPreflightChecks } from "./guards/guards";
 import type { Wanted } from "./guards/wanted";
+import type { LastCluster } from "./last-state/cluster";
 
 /**
  * Makes resources wait for work that can only be started after those resources have been constructed. A plain `dependsOn`
@@ -16,14 +18,20 @@ import type { Wanted } from "./guards/wanted";
 export class ClusterGates {
   /** Resolves when the preflight checks have passed. Rejects if a check refuses the update. */
   public readonly preflight: Promise<PreflightResult>;
+  /** What the preflight checks found in the DigitalOcean account. */
+  public readonly found: Promise<Findings>;
+  /** The cluster as the last Pulumi state records it. Resolves with {@link preflight}. */
+  public readonly last: Promise<LastCluster>;
   /** Resolves when the Command that records `deleteData` in the swarm has run. */
   public readonly deleteDataRecorded: Promise<unknown>;
   private readonly resolvePreflight: (result: Promise<PreflightResult>) => void;
   private readonly resolveDeleteData: (urn: unknown) => void;
 
   public constructor() {
-    [this.preflight, this.resolvePreflight] = later<PreflightResult>();
-    [this.deleteDataRecorded, this.resolveDeleteData] = later<unknown>();
+    [this.preflight, this.resolvePreflight] = deferred<PreflightResult>();
+    [this.deleteDataRecorded, this.resolveDeleteData] = deferred<unknown>();
+    this.found = this.preflight.then(({ found }) => found);
+    this.last = this.found.then(({ last }) => last);
   }
 
   /**

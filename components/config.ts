@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments } from "./common/arguments";
-import { type Argument, keys, names, type Table, text } from "./common/kinds";
+import { type Argument, keys, names, type Table, string } from "./common/kinds";
 import { Reader } from "./common/reader";
 import { INGRESS, type SwarmIngressArgs } from "./ingress/args";
 import { FORMER_SWARM, type SwarmClusterArgs } from "./released-programs";
@@ -17,12 +17,12 @@ const onTheCluster = (table: Table): Table =>
  * stacks.
  */
 const KEYS: Table = {
-  name: { kind: "string", isLate: false },
+  name: { kind: "string", acceptsOutput: false },
   ...CLUSTER,
   swarm: { ...CLUSTER.swarm, keys: { ...CLUSTER.swarm.keys, ...FORMER_SWARM } },
   ingress: keys(onTheCluster(INGRESS)),
   stacks: {
-    ...names(keys({ ...onTheCluster(STACK), variables: names({ ...text, isExact: true }) })),
+    ...names(keys({ ...onTheCluster(STACK), variables: names({ ...string, isExact: true }) })),
     hint: "name the stack: `stacks: { shop: { compose: compose.yaml } }`",
   },
 };
@@ -61,10 +61,10 @@ export function readConfig(): ClusterConfig {
     Object.fromEntries(values) as object,
     KEYS,
     (path, known) =>
-      reader.fault(path, `is not a key of this program; the valid keys are ${known.join(", ")}`),
+      reader.addError(path, `is not a key of this program; the valid keys are ${known.join(", ")}`),
   );
   if (ingress && stacks?.ingress)
-    reader.fault("stacks.ingress", "is the name of the ingress's own stack; choose another name");
+    reader.addError("stacks.ingress", "is the name of the ingress's own stack; choose another name");
   reader.raise();
   return { name, args: args as SwarmClusterArgs, ingress, stacks };
 }
@@ -81,11 +81,11 @@ class ConfigReader extends Reader {
     return saved?.isString ? undefined : saved?.text;
   }
 
-  public override fault(path: string, reason: string): void {
+  public override addError(path: string, reason: string): void {
     const advice = reason.startsWith("is missing")
       ? `: \`pulumi config set --path '${path}' VALUE\`, or in Pulumi.STACK.yaml`
       : "";
-    super.fault(path, `${reason}${advice}`);
+    super.addError(path, `${reason}${advice}`);
   }
 }
 

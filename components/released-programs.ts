@@ -5,8 +5,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs as Args } from "./args";
-import { type Fault, InvalidArgsError, raise } from "./common/faults";
-import { type Keys, now, text, truth } from "./common/kinds";
+import { type Fault, InvalidArgsError, raise } from "./common/errors";
+import { type Keys, plain, string, boolean } from "./common/kinds";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "./nodes/node";
 import { resolve } from "./resolve";
 import type { SwarmArgs as TodaysSwarmArgs } from "./swarm/args";
@@ -16,7 +16,7 @@ import { Swarm as TodaysSwarm } from "./swarm/swarm";
 import { SwarmCluster as TodaysCluster } from "./swarm-cluster";
 
 export type { DockerApiOptions as DockerApiArgs } from "./args";
-export { raise } from "./common/faults";
+export { raise } from "./common/errors";
 export type { FirewallOptions as FirewallArgs, VpcOptions as VpcArgs } from "./network/args";
 export type {
   ManagerPoolOptions as ManagerPoolArgs,
@@ -45,8 +45,8 @@ export interface FormerSwarmOptions {
 
 /** Keys of `swarm` that only earlier releases had. */
 export const FORMER_SWARM = {
-  rejoin: now(text),
-  encryptedOverlays: now(truth),
+  rejoin: plain(string),
+  encryptedOverlays: plain(boolean),
 } satisfies Keys<FormerSwarmOptions>;
 
 /** Arguments of `SwarmCluster`. */

@@ -87,7 +87,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   integer(days, [0, 3650], reader.at("imageCleanup.days"));
   const snapshots = args.volumeSnapshots && resolveSnapshots(reader, args.volumeSnapshots);
   checkPrivatePools(reader, args);
-  reader.faults.push(...deadAgent());
+  reader.errors.push(...deadAgent());
   reader.raise();
   return {
     subject,

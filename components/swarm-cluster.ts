@@ -1,25 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
+import { ClusterGates } from "./cluster-gates";
+import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Pools } from "./cluster-parts";
 import { warnOfUnknownKeys } from "./common/arguments";
-import { later } from "./common/run";
-import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
-import { type PreflightResult, runPreflightChecks } from "./guards/guards";
-import { releaseVolumes, refuseUncheckedDataLoss } from "./guards/lost-volumes";
 import { STATE_FORMAT } from "./guards/state-format";
 import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
 import { cutsConnections } from "./network/mesh";
-import { Network } from "./network/network";
 import type { OpenPortsOutput } from "./network/ports";
 import { vpcOf } from "./network/vpc";
 import { warningOf } from "./nodes/daemon";
 import { warnOfSameNames } from "./nodes/droplet-names";
-import type { NodeOutput, SwarmNode } from "./nodes/node";
-import { NodePool } from "./nodes/node-pool";
-import { assignToProject } from "./nodes/project";
-import type { HostSoftware } from "./nodes/user-data";
-import { hasPersistentDockerVolumes } from "./nodes/volumes";
+import type { NodeOutput } from "./nodes/node";
 import { outputsOf } from "./outputs";
 import { type ClusterSettings, resolve } from "./resolve";
 import { type AccessOutput, recordCluster } from "./ssh/access";
@@ -27,7 +20,7 @@ import type { SshProxyOutput } from "./ssh/args";
 import { loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
-import { Swarm } from "./swarm/swarm";
+import type { Swarm } from "./swarm/swarm";
 
 /** A Docker Swarm on DigitalOcean. A stack that you deploy from a clone of this repository exports the same outputs. */
 export class SwarmCluster extends pulumi.ComponentResource {
@@ -95,102 +88,21 @@ export class SwarmCluster extends pulumi.ComponentResource {
    */
   public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolve(name, args);
-    args = settings.args;
-    // Nothing is registered before the guards have passed: all resources of the cluster wait for their parent.
-    const [cleared, clear] = later<PreflightResult>();
-    const guarded = pulumi.mergeOptions(opts, { dependsOn: cleared.then<never[]>(() => []) });
-    super("digitalocean-swarm:index:SwarmCluster", name, {}, guarded);
-    const child = { parent: this };
-    clear(runPreflightChecks(name, settings, child));
-    const found = cleared.then(all => all.found);
-    const last = found.then(all => all.last);
-    const { subject, region, software, swarm: swarmSettings } = settings;
-    // A warning about a cluster that the guards refuse would hold back all later messages.
+    const gates = new ClusterGates();
+    super("digitalocean-swarm:index:SwarmCluster", name, {}, gates.afterPreflight(opts));
+    gates.startPreflight(name, settings, this);
+    // Warn only once the cluster is registered: a warning about a refused cluster would block all later messages.
     this.urn.apply(() => warnOfArguments(settings, this));
 
-    const ssh = loginKey(name, args.ssh, child);
-    const network = new Network(
-      name,
-      {
-        ...settings.network,
-        subject,
-        region,
-        ports: swarmSettings.ports,
-        addressPools: swarmSettings.addressPools,
-        found,
-      },
-      child,
-    );
-    void warnOfFirewall(network.firewall, last);
-    const tags = pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
-      refuseUncheckedDataLoss(settings, await found, own);
-      return [own, ...others];
-    });
-    const sshKeys = pulumi
-      .all([ssh.fingerprint, args.ssh?.additionalKeys ?? []])
-      .apply(([own, others]) => [own, ...others.map(String)]);
-    const [permitted, permit] = later<unknown>();
-    const missing = cleared.then(all => all.missing);
-    const pool = ([key, ofPool]: [string, HostSoftware]) =>
-      new NodePool(
-        `${name}-${key}`,
-        {
-          cluster: name,
-          nodes: settings.nodes.filter(node => node.pool === key),
-          region,
-          vpcId: network.vpcId,
-          tags,
-          sshKeys,
-          software: ofPool,
-          ports: swarmSettings.ports,
-          user: settings.ssh.user,
-          firewall: network.firewall,
-          last,
-          missing,
-          deletionPermitted: permitted,
-        },
-        child,
-      );
-    const [managers, ...workers] = Object.entries(software).map(pool) as [NodePool, ...NodePool[]];
-    releaseVolumes(cleared, managers);
-    if (settings.project !== undefined)
-      assignToProject(name, settings.project, [managers, ...workers], child);
-    // `resolve` refuses a cluster without managers.
-    const [firstManager] = managers.nodes as [SwarmNode];
-    const swarm = new Swarm(
-      name,
-      {
-        nodes: [managers, ...workers].flatMap(({ nodes }) => nodes),
-        ssh: { ...settings.ssh, privateKey: ssh.privateKey },
-        controlAddress:
-          network.reservedIp?.ipAddress ?? firstManager.host.apply(({ publicAddress }) => publicAddress),
-        reservedIp: network.reservedIp,
-        deletedWith: network.tag,
-        dockerApi: settings.dockerApi,
-        backup: settings.backup,
-        snapshots: settings.snapshots && {
-          ...settings.snapshots,
-          volumes: workers.flatMap(({ volumes }) => volumes),
-        },
-        deleteData: args.deleteData,
-        cluster: {
-          found,
-          isNew: network.isNew,
-          sshFrom: settings.network.firewall.sshFrom,
-          unmatched: cleared.then(all => all.unmatched),
-          withLastingVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
-          onPermitted: ({ urn }) => void urn.apply(permit),
-          onAssigned: assignment => void warnOfAddress(assignment, last),
-        },
-        imageCleanup: settings.imageCleanup,
-        settings: swarmSettings,
-        rollout: settings.rollout,
-      },
-      child,
-    );
-    for (const address of workers.flatMap(({ addresses }) => addresses))
-      void warnOfAddress(address.assign(swarm.settled), last);
+    const context = { name, settings, gates, child: { parent: this } };
+    const key = loginKey(name, settings.args.ssh, context.child);
+    const network = createNetwork(context);
+    const pools = createPools(context, network, key);
+    const swarm = createSwarm(context, network, key, pools);
+    assignWorkerAddresses(context, pools, swarm);
 
+    const { user, port, proxy } = settings.ssh;
+    const vpc = network.vpc ?? vpcOf(pools.managers.vpcId, gates.found);
     this.clusterId = swarm.clusterId;
     this.managers = swarm.managers;
     this.workers = swarm.workers;
@@ -198,15 +110,28 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.workerToken = swarm.workerToken;
     this.managerToken = swarm.managerToken;
     if (swarm.unlockKey) this.unlockKey = swarm.unlockKey;
-    const { user, port } = settings.ssh;
     this.sshUser = pulumi.output(user);
     this.sshPort = pulumi.output(port);
-    this.sshPrivateKey = ssh.privateKey;
-    this.sshHostKey = managers.hostKey.apply(key => key.trim());
-    if (settings.ssh.proxy) this.sshProxy = proxyOutput(settings.ssh.proxy, ssh.privateKey);
-    // It is secret as a whole, because Pulumi's YAML loses a secret inside of a plain output.
-    this.access = pulumi.secret({
-      // A preview knows URNs and the reserved IP, so it shows no change of a stack when nodes come and go.
+    this.sshPrivateKey = key.privateKey;
+    this.sshHostKey = pools.managers.hostKey.apply(hostKey => hostKey.trim());
+    if (proxy) this.sshProxy = proxyOutput(proxy, key.privateKey);
+    this.access = this.accessTo(swarm);
+    this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
+    if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
+    this.tag = network.tag.name;
+    this.firewallId = network.firewall.id;
+    this.openPorts = openPorts(settings.network.firewall);
+    this.vpcId = vpc.id;
+    this.vpcRange = vpc.range;
+
+    this.recordForStacks(settings, pools, swarm);
+    this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
+  }
+
+  /** Builds `access`. It is secret as a whole, because Pulumi YAML loses a secret that is nested in a plain output. */
+  private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
+    return pulumi.secret({
+      // URNs and the reserved IP are known in a preview, so adding or removing nodes shows no change to a `SwarmStack`.
       host: pulumi
         .all([...swarm.settled, swarm.recorded].map(({ urn }) => urn))
         .apply(() => pulumi.output(swarm.context.controlAddress)),
@@ -216,21 +141,17 @@ export class SwarmCluster extends pulumi.ComponentResource {
       hostKey: this.sshHostKey,
       ...(this.sshProxy ? { proxy: this.sshProxy } : {}),
     });
-    this.openPorts = openPorts(settings.network.firewall);
-    this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
-    if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
-    this.tag = network.tag.name;
-    this.firewallId = network.firewall.id;
-    const vpc = network.vpc ?? vpcOf(managers.vpcId, found);
-    this.vpcId = vpc.id;
-    this.vpcRange = vpc.range;
+  }
+
+  /** Records the cluster, so that the stacks and the ingress of the same program can look it up by its `access`. */
+  private recordForStacks(settings: ClusterSettings, { managers, firstManager }: Pools, swarm: Swarm): void {
     recordCluster(this.access, this.sshHostKey, {
       resource: this,
-      privateKey: ssh.privateKey,
-      ports: swarmSettings.ports,
+      privateKey: this.sshPrivateKey,
+      ports: settings.swarm.ports,
       openPorts: this.openPorts,
       site: {
-        region,
+        region: settings.region,
         tag: this.tag,
         vpcId: this.vpcId,
         vpcRange: this.vpcRange,
@@ -240,9 +161,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
         availabilities: managers.nodes.map(({ availability }) => availability),
         maintenance: settings.rollout.maintenance,
       },
-      generation: swarmSettings.generation,
+      generation: settings.swarm.generation,
     });
-    this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
 }
 

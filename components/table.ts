@@ -11,13 +11,13 @@ import {
   keys,
   list,
   names,
-  needed,
-  now,
+  required,
+  plain,
   number,
   slug,
-  text,
-  truth,
-  word,
+  string,
+  boolean,
+  enumOf,
 } from "./common/kinds";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
 import { type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
@@ -28,66 +28,66 @@ import { SWARM } from "./swarm/table";
 
 /** A CIDR range. A single address is normalized to a /32 or /128 range. */
 const range: Argument = {
-  ...text,
-  form: written =>
+  ...string,
+  normalize: written =>
     /^\d+(\.\d+){3}$/.test(written)
       ? `${written}/32`
       : /^[\da-f:]*:[\da-f:.]*$/i.test(written)
         ? `${written}/128`
         : written,
 };
-const ports: Argument = { ...text, form: written => written.toLowerCase().replaceAll(/\s/g, "") };
+const ports: Argument = { ...string, normalize: written => written.toLowerCase().replaceAll(/\s/g, "") };
 const RULE = {
-  ports: needed(ports, "name a port such as `80/tcp`, or `icmp`"),
+  ports: required(ports, "name a port such as `80/tcp`, or `icmp`"),
   addresses: list(range),
-  ...all(list(text), "tags", "loadBalancers"),
+  ...all(list(string), "tags", "loadBalancers"),
 } satisfies Keys<FirewallRule>;
 
 /** The arguments of a `SwarmCluster`. */
 export const CLUSTER = {
-  region: needed(slug, "name a region such as `fra1`"),
+  region: required(slug, "name a region such as `fra1`"),
   managers: {
-    ...keys({ ...POOL, allowEvenCount: now(truth) } satisfies Keys<ManagerPoolOptions>),
-    needed: "set the number of managers, as in `{ count: 3 }`",
+    ...keys({ ...POOL, allowEvenCount: plain(boolean) } satisfies Keys<ManagerPoolOptions>),
+    required: "set the number of managers, as in `{ count: 3 }`",
     hint: "set the number of managers with `{ count: 3 }`",
   },
   workers: { ...names(keys(WORKERS)), hint: "name the pool: `workers: { web: { count: 2 } }`" },
-  firewall: needed(
+  firewall: required(
     keys({
-      sshFrom: needed(
+      sshFrom: required(
         list(range),
         "list the addresses that may use SSH, such as your own: `[203.0.113.7/32]`",
       ),
-      dockerApiFrom: now(list(range)),
-      allowWorldDockerApi: now(truth),
+      dockerApiFrom: plain(list(range)),
+      allowWorldDockerApi: plain(boolean),
       publish: list(ports),
-      ...all(now(list(keys(RULE))), "inbound", "outbound"),
+      ...all(plain(list(keys(RULE))), "inbound", "outbound"),
     } satisfies Keys<FirewallOptions>),
     "list the addresses that may use SSH, such as your own: `{ sshFrom: [203.0.113.7/32] }`",
   ),
-  vpc: keys(all(text, "id", "range") satisfies Keys<VpcOptions>),
-  controlEndpoint: now(word(ControlEndpoint)),
-  reservedIp: text,
+  vpc: keys(all(string, "id", "range") satisfies Keys<VpcOptions>),
+  controlEndpoint: plain(enumOf(ControlEndpoint)),
+  reservedIp: string,
   dockerApi: SWARM.dockerApi,
   ssh: SSH,
   swarm: SWARM.options,
   backup: SWARM.backup,
   deleteData: SWARM.deleteData,
   volumeSnapshots: keys({
-    token: needed(text, "see docs/backups.md"),
-    ...all(text, "schedule", "apiEndpoint"),
-    keep: now(number),
+    token: required(string, "see docs/backups.md"),
+    ...all(string, "schedule", "apiEndpoint"),
+    keep: plain(number),
   } satisfies Keys<VolumeSnapshotOptions>),
   imageCleanup: {
-    ...keys({ days: now(number) } satisfies Keys<ImageCleanupOptions>),
+    ...keys({ days: plain(number) } satisfies Keys<ImageCleanupOptions>),
     hint: "set the number of days with `{ days: 14 }`, or turn image cleanup off with `{ days: 0 }`",
   },
   ...SOFTWARE,
-  dockerMirror: { ...text, form: written => written.replace(/\/+$/, "") },
-  maintenance: now(text),
-  rollout: keys({ parallel: now(number) } satisfies Keys<RolloutOptions>),
-  securityUpdates: word(SecurityUpdates),
-  tags: list(text),
-  project: text,
+  dockerMirror: { ...string, normalize: written => written.replace(/\/+$/, "") },
+  maintenance: plain(string),
+  rollout: keys({ parallel: plain(number) } satisfies Keys<RolloutOptions>),
+  securityUpdates: enumOf(SecurityUpdates),
+  tags: list(string),
+  project: string,
   timeouts: SWARM.timeouts,
 } satisfies Keys<SwarmClusterArgs>;

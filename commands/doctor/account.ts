@@ -2,13 +2,13 @@ import {
   type Check,
   checkFirstDroplets,
   checkImage,
-  checkNamesakes,
+  checkSameName,
   checkRoom,
   checkSizes,
   checkStatus,
   type Size,
 } from "../../components/account/checks";
-import { keyFaults } from "../../components/ssh/keys";
+import { keyErrors } from "../../components/ssh/keys";
 import type { Answer, Api } from "../api";
 import type { Wanted } from "./wanted";
 
@@ -108,7 +108,7 @@ async function checkLimits(
     ...(account.reserved_ip_limit === undefined
       ? []
       : [checkRoom("reserved IPs", reservedIps, totalOf(addresses), account.reserved_ip_limit)]),
-    ...checkNamesakes(name, machines, tag),
+    ...checkSameName(name, machines, tag),
   ];
 }
 
@@ -116,7 +116,7 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
   const { publicKey, privateKey, existingKey } = ssh;
   // If the cluster exists, the account already has its key.
   if (privateKey === undefined || (publicKey !== undefined && droplets === 0)) return [];
-  const faults = keyFaults(ssh);
+  const faults = keyErrors(ssh);
   if (faults.length > 0)
     return faults.map(({ path, reason }) => ({
       what: `${path} ${reason}`,

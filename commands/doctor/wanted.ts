@@ -108,7 +108,7 @@ function nodesIn(pools: readonly Pool[]): number {
 
 /** Normalises CIDR ranges as the Pulumi program does: a single address becomes a range with only that address. */
 function rangesOf(written: unknown): string[] {
-  const form = CLUSTER.firewall.keys?.sshFrom?.each?.form ?? String;
+  const form = CLUSTER.firewall.keys?.sshFrom?.each?.normalize ?? String;
   return String(written)
     .split(",")
     .map(one => form(one.trim()));

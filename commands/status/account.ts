@@ -70,7 +70,7 @@ async function lookAtAccount(
     if (!droplet)
       return [finding(`the droplet of ${node} was deleted`, `${REFRESH} to create a new droplet`)];
     if (droplet.vpcId !== home) return [{ about: node, ...inOtherVpc(node) }];
-    const lacking = last.notes
+    const lacking = last.nodeRecords
       .get(`${name}-${node}`)
       ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));
     return Promise.all(

@@ -1,7 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { reasonOf, UserError } from "../common/faults";
+import { reasonOf, UserError } from "../common/errors";
 import type { AccountDroplet, Image, Size } from "./checks";
 
 /** The limits and the status of an account. */
@@ -76,24 +76,24 @@ export class Account {
 
   /** Returns the region of a reserved IP, or `undefined` if the account does not own the IP. @throws UserError */
   public async regionOf(ipAddress: string): Promise<string | undefined> {
-    return (await needed(digitalocean.getReservedIp({ ipAddress }, this.opts))).region || undefined;
+    return (await requiredQuery(digitalocean.getReservedIp({ ipAddress }, this.opts))).region || undefined;
   }
 
   /** Looks up a VPC by its id. @throws UserError */
   public vpc(id: string | undefined): Promise<digitalocean.GetVpcResult> {
-    return needed(digitalocean.getVpc({ id }, this.opts));
+    return requiredQuery(digitalocean.getVpc({ id }, this.opts));
   }
 
   /** Returns a region's default VPC, if it has one. @throws UserError */
   public async defaultVpc(region: string): Promise<Partial<digitalocean.GetVpcResult> | undefined> {
     return (
-      await needed(orNone(digitalocean.getVpc({ region }, this.opts), /unable to find default VPC/))
+      await requiredQuery(orNone(digitalocean.getVpc({ region }, this.opts), /unable to find default VPC/))
     )[0];
   }
 }
 
 /** Awaits an API request that must succeed. @throws UserError with DigitalOcean's error message if the request fails. */
-export async function needed<Result>(response: Promise<Result>): Promise<Result> {
+export async function requiredQuery<Result>(response: Promise<Result>): Promise<Result> {
   try {
     return await response;
   } catch (error) {

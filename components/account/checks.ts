@@ -140,7 +140,7 @@ export function checkStatus(status: string, message: string): Check[] {
  *
  * @param ownTag - The cluster's tag, if an interrupted `pulumi up` has already created it.
  */
-export function checkNamesakes(
+export function checkSameName(
   cluster: string,
   droplets: readonly AccountDroplet[],
   ownTag?: string,

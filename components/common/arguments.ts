@@ -1,9 +1,9 @@
 /** Reads arguments in the forms in which people write them, from any language that Pulumi supports. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Argument, needed, type Table } from "./kinds";
+import { type Argument, required, type Table } from "./kinds";
 import { Reader } from "./reader";
-import { isNearly } from "./slips";
+import { isTypoOf } from "./typos";
 
 /**
  * Returns the arguments with every value normalized: strings are trimmed, `"3"` becomes a number, and a single value
@@ -68,19 +68,19 @@ class Reading {
     const read = entries.flatMap(([key, value]) => {
       const argument = table[key];
       if (argument) return [[key, this.value(value, argument, below(path, key))] as const];
-      const meant = absent.find(candidate => isNearly(key, candidate));
+      const meant = absent.find(candidate => isTypoOf(key, candidate));
       if (meant === undefined) this.ignore(below(path, key), Object.keys(table));
       else {
-        this.reader.fault(below(path, key), `is not an argument; did you mean ${meant}?`);
+        this.reader.addError(below(path, key), `is not an argument; did you mean ${meant}?`);
         misspelt.add(meant);
       }
       return [];
     });
     for (const key of absent) {
-      const hint = table[key]?.needed;
+      const hint = table[key]?.required;
       if (hint === undefined) continue;
       this.isValid = false;
-      if (!misspelt.has(key)) this.reader.fault(below(path, key), `is missing; ${hint}`);
+      if (!misspelt.has(key)) this.reader.addError(below(path, key), `is missing; ${hint}`);
     }
     return Object.fromEntries(read);
   }
@@ -92,11 +92,11 @@ class Reading {
       return undefined;
     }
     if (!isUnresolved(given)) return this.plain(given, argument, path);
-    if (argument.isLate)
+    if (argument.acceptsOutput)
       return (pulumi.output(given) as pulumi.Output<unknown>).apply(known => {
         const reader = new Reader(this.reader.subject);
-        if (isMissing(known) && argument.needed !== undefined)
-          reader.fault(path, `is an Output without a value; ${argument.needed}`);
+        if (isMissing(known) && argument.required !== undefined)
+          reader.addError(path, `is an Output without a value; ${argument.required}`);
         const read = isMissing(known)
           ? undefined
           : new Reading(reader, this.ignore).plain(known, argument, path);
@@ -145,7 +145,9 @@ class Reading {
             ? (given as unknown[])
             : written?.split(",").filter(item => item !== "");
         return or(
-          items?.map((item, i) => this.value(item, needed(each, "remove it from the list"), `${path}[${i}]`)),
+          items?.map((item, i) =>
+            this.value(item, required(each, "remove it from the list"), `${path}[${i}]`),
+          ),
           "a list",
         );
       }
@@ -168,7 +170,7 @@ class Reading {
     );
   }
 
-  private string(given: unknown, { form, isExact }: Argument, path: string): string {
+  private string(given: unknown, { normalize: form, isExact }: Argument, path: string): string {
     const written = String(given);
     // Multi-line values, such as SSH keys and scripts, are not trimmed: they need their final line break.
     const trimmed = written.includes("\n") || isExact ? written : written.trim().replace(MIDNIGHT, "$1");
@@ -190,7 +192,7 @@ class Reading {
 
   private addError(path: string, reason: string): void {
     this.isValid = false;
-    this.reader.fault(path, reason);
+    this.reader.addError(path, reason);
   }
 }
 

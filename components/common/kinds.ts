@@ -10,13 +10,13 @@ export interface Argument {
   /** For an object (`keys`): its nested arguments. */
   readonly keys?: Table;
   /** Normalizes a string that can be written in several ways, for example by converting it to lower case. */
-  readonly form?: (value: string) => string;
+  readonly normalize?: (value: string) => string;
   /** For a `string`: whether leading and trailing whitespace is preserved, as a password requires. */
   readonly isExact?: boolean;
   /** Whether the argument accepts an Output. Arguments that decide which resources exist must be plain values. */
-  readonly isLate: boolean;
+  readonly acceptsOutput: boolean;
   /** For a required argument, the advice to show when it is missing. `undefined` for an optional argument. */
-  readonly needed?: string;
+  readonly required?: string;
   /** The advice to show when the value has the wrong type. @default "expected ..." */
   readonly hint?: string;
 }
@@ -25,25 +25,29 @@ export type Table = Readonly<Record<string, Argument>>;
 /** A table of arguments with one entry for every property of the interface `Args`, which the compiler enforces. */
 export type Keys<Args> = Readonly<Record<keyof Args, Argument>>;
 
-export const text: Argument = { kind: "string", isLate: true };
-export const number: Argument = { kind: "number", isLate: true };
-export const truth: Argument = { kind: "boolean", isLate: true };
-export const anything: Argument = { kind: "anything", isLate: true };
-export const word = (values: object): Argument => ({
+export const string: Argument = { kind: "string", acceptsOutput: true };
+export const number: Argument = { kind: "number", acceptsOutput: true };
+export const boolean: Argument = { kind: "boolean", acceptsOutput: true };
+export const anything: Argument = { kind: "anything", acceptsOutput: true };
+export const enumOf = (values: object): Argument => ({
   kind: "enum",
   values: Object.values(values),
-  isLate: true,
+  acceptsOutput: true,
 });
-export const list = (each: Argument): Argument => ({ kind: "list", each, isLate: true });
+export const list = (each: Argument): Argument => ({ kind: "list", each, acceptsOutput: true });
 /** Declares a map whose keys the user chooses and whose values all have the type `each`. */
-export const names = (each: Argument): Argument => ({ kind: "names", each, isLate: each.isLate });
-export const keys = (table: Table): Argument => ({ kind: "keys", keys: table, isLate: false });
+export const names = (each: Argument): Argument => ({
+  kind: "names",
+  each,
+  acceptsOutput: each.acceptsOutput,
+});
+export const keys = (table: Table): Argument => ({ kind: "keys", keys: table, acceptsOutput: false });
 /** Declares that an argument must be a plain value, not an Output. */
-export const now = (argument: Argument): Argument => ({ ...argument, isLate: false });
-export const needed = (argument: Argument, hint: string): Argument => ({ ...argument, needed: hint });
+export const plain = (argument: Argument): Argument => ({ ...argument, acceptsOutput: false });
+export const required = (argument: Argument, hint: string): Argument => ({ ...argument, required: hint });
 /** Returns a table in which all the named arguments have the same type. */
 export const all = <Key extends string>(argument: Argument, ...which: readonly Key[]) =>
   Object.fromEntries(which.map(key => [key, argument])) as Record<Key, Argument>;
 
 /** A DigitalOcean slug (region, size or image), which is normalized to lower case. */
-export const slug: Argument = { ...text, form: written => written.toLowerCase() };
+export const slug: Argument = { ...string, normalize: written => written.toLowerCase() };

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise } from "./faults";
+import { type Fault, raise } from "./errors";
 
 /** Reports a validation error. `below` is appended to the path of the argument being read: `[2]` or `.key`. */
 export type Report = (reason: string, below?: string) => void;
@@ -11,14 +11,14 @@ export type Report = (reason: string, below?: string) => void;
  * messages.
  */
 export class Reader {
-  public readonly faults: Fault[] = [];
+  public readonly errors: Fault[] = [];
 
   /** @param subject - The owner of the arguments, for the error message: `SwarmCluster "prod"`. */
   public constructor(public readonly subject: string) {}
 
   /** Records a validation error in a plain value. */
-  public fault(path: string, reason: string): void {
-    this.faults.push({ path, reason });
+  public addError(path: string, reason: string): void {
+    this.errors.push({ path, reason });
   }
 
   /**
@@ -30,7 +30,7 @@ export class Reader {
   /** Returns a function that records validation errors for the argument at `path`. */
   public at(path: string): Report {
     return (reason, below = "") => {
-      this.fault(`${path}${below}`, reason);
+      this.addError(`${path}${below}`, reason);
     };
   }
 
@@ -46,20 +46,20 @@ export class Reader {
     value: pulumi.Input<T>,
     parse: (value: pulumi.Unwrap<T>, report: Report) => R,
   ): pulumi.Input<R> {
-    const validate = (known: pulumi.Unwrap<T>, faults: Fault[]) =>
-      parse(known, (reason, below = "") => void faults.push({ path: `${path}${below}`, reason }));
-    if (isPlain(value)) return validate(value as pulumi.Unwrap<T>, this.faults);
+    const validate = (known: pulumi.Unwrap<T>, errors: Fault[]) =>
+      parse(known, (reason, below = "") => void errors.push({ path: `${path}${below}`, reason }));
+    if (isPlain(value)) return validate(value as pulumi.Unwrap<T>, this.errors);
     return pulumi.output(value).apply((known): R => {
-      const faults: Fault[] = [];
-      const result = validate(known, faults);
-      raise(this.subject, faults);
+      const errors: Fault[] = [];
+      const result = validate(known, errors);
+      raise(this.subject, errors);
       return result;
     });
   }
 
   /** @throws InvalidArgsError if any validation error has been recorded. */
   public raise(): void {
-    raise(this.subject, this.faults);
+    raise(this.subject, this.errors);
   }
 }
 
@@ -98,7 +98,7 @@ export function integer(
 }
 
 /** Returns a parser that accepts only the given enum values. */
-export function parseWord<Word extends string>(values: readonly Word[]) {
+export function parseEnum<Word extends string>(values: readonly Word[]) {
   return (word: Word, report: Report): Word => {
     oneOf(word, values, report);
     return word;

@@ -21,7 +21,7 @@ export const hasEngine = (): boolean => pulumi.runtime.getEngine() !== undefined
  * Returns a getter that calls `make` once per Pulumi run and caches the result. In tests, one process executes several
  * runs.
  */
-export function ofThisRun<Value>(make: () => Value): () => Value {
+export function oncePerRun<Value>(make: () => Value): () => Value {
   const made = new WeakMap<object, Value>();
   return () => {
     const run = plugin ? made : (pulumi.runtime.getMonitor() ?? made);
@@ -42,7 +42,7 @@ export async function known<T>(input: pulumi.Input<T>): Promise<pulumi.Unwrap<T>
 }
 
 /** Returns a pending promise and the function that resolves it. */
-export function later<Value>(): [Promise<Value>, (value: Value | Promise<Value>) => void] {
+export function deferred<Value>(): [Promise<Value>, (value: Value | Promise<Value>) => void] {
   let fulfil: (value: Value | Promise<Value>) => void = () => undefined;
   const promise = new Promise<Value>(resolve => (fulfil = resolve));
   return [promise, fulfil];

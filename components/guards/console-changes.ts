@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { inOtherVpc, withoutTag } from "../account/checks";
 import type { Findings } from "../account/findings";
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { LastCluster } from "../last-state/cluster";
 import { deletedVolume, type MissingVolume } from "../nodes/missing-volumes";
@@ -47,7 +47,7 @@ export async function missingVolumes({ nodes, args }: Wanted, found: Findings): 
 
 async function missingVolume(node: WantedNode, key: string, found: Findings): Promise<MissingVolume[]> {
   const { cluster, last, all, account } = found;
-  const { dropletId = "", volumes = [] } = ofNode(last.notes, cluster, node) ?? {};
+  const { dropletId = "", volumes = [] } = ofNode(last.nodeRecords, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);
   const volume = volumes.find(({ resource }) => resources.includes(resource));
   const droplet = all?.find(({ id }) => id === dropletId);

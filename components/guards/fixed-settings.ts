@@ -1,6 +1,6 @@
 /** Refuses edits of the settings that a running cluster cannot change. */
 import type { Findings } from "../account/findings";
-import { type Fault, raise, UserError } from "../common/faults";
+import { type Fault, raise, UserError } from "../common/errors";
 import { known } from "../common/run";
 import { lastClusterNames } from "../last-state/cluster";
 import type { RunningSettings } from "../last-state/settings";

@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { Account } from "../account/account";
-import { checkNamesakes } from "../account/checks";
+import { checkSameName } from "../account/checks";
 import { Findings } from "../account/findings";
 import { lastCluster } from "../last-state/cluster";
 import type { MissingVolume } from "../nodes/missing-volumes";
@@ -42,7 +42,7 @@ export async function runPreflightChecks(
   await checkNewDroplets(wanted, found);
   warnOfDroplets(found);
   if (last.isKnown && last.droplets.size === 0)
-    for (const { what, todo = "" } of checkNamesakes(name, droplets ?? [], last.tag))
+    for (const { what, todo = "" } of checkSameName(name, droplets ?? [], last.tag))
       void pulumi.log.warn(`${what}. ${todo}`);
   return { ...volumes, found, missing };
 }

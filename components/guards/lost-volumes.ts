@@ -3,7 +3,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../account/findings";
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
 import { withoutState } from "../last-state/read";

@@ -8,7 +8,7 @@ import {
   checkStatus,
 } from "../account/checks";
 import type { Findings } from "../account/findings";
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import { ofNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
 import { volumeNames } from "../nodes/volumes";
@@ -59,7 +59,7 @@ async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promis
   const isNamed = process.env[REPLACED_DROPLETS]?.split(" ").includes(had?.id ?? "none");
   if (had && !isNamed && !node.volumes) return [];
   const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
-  const { revision = "" } = ofNode(last.notes, cluster, node) ?? {};
+  const { revision = "" } = ofNode(last.nodeRecords, cluster, node) ?? {};
   const isSame = had && !isNamed && revision === node.revision && size === had.size && image === had.image;
   return isSame ? [] : [{ node, size, image, replaces: had?.id }];
 }

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { lastFormat } from "../last-state/cluster";
 
 /**

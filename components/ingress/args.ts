@@ -1,6 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { all, type Argument, type Keys, keys, list, now, number, text, truth, word } from "../common/kinds";
+import {
+  all,
+  type Argument,
+  type Keys,
+  keys,
+  list,
+  plain,
+  number,
+  string,
+  boolean,
+  enumOf,
+} from "../common/kinds";
 import { type ClusterAccess, type RegistryLogin, STACK } from "../stack/args";
 
 /** Where a domain's DNS is hosted. */
@@ -92,24 +103,24 @@ export interface LetsEncryptOptions {
   readonly retrySeconds?: number;
 }
 
-const name: Argument = { ...now(text), form: written => written.toLowerCase().replace(/\.$/, "") };
+const name: Argument = { ...plain(string), normalize: written => written.toLowerCase().replace(/\.$/, "") };
 
 /** The validation schema for the arguments of a `SwarmIngress`. */
 export const INGRESS = {
   cluster: STACK.cluster,
   domain: name,
-  domains: now(list(name)),
-  loadBalancer: now(truth),
-  dns: now(word(Dns)),
-  records: now(list(name)),
-  certificate: text,
+  domains: plain(list(name)),
+  loadBalancer: plain(boolean),
+  dns: plain(enumOf(Dns)),
+  records: plain(list(name)),
+  certificate: string,
   letsEncrypt: keys({
-    ...all(text, "email", "server", "serverCertificate"),
-    retrySeconds: now(number),
+    ...all(string, "email", "server", "serverCertificate"),
+    retrySeconds: plain(number),
   } satisfies Keys<LetsEncryptOptions>),
-  timeoutSeconds: now(number),
-  accessLog: now(truth),
-  images: keys(all(text, "traefik", "haproxy") satisfies Keys<ProxyImages>),
+  timeoutSeconds: plain(number),
+  accessLog: plain(boolean),
+  images: keys(all(string, "traefik", "haproxy") satisfies Keys<ProxyImages>),
   registries: STACK.registries,
-  ...all(text, "dockerConfig", "redeploy"),
+  ...all(string, "dockerConfig", "redeploy"),
 } satisfies Keys<SwarmIngressArgs>;

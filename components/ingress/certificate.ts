@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { reasonOf } from "../common/faults";
+import { reasonOf } from "../common/errors";
 import { lastCertificate } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
 

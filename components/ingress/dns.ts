@@ -2,8 +2,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { needed } from "../account/account";
-import { raise, reasonOf } from "../common/faults";
+import { requiredQuery } from "../account/account";
+import { raise, reasonOf } from "../common/errors";
 import { hasEngine } from "../common/run";
 import { zonesOfRecords } from "../last-state/ingress";
 import { lookUp } from "../network/name-lookup";
@@ -46,7 +46,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
   }
   // If Pulumi's state is unavailable, skip the conflict check: the ingress's own records would look like somebody else's.
   if (added.length === 0 || !own) return zone;
-  const { records: existing } = await needed(digitalocean.getRecords({ domain: zone }, { parent }));
+  const { records: existing } = await requiredQuery(digitalocean.getRecords({ domain: zone }, { parent }));
   const taken = added.filter(name =>
     existing.some(record => record.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(record.type)),
   );
@@ -60,7 +60,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
 }
 
 async function findZone(domain: string, parent: pulumi.Resource): Promise<string | undefined> {
-  const { domains } = await needed(digitalocean.getDomains({}, { parent }));
+  const { domains } = await requiredQuery(digitalocean.getDomains({}, { parent }));
   const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
   return zones.sort((zone, other) => other.length - zone.length)[0];
 }

@@ -26,7 +26,7 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
   const paths = pathsOfDomains(args, reader);
   records.forEach((record, i) => {
     if (record !== "@" && !isHostName(`${record.replace(/^\*(?=\.|$)/, "all")}.example`))
-      reader.fault(`records[${i}]`, `"${record}" must be \`@\`, \`*\` or a subdomain such as \`shop\``);
+      reader.addError(`records[${i}]`, `"${record}" must be \`@\`, \`*\` or a subdomain such as \`shop\``);
   });
   checkCertificate(args, reader);
   integer(
@@ -43,7 +43,7 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
   const names =
     loadBalancer && !args.certificate ? certificateNames([...paths.keys()], [...seen]) : undefined;
   if (names && names.length > MAX_NAMES)
-    reader.fault(
+    reader.addError(
       "domains",
       `a certificate can cover at most ${MAX_NAMES} names, but these domains need ${names.length}; list fewer domains`,
     );
@@ -63,11 +63,11 @@ function pathsOfDomains({ domain, domains = [] }: SwarmIngressArgs, reader: Read
     ...(domain === undefined ? [] : [[domain, "domain"] as const]),
     ...domains.map((name, i) => [name, `domains[${i}]`] as const),
   ]);
-  if (paths.size === 0 && reader.faults.length === 0)
-    reader.fault("domain", "is missing; set a domain such as `example.com`");
+  if (paths.size === 0 && reader.errors.length === 0)
+    reader.addError("domain", "is missing; set a domain such as `example.com`");
   for (const [name, path] of paths)
     if (!isHostName(name))
-      reader.fault(
+      reader.addError(
         path,
         `"${name}" is not a domain name such as \`example.com\`; use only letters, digits, "-" and "."`,
       );
@@ -77,13 +77,13 @@ function pathsOfDomains({ domain, domains = [] }: SwarmIngressArgs, reader: Read
 function checkCertificate(args: SwarmIngressArgs, reader: Reader): void {
   const { loadBalancer = true, dns, certificate, letsEncrypt } = args;
   if (loadBalancer && dns === Dns.Elsewhere && certificate === undefined)
-    reader.fault(
+    reader.addError(
       "certificate",
       "is missing: DigitalOcean issues certificates only for domains in its own DNS. Upload a certificate and set its name here, or set `loadBalancer: false`",
     );
   if (!loadBalancer && certificate !== undefined)
-    reader.fault("certificate", "applies only with a load balancer: remove it");
+    reader.addError("certificate", "applies only with a load balancer: remove it");
   if (loadBalancer && letsEncrypt)
-    reader.fault("letsEncrypt", "applies only with `loadBalancer: false`: remove it");
+    reader.addError("letsEncrypt", "applies only with `loadBalancer: false`: remove it");
   integer(letsEncrypt?.retrySeconds, [10, DAY], reader.at("letsEncrypt.retrySeconds"));
 }

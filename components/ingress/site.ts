@@ -1,7 +1,7 @@
 /** The properties of a cluster that its ingress needs. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { InvalidArgsError, raise } from "../common/faults";
+import { InvalidArgsError, raise } from "../common/errors";
 import { type ClusterSite, withOwnCluster } from "../ssh/access";
 import type { SwarmIngressArgs } from "./args";
 

@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { Reader } from "../common/reader";
-import { known, later } from "../common/run";
+import { known, deferred } from "../common/run";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
-import { type AccessOutput, noteIngress, withOwnCluster } from "../ssh/access";
+import { type AccessOutput, recordIngress, withOwnCluster } from "../ssh/access";
 import { registerIngress } from "../stack/own-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
 import { INGRESS, type SwarmIngressArgs } from "./args";
@@ -57,7 +57,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
 
     // The load balancer is normally created before the proxy. But an existing load balancer without the PROXY protocol must
     // not switch to that protocol until the proxy has been updated to accept it.
-    const [proxyDeployed, onProxyDeployed] = later<pulumi.Resource>();
+    const [proxyDeployed, onProxyDeployed] = deferred<pulumi.Resource>();
     const formerAddress = balancerWithoutProxyProtocol(name);
     const dependsOn = formerAddress.then(async address => (address ? [await proxyDeployed] : []));
     const certificateName = certificateNames
@@ -83,7 +83,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(output => known<unknown>(output)),
     );
     this.access = pulumi.secret(args.cluster).apply(async access => (await isReady, access as AccessOutput));
-    noteIngress(this, this.access, args.cluster);
+    recordIngress(this, this.access, args.cluster);
     withOwnCluster(args.cluster, cluster => {
       if (cluster)
         registerIngress(cluster.resource, { address: this.address, hasBalancer, certificateNames });

@@ -60,7 +60,7 @@ export interface LastCluster {
   readonly allDroplets: ReadonlyMap<string, Partial<DropletOutputs>>;
   /** The cluster's block volumes, including `existing` volumes that Pulumi only reads. */
   readonly volumes: ReadonlyMap<string, Partial<VolumeOutputs>>;
-  readonly notes: ReadonlyMap<string, NodeRecord>;
+  readonly nodeRecords: ReadonlyMap<string, NodeRecord>;
   /** The VPC that the cluster created, if any. */
   readonly ownVpc?: { readonly id?: string; readonly ipRange?: string };
   /** The ID of the VPC that the `vpc` argument selected or created. */
@@ -136,7 +136,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
     droplets,
     allDroplets: state.byName("Droplet"),
     volumes,
-    notes: nodeRecordsOf(state, droplets, volumes),
+    nodeRecords: nodeRecordsOf(state, droplets, volumes),
     ownVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
     configuredVpc: network?.vpc?.id,
     control: {

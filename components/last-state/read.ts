@@ -8,8 +8,8 @@ import { promisify } from "node:util";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { reasonOf, UserError } from "../common/faults";
-import { hasEngine, ofThisRun } from "../common/run";
+import { reasonOf, UserError } from "../common/errors";
+import { hasEngine, oncePerRun } from "../common/run";
 
 const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
@@ -78,7 +78,7 @@ export class LastState {
  * Returns the last state. It is read once, before the first component is registered, because the running update
  * rewrites it.
  */
-export const lastState = ofThisRun(async (): Promise<LastState> => {
+export const lastState = oncePerRun(async (): Promise<LastState> => {
   try {
     return new LastState(await read(fromEngine));
   } catch (refused) {

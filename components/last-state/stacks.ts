@@ -1,5 +1,5 @@
 /** Extracts facts about `SwarmStack`s from the Pulumi state that the last update left. */
-import { ofThisRun } from "../common/run";
+import { oncePerRun } from "../common/run";
 import { lastState } from "./read";
 import type { CommandOutputs } from "./swarm";
 
@@ -29,7 +29,7 @@ export interface StackHistory {
   readonly folders: readonly string[];
 }
 
-const namesInProgram = ofThisRun(() => new Set<string>());
+const namesInProgram = oncePerRun(() => new Set<string>());
 
 /**
  * Records that the program declares a Docker stack, and returns the stack's history. All stacks that the program

@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../account/findings";
-import { raise } from "../common/faults";
+import { raise } from "../common/errors";
 import { formerly } from "../common/former-urns";
 
 interface ControlArgs {

@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../account/findings";
-import { raise } from "../common/faults";
+import { raise } from "../common/errors";
 import { isPlain, map } from "../common/reader";
 import { ControlEndpoint } from "./args";
 import { controlAddress } from "./control-address";

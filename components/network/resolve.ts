@@ -50,7 +50,7 @@ export function resolveNetwork(
 ): NetworkSettings {
   oneOf(controlEndpoint, Object.values(ControlEndpoint), reader.at("controlEndpoint"));
   if (reservedIp !== undefined && controlEndpoint === ControlEndpoint.FirstManager)
-    reader.fault("reservedIp", "is not used with `controlEndpoint: firstManager`: remove one of the two");
+    reader.addError("reservedIp", "is not used with `controlEndpoint: firstManager`: remove one of the two");
   return {
     controlEndpoint,
     ...(reservedIp === undefined ? {} : { reservedIp: reader.read("reservedIp", reservedIp, parseAddress) }),

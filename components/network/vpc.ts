@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../account/findings";
-import { type Fault, raise } from "../common/faults";
+import { type Fault, raise } from "../common/errors";
 import { known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import { keepOutOfVpc } from "./address-pools";

@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { NodeRecord } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";

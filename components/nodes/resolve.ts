@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { map, parseWord, type Reader, type Report } from "../common/reader";
+import { map, parseEnum, type Reader, type Report } from "../common/reader";
 import {
   Availability,
   DEFAULT_IMAGE,
@@ -48,12 +48,13 @@ export function resolveNodes(
   for (const [pool, poolArgs] of Object.entries(args.workers ?? {})) {
     const path = `workers.${pool}`;
     checkName(pool, "be part of", reader.at(path));
-    if (pool === MANAGERS) reader.fault(path, `"${MANAGERS}" is the managers' own pool; choose another name`);
+    if (pool === MANAGERS)
+      reader.addError(path, `"${MANAGERS}" is the managers' own pool; choose another name`);
     const other = pools.find(
       candidate => pool.startsWith(`${candidate}-`) && /^\d+-[a-z]/.test(pool.slice(candidate.length + 1)),
     );
     if (other !== undefined)
-      reader.fault(
+      reader.addError(
         path,
         `its node names could be mistaken for those of the pool "${other}"; choose another name`,
       );
@@ -70,7 +71,7 @@ export function resolveNodes(
 function checkHostnames(reader: Reader, path: string, cluster: string, nodes: readonly WantedNode[]): void {
   const longest = Math.max(0, ...nodes.map(({ name }) => `${cluster}-${name}`.length + SUFFIX));
   if (longest > LONGEST_HOSTNAME)
-    reader.fault(
+    reader.addError(
       path,
       `has hostnames of ${longest} characters, and ${LONGEST_HOSTNAME} is the limit: shorten the name of the cluster or of the pool, or a revision`,
     );
@@ -98,12 +99,12 @@ export function resolvePool(
   args: WorkerPoolOptions,
 ): WantedNode[] {
   const isCount = Number.isInteger(args.count) && args.count >= 0;
-  if (!isCount) reader.fault(`${path}.count`, `is ${args.count}; expected a whole number from 0 up`);
+  if (!isCount) reader.addError(`${path}.count`, `is ${args.count}; expected a whole number from 0 up`);
   else if (args.count >= MAX_NODES)
-    reader.fault(`${path}.count`, `is ${args.count}; a pool has fewer than ${MAX_NODES} nodes`);
+    reader.addError(`${path}.count`, `is ${args.count}; a pool has fewer than ${MAX_NODES} nodes`);
   args.skip?.forEach((index, i) => {
     if (!Number.isInteger(index) || index < 0)
-      reader.fault(`${path}.skip[${i}]`, `is ${index}; expected a node's number, from 0 up`);
+      reader.addError(`${path}.skip[${i}]`, `is ${index}; expected a node's number, from 0 up`);
   });
   const numbers = isCount && args.count < MAX_NODES ? indices(args.count, args.skip) : [];
   const common = resolveNode(reader, path, args);
@@ -111,8 +112,9 @@ export function resolvePool(
   for (const [key, node] of Object.entries(args.nodes ?? {})) {
     const at = `${path}.nodes.${key}`;
     own.set(Number(key), resolveNode(reader, at, node));
-    if (!/^\d+$/.test(key)) reader.fault(at, `"${key}" is not a node's number; use "0" for the first`);
-    else if (isCount && !numbers.includes(Number(key))) reader.fault(at, "there is no such node in the pool");
+    if (!/^\d+$/.test(key)) reader.addError(at, `"${key}" is not a node's number; use "0" for the first`);
+    else if (isCount && !numbers.includes(Number(key)))
+      reader.addError(at, "there is no such node in the pool");
   }
   const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);
   return numbers.map(index => {
@@ -162,7 +164,7 @@ function resolveNode(reader: Reader, path: string, args: NodeOptions): OwnSettin
   const { labels, availability } = args;
   const revision = args.revision as string | undefined;
   if (revision !== undefined && !REVISION.test(revision))
-    reader.fault(
+    reader.addError(
       `${path}.revision`,
       `"${revision}" cannot be part of a hostname: use at most 12 lower case letters, digits and hyphens`,
     );
@@ -172,7 +174,7 @@ function resolveNode(reader: Reader, path: string, args: NodeOptions): OwnSettin
     availability:
       availability === undefined
         ? undefined
-        : reader.read(`${path}.availability`, availability, parseWord(Object.values(Availability))),
+        : reader.read(`${path}.availability`, availability, parseEnum(Object.values(Availability))),
     revision,
   };
 }

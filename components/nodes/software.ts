@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { map, parseWord, type Reader, type Report } from "../common/reader";
+import { map, parseEnum, type Reader, type Report } from "../common/reader";
 import { type PoolOptions, SecurityUpdates } from "./args";
 import { mergeExtras, parseCloudInit } from "./cloud-init";
 import { mergeDaemons, parseDaemon } from "./daemon";
@@ -30,7 +30,7 @@ export function resolveSoftware(reader: Reader, args: SoftwareArgs, maintenance:
     securityUpdates: reader.read(
       "securityUpdates",
       args.securityUpdates ?? "image",
-      parseWord(Object.values(SecurityUpdates)),
+      parseEnum(Object.values(SecurityUpdates)),
     ),
     daemon: reader.read("daemon", args.daemon ?? {}, parseDaemon),
     cloudInit: reader.read("cloudInit", args.cloudInit ?? "", parseCloudInit),

@@ -6,13 +6,13 @@ import {
   keys,
   list,
   names,
-  needed,
-  now,
+  required,
+  plain,
   number,
   slug,
-  text,
-  truth,
-  word,
+  string,
+  boolean,
+  enumOf,
 } from "../common/kinds";
 import {
   Availability,
@@ -28,44 +28,44 @@ const COUNT = "set the number of nodes, as in `{ count: 3 }`";
 /** Arguments of a node that are passed to its droplet unchanged. */
 export const DROPLET = {
   ...all(slug, "size", "image"),
-  ...all(truth, "monitoring", "backups", "ipv6"),
+  ...all(boolean, "monitoring", "backups", "ipv6"),
 } satisfies Partial<Keys<NodeOptions>>;
 const NODE = {
   ...DROPLET,
-  labels: names(text),
-  availability: word(Availability),
-  revision: now(slug),
+  labels: names(string),
+  availability: enumOf(Availability),
+  revision: plain(slug),
 } satisfies Keys<NodeOptions>;
 /** Arguments that both a cluster and its pools have. */
 export const SOFTWARE = {
-  dockerVersion: { ...slug, form: written => written.toLowerCase().replace(/^v(?=\d)/, "") },
+  dockerVersion: { ...slug, normalize: written => written.toLowerCase().replace(/^v(?=\d)/, "") },
   daemon: {
     ...keys({
-      ...all(text, "logDriver", "metricsAddress"),
-      ...all(names(text), "logOptions", "labels"),
-      ...all(list(text), "registryMirrors", "insecureRegistries"),
+      ...all(string, "logDriver", "metricsAddress"),
+      ...all(names(string), "logOptions", "labels"),
+      ...all(list(string), "registryMirrors", "insecureRegistries"),
       raw: anything,
     } satisfies Keys<DaemonOptions>),
-    isLate: true,
+    acceptsOutput: true,
   },
-  cloudInit: text,
+  cloudInit: string,
 } satisfies Partial<Keys<PoolOptions>>;
 export const POOL = {
   ...SOFTWARE,
   ...NODE,
-  count: needed(now(number), COUNT),
-  skip: now(list(now(number))),
+  count: required(plain(number), COUNT),
+  skip: plain(list(plain(number))),
   nodes: names(keys(NODE)),
 } satisfies Keys<PoolOptions>;
 const VOLUME = {
   size: number,
-  ...all(text, "snapshot", "existing"),
-  docker: now(truth),
-  formerName: now(text),
+  ...all(string, "snapshot", "existing"),
+  docker: plain(boolean),
+  formerName: plain(string),
 } satisfies Keys<VolumeOptions>;
 export const WORKERS = {
   ...POOL,
   volumes: names(keys(VOLUME)),
-  ...all(now(truth), "publicAddress", "reservedIps"),
-  formerName: now(text),
+  ...all(plain(boolean), "publicAddress", "reservedIps"),
+  formerName: plain(string),
 } satisfies Keys<WorkerPoolOptions>;

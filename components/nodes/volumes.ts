@@ -1,7 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { integer, type Reader, type Report } from "../common/reader";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { LastCluster } from "../last-state/cluster";
@@ -32,14 +32,14 @@ export function resolveVolumes(
 ): Volumes {
   const entries = Object.entries(volumes);
   if (entries.length > MAX_VOLUMES)
-    reader.fault(path, `has ${entries.length} volumes; a droplet can have at most ${MAX_VOLUMES}`);
+    reader.addError(path, `has ${entries.length} volumes; a droplet can have at most ${MAX_VOLUMES}`);
   if (entries.filter(([, { docker }]) => docker).length > 1)
-    reader.fault(path, "sets `docker` on more than one volume; Docker keeps all its volumes in one place");
+    reader.addError(path, "sets `docker` on more than one volume; Docker keeps all its volumes in one place");
   return Object.fromEntries(
     entries.map(([name, volume]) => {
       checkFormerName(reader, `${path}.${name}`, name, volumes);
       if (!VOLUME.test(name))
-        reader.fault(
+        reader.addError(
           `${path}.${name}`,
           `"${name}" cannot be a volume's name: use at most 16 lower case letters, digits and hyphens, starting with a letter`,
         );
@@ -61,7 +61,7 @@ export function checkFormerName(
     key === name ? [key] : [key, options.formerName],
   );
   if (former !== undefined && [...others, ...reserved].includes(former))
-    reader.fault(
+    reader.addError(
       `${path}.formerName`,
       `"${former}" is still in use as a name; remove \`formerName\`, or rename one at a time`,
     );
@@ -117,7 +117,7 @@ export function checkLengths(
   for (const name of Object.keys(volumes)) {
     const excess = `${cluster}-${pool}-${index}-${name}`.length - LONGEST_NAME;
     if (excess > 0)
-      reader.fault(
+      reader.addError(
         `${path}.${name}`,
         `is too long when combined with the names of the cluster and the pool; shorten it by ${excess}`,
       );

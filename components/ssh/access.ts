@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { isPlugin, known, ofThisRun } from "../common/run";
+import { isPlugin, known, oncePerRun } from "../common/run";
 import type { OpenPortsOutput, SwarmPorts } from "../network/ports";
 
 /**
@@ -71,7 +71,7 @@ export interface OwnCluster {
 }
 
 /** The clusters that this program creates, keyed both by their `access` output and by their managers' SSH host key. */
-const clusters = ofThisRun(() => new Map<unknown, OwnCluster>());
+const clusters = oncePerRun(() => new Map<unknown, OwnCluster>());
 
 /**
  * The open ports of clusters in other Pulumi stacks, keyed by `access`. Stacks deployed by earlier versions do not
@@ -89,7 +89,7 @@ export function recordCluster(access: object, hostKey: pulumi.Output<string>, cl
 }
 
 /** Records that an ingress's `access` output refers to the same cluster as the `original` access. */
-export function noteIngress(ingress: pulumi.Resource, access: object, original: object): void {
+export function recordIngress(ingress: pulumi.Resource, access: object, original: object): void {
   const cluster = clusters().get(original);
   if (cluster) clusters().set(access, { ...cluster, ingress });
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 
-import type { Fault } from "../common/faults";
+import type { Fault } from "../common/errors";
 
 /** Timeout for connecting to the SSH agent, in ms. */
 const TIMEOUT_MS = 30_000;

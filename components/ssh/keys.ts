@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 
 import type * as Sshpk from "sshpk";
 
-import type { Fault } from "../common/faults";
+import type { Fault } from "../common/errors";
 import { isPlain, type Reader } from "../common/reader";
 import type { SshOptions } from "./args";
 
@@ -30,7 +30,7 @@ export function isFingerprint(key: string | number): boolean {
 }
 
 /** Validates each key, and checks that the keys form a pair. The returned errors never contain key material. */
-export function keyFaults({ publicKey, privateKey, existingKey }: KnownKeys): Fault[] {
+export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): Fault[] {
   const errors: Fault[] = [];
   const read = <T>(path: string, parse: () => T | string): T | undefined => {
     const key = parse();
@@ -69,14 +69,14 @@ export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
   const { publicKey, privateKey, existingKey } = ssh;
   const others = [publicKey, existingKey].filter(key => key !== undefined).length;
   if (others !== (privateKey === undefined ? 0 : 1))
-    reader.fault(
+    reader.addError(
       "ssh",
       "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of them for a generated pair",
     );
   const known = Object.entries({ publicKey, privateKey, existingKey }).filter(
     ([, key]) => key !== undefined && isPlain(key),
   );
-  reader.faults.push(...keyFaults(Object.fromEntries(known)));
+  reader.errors.push(...keyErrors(Object.fromEntries(known)));
 }
 
 /**

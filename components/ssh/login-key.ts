@@ -2,10 +2,10 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { needed } from "../account/account";
-import { raise } from "../common/faults";
+import { requiredQuery } from "../account/account";
+import { raise } from "../common/errors";
 import type { SshOptions } from "./args";
-import { isFingerprint, keyFaults, type KnownKeys, unknownToAccount } from "./keys";
+import { isFingerprint, keyErrors, type KnownKeys, unknownToAccount } from "./keys";
 
 /** The private key with which this program logs in, and its fingerprint in the account. */
 export interface LoginKey {
@@ -26,7 +26,7 @@ export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pul
   const { publicKey, privateKey, existingKey } = ssh;
   // Keys that are plain values were validated with the other arguments. Keys that are Outputs are validated here.
   const checked = pulumi.output({ publicKey, privateKey, existingKey }).apply(keys => {
-    raise(`SwarmCluster "${name}"`, keyFaults(keys));
+    raise(`SwarmCluster "${name}"`, keyErrors(keys));
     return keys;
   });
   const secret = pulumi.secret(checked.privateKey);
@@ -56,7 +56,7 @@ async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions)
   const filter = isFingerprint(wanted)
     ? { key: "fingerprint", values: [wanted.toLowerCase()] }
     : { key: "id", values: [wanted] };
-  const { sshKeys } = await needed(digitalocean.getSshKeys({ filters: [filter] }, opts));
+  const { sshKeys } = await requiredQuery(digitalocean.getSshKeys({ filters: [filter] }, opts));
   const [found] = sshKeys;
   raise(`SwarmCluster "${name}"`, unknownToAccount(keys, found?.publicKey));
   return found?.fingerprint ?? "";

@@ -94,7 +94,7 @@ export async function dropsPackets(
 }
 
 /** Returns whether a port is open. */
-export async function answers(host: string, port: number): Promise<boolean> {
+export async function isPortOpen(host: string, port: number): Promise<boolean> {
   return (await tryConnect(host, port, CONNECT_TIMEOUT_MS)) === "connect";
 }
 

@@ -7,11 +7,11 @@ import {
   keys,
   list,
   names,
-  needed,
-  now,
+  required,
+  plain,
   number,
-  text,
-  truth,
+  string,
+  boolean,
 } from "../common/kinds";
 
 /**
@@ -142,17 +142,17 @@ export interface RegistryLogin {
 }
 
 const BASTION = {
-  host: needed(text, "set the host's address"),
+  host: required(string, "set the host's address"),
   port: number,
-  ...all(text, "user", "privateKey", "hostKey"),
+  ...all(string, "user", "privateKey", "hostKey"),
 } satisfies Keys<BastionAccess>;
 const ACCESS = {
   ...BASTION,
-  privateKey: needed(text, "set the SSH private key"),
-  proxy: { ...keys(BASTION), isLate: true },
+  privateKey: required(string, "set the SSH private key"),
+  proxy: { ...keys(BASTION), acceptsOutput: true },
 } satisfies Keys<ClusterAccess>;
 const LOGIN = all(
-  needed(text, "a registry login needs a server, a username and a password"),
+  required(string, "a registry login needs a server, a username and a password"),
   "server",
   "username",
   "password",
@@ -160,20 +160,20 @@ const LOGIN = all(
 
 /** The validation schema for the arguments of a `SwarmStack`. */
 export const STACK = {
-  cluster: needed({ ...keys(ACCESS), isLate: true }, "pass `cluster.access`"),
-  compose: needed(text, "set the path of the compose file"),
-  ...all(list(text), "overrides", "profiles"),
+  cluster: required({ ...keys(ACCESS), acceptsOutput: true }, "pass `cluster.access`"),
+  compose: required(string, "set the path of the compose file"),
+  ...all(list(string), "overrides", "profiles"),
   variables: names(anything),
   registries: list({
     ...keys(LOGIN),
-    isLate: true,
+    acceptsOutput: true,
     hint: "a registry login needs a server, a username and a password; pass a `config.json` in `dockerConfig` instead",
   }),
   build: keys({
-    repository: needed(text, "set an image repository such as `ghcr.io/team/shop`"),
+    repository: required(string, "set an image repository such as `ghcr.io/team/shop`"),
   } satisfies Keys<BuildOptions>),
-  ...all(text, "redeploy", "dockerConfig"),
-  ...all(now(truth), "prune", "rollback", "removeVolumes"),
-  timeoutSeconds: now(number),
-  ...all(now(text), "name", "formerCommand"),
+  ...all(string, "redeploy", "dockerConfig"),
+  ...all(plain(boolean), "prune", "rollback", "removeVolumes"),
+  timeoutSeconds: plain(number),
+  ...all(plain(string), "name", "formerCommand"),
 } satisfies Keys<SwarmStackArgs>;

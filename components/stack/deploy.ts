@@ -5,7 +5,7 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { OwnCluster } from "../ssh/access";
-import { relayWarnings } from "../swarm/commands/answer";
+import { relayWarnings } from "../swarm/commands/result";
 import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
 import type { Compose } from "./compose/compose";
 import { mapValues } from "./compose/tree";

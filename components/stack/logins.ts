@@ -1,7 +1,7 @@
 /** Reads registry credentials from the contents of Docker's `config.json`. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { raise } from "../common/faults";
+import { raise } from "../common/errors";
 import type { RegistryLogin } from "./args";
 
 type Login = pulumi.Unwrap<RegistryLogin>;

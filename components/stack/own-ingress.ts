@@ -1,7 +1,7 @@
 /** A registry through which a `SwarmStack` finds the `SwarmIngress` of its cluster in the same program. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { ofThisRun } from "../common/run";
+import { oncePerRun } from "../common/run";
 
 /** What stacks need to know about a `SwarmIngress` that is defined in the same program. */
 export interface OwnIngress {
@@ -14,7 +14,7 @@ export interface OwnIngress {
   readonly certificateNames?: readonly string[];
 }
 
-const byCluster = ofThisRun(() => new Map<pulumi.Resource, OwnIngress>());
+const byCluster = oncePerRun(() => new Map<pulumi.Resource, OwnIngress>());
 
 export function registerIngress(cluster: pulumi.Resource, ingress: OwnIngress): void {
   byCluster().set(cluster, ingress);

@@ -1,7 +1,7 @@
 /** Reads the compose files twice: with all values for the manager, and with secrets masked for `pulumi preview`. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { raise } from "../common/faults";
+import { raise } from "../common/errors";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
 import { type Compose, readCompose } from "./compose/compose";

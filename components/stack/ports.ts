@@ -1,5 +1,5 @@
 /** Checks a stack's published ports against the cluster's firewall and the ports that the nodes reserve. */
-import type { Fault } from "../common/faults";
+import type { Fault } from "../common/errors";
 import { INGRESS_LABEL } from "../network/ingress";
 import {
   accessTo,

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { quote } from "../swarm/commands/script";
 import { SCRIPTS } from "../swarm/commands/script-copy";
 import type { StackContext } from "./context";

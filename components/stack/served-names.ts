@@ -4,14 +4,14 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Fault } from "../common/faults";
-import { isPlugin, ofThisRun } from "../common/run";
+import type { Fault } from "../common/errors";
+import { isPlugin, oncePerRun } from "../common/run";
 import { hadIngress } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
 import { ingressOf, type OwnIngress } from "./own-ingress";
 
 /** For each cluster, maps each URL to the stack that has claimed it. */
-const owners = ofThisRun(() => new Map<pulumi.Resource, Map<string, string>>());
+const owners = oncePerRun(() => new Map<pulumi.Resource, Map<string, string>>());
 
 /**
  * Returns a validation error for each URL that the cluster's ingress cannot serve.

@@ -9,7 +9,7 @@ import { known } from "../common/run";
 import { historyOf } from "../last-state/stacks";
 import { openPortsElsewhere, withOwnCluster } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
-import { resultOf } from "../swarm/commands/answer";
+import { resultOf } from "../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
@@ -51,12 +51,12 @@ export class SwarmStack extends pulumi.ComponentResource {
     const read = readArguments(reader, args, STACK, path => ignored.push(path));
     const inSwarm = read.name ?? name;
     if (!/^[a-z\d][\w-]{0,39}$/i.test(inSwarm))
-      reader.fault(
+      reader.addError(
         "name",
         'a stack\'s name may contain only letters, digits, "-" and "_", and at most 40 characters',
       );
     integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
-    reader.faults.push(...deadAgent());
+    reader.errors.push(...deadAgent());
     reader.raise();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
     warnOfUnknownKeys(ignored, this);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../common/faults";
+import { UserError } from "../common/errors";
 import { hasEngine, known } from "../common/run";
 import { checkUrl, type Route, type UrlStatus } from "../network/url-check";
 import type { StackContext } from "./context";

@@ -1,7 +1,7 @@
 /** Validates the `variables` argument of a `SwarmStack`. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { raise } from "../common/faults";
+import { raise } from "../common/errors";
 import type { SwarmStackArgs } from "./args";
 import type { Variables } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";

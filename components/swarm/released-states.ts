@@ -34,7 +34,11 @@ export function joinsAgainFor(
  */
 export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
   const { join, copiedTo } = last.node(first);
-  return join !== undefined && copiedTo === undefined && (last.noted("rollout")?.[0] ?? "any ") === others;
+  return (
+    join !== undefined &&
+    copiedTo === undefined &&
+    (last.recordedSettings("rollout")?.[0] ?? "any ") === others
+  );
 }
 
 /**

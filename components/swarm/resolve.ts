@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { checkTrigger, integer, oneOf, parseWord, type Reader, type Report } from "../common/reader";
+import { checkTrigger, integer, oneOf, parseEnum, type Reader, type Report } from "../common/reader";
 import { DEFAULT_POOLS, parsePools } from "../network/address-pools";
 import { DOCKER_API_PORT, GOSSIP_PORT, type SwarmPorts, swarmPorts } from "../network/ports";
 import { Availability } from "../nodes/args";
@@ -124,15 +124,15 @@ export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): 
     const { name, pool, role } = node;
     for (const [key, word] of Object.entries({ name, pool }))
       if (!/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/i.test(word))
-        reader.fault(
+        reader.addError(
           `${path}.${key}`,
           `"${word}" is not a valid name; use at most 63 letters, digits, "." and "-"`,
         );
-    if (names.has(name)) reader.fault(`${path}.name`, `another node is already named "${name}"`);
+    if (names.has(name)) reader.addError(`${path}.name`, `another node is already named "${name}"`);
     names.add(name);
     oneOf(role, ["manager", "worker"], reader.at(`${path}.role`));
     if ((roles.get(pool) ?? role) !== role)
-      reader.fault(`${path}.pool`, `"${pool}" has both managers and workers: put them in separate pools`);
+      reader.addError(`${path}.pool`, `"${pool}" has both managers and workers: put them in separate pools`);
     roles.set(pool, role);
     return {
       ...node,
@@ -140,11 +140,11 @@ export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): 
       availability: reader.read(
         `${path}.availability`,
         node.availability,
-        parseWord(Object.values(Availability)),
+        parseEnum(Object.values(Availability)),
       ),
     };
   });
   if (!nodes.some(({ role }) => role === "manager"))
-    reader.fault("nodes", "has no manager: a swarm needs one");
+    reader.addError("nodes", "has no manager: a swarm needs one");
   return checked;
 }

@@ -41,7 +41,7 @@ interface ClusterFacts {
   /** The entries of `deleteData` that do not name a block volume. */
   readonly unmatched: Promise<string[]>;
   /** The names of the nodes that are configured to store Docker's volumes on a block volume. */
-  readonly withLastingVolumes: readonly string[];
+  readonly withPersistentVolumes: readonly string[];
   /**
    * Called with the Command that stores `deleteData`. A node that leaves before its replacement is created must wait for
    * that Command.

@@ -158,7 +158,7 @@ function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): Resolve
   const settings = resolveSwarm(reader, args.options, args.timeouts, ssh.port);
   const nodes = resolveSwarmNodes(reader, args.nodes);
   const backup = resolveBackup(reader, name, args.backup, settings.autolock ?? false);
-  reader.faults.push(...deadAgent());
+  reader.errors.push(...deadAgent());
   reader.raise();
   return { ...args, nodes, settings, backup, ssh: { ...ssh, privateKey: args.ssh.privateKey } };
 }

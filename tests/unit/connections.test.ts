@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isToBeRepeated } from "../../components/ssh/redial";
-import { answerIn } from "../../components/swarm/commands/answer";
+import { resultIn } from "../../components/swarm/commands/result";
 import { makeCluster } from "./cluster";
 import { COMMAND, type MockOptions, valueOf } from "./mocks";
 import { PROXY } from "./validate-access-cases";
@@ -86,7 +86,7 @@ test("the output of a host's login shell is not part of an answer", async () => 
 test.each(["", "SECRET", '{"worker": "SECRET', "$(id)", "id\nother worker"])(
   "if there is no answer, the error says what to do, and quotes nothing: %j",
   printed => {
-    const read = () => answerIn(printed, "node ID", "swarm-web-0-join");
+    const read = () => resultIn(printed, "node ID", "swarm-web-0-join");
     expect(read).toThrow(
       /^swarm-web-0-join: the host returned no node ID\. .*up --replace '\*\*::swarm-web-0-join'`$/,
     );

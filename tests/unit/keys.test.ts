@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { output } from "@pulumi/pulumi";
 
-import { keyFaults, unknownToAccount } from "../../components/ssh/keys";
+import { keyErrors, unknownToAccount } from "../../components/ssh/keys";
 import { asText, CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 import { UNUSABLE, USABLE } from "./key-forms";
 import { ECDSA, ED25519, OTHER } from "./key-pairs";
@@ -10,13 +10,13 @@ const { publicKey, privateKey, fingerprint } = ED25519;
 
 describe("private keys", () => {
   test.each(Object.entries(USABLE))("%s is no fault", (_, key) => {
-    expect(keyFaults({ privateKey: key })).toEqual([]);
+    expect(keyErrors({ privateKey: key })).toEqual([]);
   });
 
   test.each(Object.entries(UNUSABLE))(
     "%s is one fault, which quotes no line of the key",
     (_, [key, reason]) => {
-      const faults = keyFaults({ publicKey, privateKey: key });
+      const faults = keyErrors({ publicKey, privateKey: key });
       expect(faults).toEqual([{ path: "ssh.privateKey", reason: expect.stringMatching(reason) as string }]);
       for (const line of key.split("\n"))
         if (line.trim().length > 4) expect(faults[0]?.reason).not.toContain(line.trim());
@@ -26,7 +26,7 @@ describe("private keys", () => {
 
 describe("public keys", () => {
   test.each([publicKey, publicKey.trim(), publicKey.replace(" me@laptop", "")])("%j is no fault", key => {
-    expect(keyFaults({ publicKey: key, privateKey })).toEqual([]);
+    expect(keyErrors({ publicKey: key, privateKey })).toEqual([]);
   });
 
   test.each<[string, string, RegExp]>([
@@ -43,7 +43,7 @@ describe("public keys", () => {
       /^is not a public key in OpenSSH format/,
     ],
   ])("one %s is a fault", (_, key, reason) => {
-    expect(keyFaults({ publicKey: key, privateKey })).toEqual([
+    expect(keyErrors({ publicKey: key, privateKey })).toEqual([
       { path: "ssh.publicKey", reason: expect.stringMatching(reason) as string },
     ]);
   });
@@ -51,7 +51,7 @@ describe("public keys", () => {
 
 describe("an existing key", () => {
   test.each([512190, "512190", fingerprint, fingerprint.toUpperCase()])("%j is no fault", existingKey => {
-    expect(keyFaults({ existingKey, privateKey })).toEqual([]);
+    expect(keyErrors({ existingKey, privateKey })).toEqual([]);
   });
 
   test.each<[string | number, RegExp]>([
@@ -60,7 +60,7 @@ describe("an existing key", () => {
     [-1, /^is neither the id/],
     [OTHER.fingerprint, /^does not match `privateKey`: the two are not a pair/],
   ])("%j is a fault", (existingKey, reason) => {
-    expect(keyFaults({ existingKey, privateKey })).toEqual([
+    expect(keyErrors({ existingKey, privateKey })).toEqual([
       { path: "ssh.existingKey", reason: expect.stringMatching(reason) as string },
     ]);
   });

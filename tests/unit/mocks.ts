@@ -128,7 +128,7 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
   );
   const state: Recording["state"] = {};
   record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, state, stillness);
-  jest.spyOn(silence, "answers").mockResolvedValue(!options.areOff);
+  jest.spyOn(silence, "isPortOpen").mockResolvedValue(!options.areOff);
   const warnings: string[] = [];
   jest.spyOn(pulumi.log, "warn").mockImplementation(message => {
     warnings.push(message);

@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise } from "../../common/faults";
+import { type Fault, raise } from "../../common/errors";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";

@@ -1,7 +1,7 @@
 /** Detects secrets and data files that a build could leak into an image. */
 import * as path from "node:path";
 
-import type { Fault } from "../../common/faults";
+import type { Fault } from "../../common/errors";
 import type { Compose } from "../compose/compose";
 import type { Build } from "../compose/translate/builds";
 import { type Entry, ignoreFileOf } from "./context";

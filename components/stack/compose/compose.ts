@@ -1,7 +1,7 @@
 /** Converts ordinary Docker Compose files into a single file that contains only what Swarm supports. */
 import * as path from "node:path";
 
-import type { Fault } from "../../common/faults";
+import type { Fault } from "../../common/errors";
 import { ErrorCollector } from "./errors";
 import { markedErrors } from "./error-markers";
 import { TooLarge } from "./limits";

@@ -1,5 +1,5 @@
 /** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
-import type { Fault } from "../../common/faults";
+import type { Fault } from "../../common/errors";
 import { type Complain, isTree, listOf, own, type Tree, treeOf } from "./tree";
 
 /** Errors beyond this number are dropped, to keep the output readable. */

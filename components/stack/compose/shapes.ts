@@ -1,5 +1,5 @@
 /** Validators, called shapes, for the kinds of value in a compose file. */
-import { isNearly } from "../../common/slips";
+import { isTypoOf } from "../../common/typos";
 import { markedErrors, hasErrorMarker, UNREADABLE } from "./error-markers";
 import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
 
@@ -151,7 +151,7 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
     const shape = own(table, key);
     if (shape) return shape(value, at, complain);
     if (key.startsWith("x-")) return undefined;
-    const meant = Object.keys(table).find(known => isNearly(key, known));
+    const meant = Object.keys(table).find(known => isTypoOf(key, known));
     complain(at, `is not a known key; ${meant ? `did you mean ${meant}?` : "remove it"}`);
     return undefined;
   }, what) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;

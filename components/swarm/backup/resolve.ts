@@ -31,7 +31,7 @@ export function resolveBackup(
 ): BackupSettings | undefined {
   if (!backup) return undefined;
   if (autolock)
-    reader.fault(
+    reader.addError(
       "backup",
       "cannot be combined with `swarm.autolock`: Docker cannot restore a locked swarm (https://github.com/moby/moby/issues/36852). Remove one of the two",
     );

@@ -34,9 +34,9 @@ export const FOLDER = "swarm-steps";
  * The folder for this version of the scripts on a host. Each version has its own, because a script of another version may be
  * running.
  */
-export const PLACE = `${FOLDER}/${SCRIPTS_VERSION}`;
+export const VERSION_FOLDER = `${FOLDER}/${SCRIPTS_VERSION}`;
 /** The path on a host to which the tar file of this version is uploaded. */
-export const COPY = `${PLACE}/${ARCHIVE}`;
+export const COPY = `${VERSION_FOLDER}/${ARCHIVE}`;
 /**
  * The shell command that unpacks a newly uploaded tar file. It takes a lock, because other Commands may start on the host at
  * the same time.

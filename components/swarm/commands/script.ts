@@ -1,6 +1,6 @@
 import type { Availability } from "../../nodes/args";
 import type { Role } from "../../nodes/node";
-import { FOLDER, PLACE, UNPACK } from "./script-archive";
+import { FOLDER, VERSION_FOLDER, UNPACK } from "./script-archive";
 
 /** Certificates and private key for a manager's Docker API, as input for the scripts. Secret. */
 export interface ServerFiles {
@@ -262,7 +262,7 @@ export function command(name: ScriptName, about: string, seconds: number, user =
   const run = interpreter === "bash" ? `bash ${name}.sh` : `python3 -ES ${name}.py`;
   // `timeout` itself must run as root to be able to kill a root process.
   const asRoot = user === "root" ? "" : "sudo -n ";
-  return `cd ${PLACE} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
+  return `cd ${VERSION_FOLDER} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
 }
 
 /**

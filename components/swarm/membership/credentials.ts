@@ -3,7 +3,7 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
-import { resultOf } from "../commands/answer";
+import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Initialised, JoinTokens } from "./bootstrap";

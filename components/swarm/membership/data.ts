@@ -2,10 +2,10 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../../common/faults";
+import { UserError } from "../../common/errors";
 import type { LastLeave } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
-import { answerIn, relayWarnings } from "../commands/answer";
+import { resultIn, relayWarnings } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
 import { BOUNDS, type DiskReport, input, type Inputs } from "../commands/script";
 import { digest } from "../updates/software";
@@ -57,7 +57,7 @@ export function recordData(
   const values = known.apply(async ([CLUSTER, outputs, identities, paths]) => {
     const disks = nodes.map((node, i) => diskOf(node, outputs[i] ?? "", paths[i] ?? []));
     for (const [i, { name }] of nodes.entries())
-      if (cluster?.withLastingVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
+      if (cluster?.withPersistentVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
         void pulumi.log.warn(
           `${name} still stores Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
         );
@@ -123,7 +123,7 @@ function diskOf({ name, formerName = "" }: SwarmNode, stdout: string, paths: rea
   const lines = (word: string) =>
     [...stdout.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
   return {
-    id: answerIn(stdout, "node ID", `${name}-join`),
+    id: resultIn(stdout, "node ID", `${name}-join`),
     lasting: [...paths, ...lines("lasting")],
     found: lines("found"),
     former_name: formerName,

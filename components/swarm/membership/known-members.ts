@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../../nodes/node";
-import { resultOf } from "../commands/answer";
+import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 

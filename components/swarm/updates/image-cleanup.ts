@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { LastSwarm } from "../../last-state/swarm";
 import { loginAddress, type SwarmNode } from "../../nodes/node";
-import { answers } from "../../ssh/silence";
+import { isPortOpen } from "../../ssh/silence";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import type { Member } from "../membership/join";
@@ -47,7 +47,7 @@ export async function cleanupOf(
     // because an unreachable node would make an upgrade of this package fail.
     const runs = ssh.proxy
       ? had.imageDays !== undefined || !wanted.isDefault
-      : pulumi.runtime.isDryRun() || (await answers(loginAddress(host), ssh.port));
+      : pulumi.runtime.isDryRun() || (await isPortOpen(loginAddress(host), ssh.port));
     if (runs) return { days: wanted.days, runs };
     const warning = ssh.proxy
       ? "was created by an older version of this package, and keeps all images until you set `imageCleanup.days`"

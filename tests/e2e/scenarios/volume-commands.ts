@@ -4,7 +4,7 @@ import * as path from "node:path";
 import execa from "execa";
 
 import type { StatusReport } from "../../../commands/status/report";
-import { PLACE } from "../../../components/swarm/commands/script-archive";
+import { VERSION_FOLDER } from "../../../components/swarm/commands/script-archive";
 import { ssh } from "../../../lab/ssh";
 import { stackInput } from "../../stack-input";
 import { hasReleased } from "../../upgrade/released-program";
@@ -322,7 +322,7 @@ async function deploy(
   world: World,
   name: string,
   file: object,
-  { code = 0, scripts = PLACE, rollback = true } = {},
+  { code = 0, scripts = VERSION_FOLDER, rollback = true } = {},
 ): Promise<string> {
   const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${scripts}/deploy-stack.py ${name}`;
   const result = await ssh(world.target(), line, stackInput(name, file, { rollback, owner: name }));

@@ -1,5 +1,5 @@
 /** Warns about settings that work with Docker Compose but may not work on a swarm. */
-import { isNearly } from "../../../common/slips";
+import { isTypoOf } from "../../../common/typos";
 import type { Service } from "../table";
 import { type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
@@ -56,7 +56,7 @@ function knowsTheSwarm({ deploy = {}, command, environment, image = "" }: Servic
  * @param service - The service as written, before validation.
  */
 export function warnOfExtensions(name: string, service: Tree, { warn }: TranslationContext): void {
-  const isOurs = (key: string) => key.startsWith("x-") && isNearly(key, "x-ports");
+  const isOurs = (key: string) => key.startsWith("x-") && isTypoOf(key, "x-ports");
   for (const key of Object.keys(service).filter(key => key !== "x-ports" && isOurs(key)))
     warn(`services.${name}.${key}`, "is ignored; did you mean x-ports?");
   for (const key of Object.keys(treeOf(service.deploy)).filter(isOurs))

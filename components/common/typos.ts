@@ -3,7 +3,7 @@
  * `known` has at least 4 letters, and two if it has at least 8. Shorter keys must match, so `vpn` is not a typo of
  * `vpc`.
  */
-export function isNearly(key: string, known: string): boolean {
+export function isTypoOf(key: string, known: string): boolean {
   const plain = (word: string) => word.replaceAll(/[-_]/g, "").toLowerCase();
   return differsBy(Math.min(2, Math.floor(known.length / 4)), plain(key), plain(known));
 }

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../../common/faults";
+import { UserError } from "../../common/errors";
 
 /**
  * Patterns of the results that scripts print at the end of a line. Node IDs have 25 characters:
@@ -22,7 +22,7 @@ type ResultKind = keyof typeof RESULTS;
 
 /** Returns the result, such as a node ID, that a Command's script printed. */
 export function resultOf({ urn, stdout }: remote.Command, what: ResultKind): pulumi.Output<string> {
-  return urn.apply(urn => stdout.apply(text => answerIn(text, what, urn.split("::").at(-1) ?? "")));
+  return urn.apply(urn => stdout.apply(text => resultIn(text, what, urn.split("::").at(-1) ?? "")));
 }
 
 /**
@@ -32,7 +32,7 @@ export function resultOf({ urn, stdout }: remote.Command, what: ResultKind): pul
  * @param command - The Command's name.
  * @throws UserError if the result is missing. The message does not quote stdout, which may be secret.
  */
-export function answerIn(stdout: string, what: ResultKind, command: string): string {
+export function resultIn(stdout: string, what: ResultKind, command: string): string {
   const result = stdout.match(RESULTS[what])?.at(-1);
   if (result === undefined)
     throw new UserError(

@@ -1,0 +1,118 @@
+/** The steps that create the parts of a `SwarmCluster`, in the order in which its constructor calls them. */
+import * as pulumi from "@pulumi/pulumi";
+
+import type { ClusterGates } from "./cluster-gates";
+import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
+import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
+import { Network } from "./network/network";
+import type { SwarmNode } from "./nodes/node";
+import { NodePool } from "./nodes/node-pool";
+import { assignToProject } from "./nodes/project";
+import { hasPersistentDockerVolumes } from "./nodes/volumes";
+import type { ClusterSettings } from "./resolve";
+import type { LoginKey } from "./ssh/login-key";
+import { Swarm } from "./swarm/swarm";
+
+/** What every step needs to know about the cluster that it is part of. */
+export interface ClusterContext {
+  readonly name: string;
+  readonly settings: ClusterSettings;
+  readonly gates: ClusterGates;
+  /** The options that make a resource a child of the cluster. */
+  readonly child: { readonly parent: pulumi.Resource };
+}
+
+/** The node pools of a cluster. */
+export interface Pools {
+  readonly managers: NodePool;
+  readonly workers: readonly NodePool[];
+  readonly firstManager: SwarmNode;
+}
+
+/** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */
+export function createNetwork({ name, settings, gates, child }: ClusterContext): Network {
+  const { subject, region, swarm } = settings;
+  const { ports, addressPools } = swarm;
+  const network = new Network(
+    name,
+    { ...settings.network, subject, region, ports, addressPools, found: gates.found },
+    child,
+  );
+  void warnOfFirewall(network.firewall, gates.last);
+  return network;
+}
+
+/** Creates the droplets and volumes of all pools. */
+export function createPools(context: ClusterContext, network: Network, key: LoginKey): Pools {
+  const { name, settings, gates, child } = context;
+  const shared = {
+    cluster: name,
+    region: settings.region,
+    vpcId: network.vpcId,
+    tags: pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
+      refuseUncheckedDataLoss(settings, await gates.found, own);
+      return [own, ...others];
+    }),
+    sshKeys: pulumi
+      .all([key.fingerprint, settings.args.ssh?.additionalKeys ?? []])
+      .apply(([own, others]) => [own, ...others.map(String)]),
+    ports: settings.swarm.ports,
+    user: settings.ssh.user,
+    firewall: network.firewall,
+    last: gates.last,
+    missing: gates.preflight.then(({ missing }) => missing),
+    deletionPermitted: gates.deleteDataRecorded,
+  };
+  // `resolve` refuses a cluster without managers, and lists their pool first.
+  const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
+    const nodes = settings.nodes.filter(node => node.pool === pool);
+    return new NodePool(`${name}-${pool}`, { ...shared, nodes, software }, child);
+  }) as [NodePool, ...NodePool[]];
+  const [firstManager] = managers.nodes as [SwarmNode];
+  releaseVolumes(gates.preflight, managers);
+  if (settings.project !== undefined) assignToProject(name, settings.project, [managers, ...workers], child);
+  return { managers, workers, firstManager };
+}
+
+/** Forms a swarm from the droplets of all pools. */
+export function createSwarm(context: ClusterContext, network: Network, key: LoginKey, pools: Pools): Swarm {
+  const { name, settings, gates, child } = context;
+  const { managers, workers, firstManager } = pools;
+  return new Swarm(
+    name,
+    {
+      nodes: [managers, ...workers].flatMap(({ nodes }) => nodes),
+      ssh: { ...settings.ssh, privateKey: key.privateKey },
+      controlAddress:
+        network.reservedIp?.ipAddress ?? firstManager.host.apply(({ publicAddress }) => publicAddress),
+      reservedIp: network.reservedIp,
+      deletedWith: network.tag,
+      dockerApi: settings.dockerApi,
+      backup: settings.backup,
+      snapshots: settings.snapshots && {
+        ...settings.snapshots,
+        volumes: workers.flatMap(({ volumes }) => volumes),
+      },
+      deleteData: settings.args.deleteData,
+      cluster: {
+        found: gates.found,
+        isNew: network.isNew,
+        sshFrom: settings.network.firewall.sshFrom,
+        unmatched: gates.preflight.then(({ unmatched }) => unmatched),
+        withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
+        onPermitted: command => gates.watchDeleteData(command),
+        onAssigned: assignment => void warnOfAddress(assignment, gates.last),
+      },
+      imageCleanup: settings.imageCleanup,
+      settings: settings.swarm,
+      rollout: settings.rollout,
+    },
+    child,
+  );
+}
+
+/** Assigns the workers' reserved IPs to their droplets, once all nodes have joined the swarm. */
+export function assignWorkerAddresses({ gates }: ClusterContext, { workers }: Pools, swarm: Swarm): void {
+  for (const address of workers.flatMap(({ addresses }) => addresses))
+    void warnOfAddress(address.assign(swarm.settled), gates.last);
+}
