@@ -1,4 +1,4 @@
-/** Deployments that must come out the same with both forms of the ingress. Each has its own stacks and names. */
+/** Deployments behind an ingress. Each case has its own stacks and host names, so the cases can run side by side. */
 import * as assert from "node:assert/strict";
 
 import { DirectStack } from "../direct-stack";
@@ -20,16 +20,41 @@ const withLogin = (host: string) => ({
 const web = (host: string, more: object = {}, port?: number) =>
   fileOf({ web: server([`${host}.${DOMAIN}`], more, port) });
 
-/** @param at - Returns the site for the first part of a name. */
-export const casesOf = (
-  at: (host: string) => Site,
-): Record<string, (stack: DirectStack) => Promise<void>> => ({
+/** Takes a function that returns the site for the first part of a host name, and returns the cases by name. */
+type Cases = (at: (host: string) => Site) => Record<string, (stack: DirectStack) => Promise<void>>;
+
+/** The cases that must have the same result with and without a load balancer. */
+export const casesOf: Cases = at => ({
   async slow(stack) {
     const command = ["sh", "-c", "sleep 100; exec nc -ll -p 8000 -e sh /server.sh"];
     await stack.deploy(web("slow", { command, healthcheck: undefined }));
     assert.match(await visit(at("slow")), /^200 slow_web/);
   },
 
+  async login(stack) {
+    await stack.deploy(web("login", { labels: withLogin("login") }));
+    assert.match(await visit(at("login")), /^401/);
+    assert.match(await visit(at("login"), "/", LOGIN), /^200 login_web/);
+    const wrongPort = { labels: withLogin("login"), "x-ports": [`login.${DOMAIN}:8080`] };
+    assert.match(
+      await stack.fails(web("login", wrongPort)),
+      /nothing listens on the port in services.web.x-ports/,
+    );
+  },
+
+  async hostname(prod) {
+    const stage = new DirectStack(prod.world, "hostname-stage");
+    await prod.deploy(web("first", { hostname: "site", container_name: "box" }));
+    await stage.refuses(web("second", { hostname: "site" }), /Remove the `hostname` of hostname_web/);
+    await stage.deploy(web("second"));
+    const resolves = async (name: string) =>
+      (await stage.exec("web", `nslookup -type=a ${name}. >/dev/null 2>&1; echo $?`)) === "0";
+    assert.deepEqual(await Promise.all(["site", "box", "hostname_web"].map(resolves)), [true, false, true]);
+  },
+});
+
+/** The cases that count failed requests. They belong in a scenario that runs alone. */
+export const casesWithTraffic: Cases = at => ({
   async labels(prod) {
     const stage = new DirectStack(prod.world, "labels-stage");
     const labels = (value: string) => ({ [`${routerOf("live")}.middlewares`]: "mark", ...header(value) });
@@ -58,17 +83,6 @@ export const casesOf = (
     );
   },
 
-  async login(stack) {
-    await stack.deploy(web("login", { labels: withLogin("login") }));
-    assert.match(await visit(at("login")), /^401/);
-    assert.match(await visit(at("login"), "/", LOGIN), /^200 login_web/);
-    const wrongPort = { labels: withLogin("login"), "x-ports": [`login.${DOMAIN}:8080`] };
-    assert.match(
-      await stack.fails(web("login", wrongPort)),
-      /nothing listens on the port in services.web.x-ports/,
-    );
-  },
-
   async rename(stack) {
     await stack.deploy(web("rename"));
     const failures = await failuresDuring(at("rename"), "another name and port for a service", () =>
@@ -76,15 +90,5 @@ export const casesOf = (
     );
     assert.deepEqual(failures, []);
     assert.match(await visit(at("rename")), /^200 rename_app/);
-  },
-
-  async hostname(prod) {
-    const stage = new DirectStack(prod.world, "hostname-stage");
-    await prod.deploy(web("first", { hostname: "site", container_name: "box" }));
-    await stage.refuses(web("second", { hostname: "site" }), /Remove the `hostname` of hostname_web/);
-    await stage.deploy(web("second"));
-    const resolves = async (name: string) =>
-      (await stage.exec("web", `nslookup -type=a ${name}. >/dev/null 2>&1; echo $?`)) === "0";
-    assert.deepEqual(await Promise.all(["site", "box", "hostname_web"].map(resolves)), [true, false, true]);
   },
 });

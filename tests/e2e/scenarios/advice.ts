@@ -42,14 +42,14 @@ export const ADVICE: readonly Scenario[] = [
       const [manager, worker] = [world.node("manager-0"), world.node("worker-0")];
 
       await must(world, worker, "systemctl stop docker.socket docker.service");
-      await advises(world, /engine that does not answer\.\s+Run `systemctl restart docker` on it/);
+      await advises(world, /engine that does not respond\.\s+Run `systemctl restart docker` on that node/);
       await must(world, worker, "systemctl restart docker");
       await nothingIsLost(world);
 
       await world.onControl("docker service rm shop_idle");
       await advises(
         world,
-        /shop_idle of the stack shop is gone\.\s+Give its `SwarmStack` another value of `redeploy`/,
+        /shop_idle of the stack shop is gone\.\s+Change the value of `redeploy` on its `SwarmStack`/,
       );
       const again = { redeploy: "again" };
       await world.up(cluster({}, again));
@@ -59,7 +59,7 @@ export const ADVICE: readonly Scenario[] = [
       await must(world, worker, anew(worker.privateAddress));
       await advises(
         world,
-        /worker-0 is in another swarm\.\s+If nothing of that one is needed, set `swarm.reconcile`/,
+        /worker-0 is in another swarm\.\s+If you need nothing from the other swarm, set `swarm.reconcile`/,
       );
       await world.up(cluster({ reconcile: "first" }, again));
       await nothingIsLost(world);

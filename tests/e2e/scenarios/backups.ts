@@ -67,7 +67,7 @@ async function restored(world: World, storage: Storage, base: object): Promise<v
 
   await storage.stop();
   await world.eventually(120, "status to miss backups", async () =>
-    assert.match((await swarm(world, ["status"])).stdout, /^ {2}two turns of the backups' schedule went by/m),
+    assert.match((await swarm(world, ["status"])).stdout, /^ {2}the last two scheduled backups were missed/m),
   );
 }
 

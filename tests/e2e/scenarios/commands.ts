@@ -69,7 +69,7 @@ export const COMMANDS: readonly Scenario[] = [
       await world.eventually(60, "the managers to miss it", async () => {
         const down = await status(world);
         assert.deepEqual([down.exitCode, about(down)], [1, ["worker-1"]]);
-        assert.match(down.findings[0]?.what ?? "", /^worker-1 is down: its host does not answer/);
+        assert.match(down.findings[0]?.what ?? "", /^worker-1 is down: its host does not respond/);
       });
       await world.lab.act(drained.hostname, "power_on");
       await settled(world);

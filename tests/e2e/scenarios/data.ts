@@ -235,7 +235,7 @@ export const DATA: readonly Scenario[] = [
       );
       assert.match(
         await command(world, "volumes import shop_rows worker-1", 2, { input: archive.subarray(0, 2048) }),
-        /No service gets/,
+        /No service will use the partially imported data/,
       );
       assert.deepEqual(await containersOf(world, "shop_db"), []);
       await command(world, "volumes import shop_rows worker-1", 0, { input: gzipSync(archive) });

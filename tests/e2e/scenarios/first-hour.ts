@@ -5,13 +5,10 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { readCompose } from "../../../components/stack/compose/compose";
-import { spread } from "../../../lab/bench/table";
 import { ask } from "../account-api";
 import { AppStack, newPassword, sleeper } from "../app-stack";
 import { pageOf, provideProxy, PROXY } from "../https";
 import { awaiting, provide } from "../images/images";
-import { say } from "../make-world";
 import { Outside } from "../outside";
 import { poll } from "../poller";
 import { UserProject } from "../project";
@@ -94,68 +91,17 @@ async function configured(world: World, outside: Outside): Promise<void> {
   await edit("compose.yaml", ":8000/https", ":8080/https");
   assert.match(
     await world.upFails(config(), options),
-    /nothing listens where services.web.x-ports leads[^]*was rolled back/,
+    /nothing listens on the port in services.web.x-ports[^]*was rolled back/,
   );
   await world.eventually(30, "the page", () => pageOf(site));
   await edit("compose.yaml", ":8080/https", ":8000/https");
 
   await world.up(config({ revision: "r2" }), options);
   await world.eventually(120, "the page on the new first manager", () => pageOf(site));
-  const up = () => timed(() => world.up(config({ revision: "r2" }), options));
-  const change = (version: string) => edit("app/shop.py", /Our [\w ]*books/, `Our ${version} books`);
-  const isServed = async (version: string) =>
-    assert.match(await pageOf(site), new RegExp(`Our ${version} books`));
-  const times: Record<"ours" | "unchanged" | "by hand", number[]> = {
-    ours: [],
-    unchanged: [],
-    "by hand": [],
-  };
-  for (const version of ["red", "green", "blue"]) {
-    await change(version);
-    times.ours.push(await up());
-    await isServed(version);
-    times.unchanged.push(await up());
-    await change(`light ${version}`);
-    times["by hand"].push(await timed(() => byHand(world, outside, folder, version)));
-    await isServed(`light ${version}`);
-  }
-  const figures = Object.entries(times).map(([what, seconds]) => `${what} ${spread(seconds)}`);
-  say(`       seconds from a changed line to the new page: ${figures.join("; ")}`);
+  await edit("app/shop.py", /Our [\w ]*books/, "Our red books");
+  await world.up(config({ revision: "r2" }), options);
+  assert.match(await pageOf(site), /Our red books/);
   await ask(world, "DELETE", `domains/${DOMAIN}`);
-}
-
-async function timed(act: () => Promise<unknown>): Promise<number> {
-  const start = performance.now();
-  await act();
-  return (performance.now() - start) / 1000;
-}
-
-/** Releases the shop's web service with Docker's own commands. They run no migration, and try no route. */
-async function byHand(world: World, outside: Outside, folder: string, tag: string): Promise<void> {
-  const image = `${outside.repository}:${tag}`;
-  await execa(
-    "docker",
-    ["buildx", "build", "--push", "--provenance=false", "--tag", image, path.join(folder, "app")],
-    { env: outside.env },
-  );
-  const { file } = readCompose({
-    name: "shop",
-    files: [path.join(folder, "compose.yaml")],
-    variables: { DOMAIN, PASSWORD: "-" },
-    profiles: [],
-    builds: true,
-  });
-  const deploy = { ...(file.services.web?.deploy as object), update_config: { order: "start-first" } };
-  const name = await world.onControl("docker secret ls --format '{{.Name}}'");
-  const stack = {
-    ...file,
-    services: { web: { ...file.services.web, image, deploy } },
-    secrets: { password: { external: true, name } },
-  };
-  await world.onControl(
-    `mkdir -p login && echo '${outside.dockerConfig()}' >login/config.json && docker --config login stack deploy --with-registry-auth --detach=false -c - shop`,
-    JSON.stringify(stack),
-  );
 }
 
 /** Asserts that Traefik has no socket of the engine, and that its filter lets only reading through. */

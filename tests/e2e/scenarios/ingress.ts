@@ -11,7 +11,7 @@ import { DirectStack, sideBySide } from "../direct-stack";
 import { failuresDuring, labAuthority, provideProxy, PROXY, type Site } from "../https";
 import { awaiting } from "../images/images";
 import { DOMAIN, fileOf, idleWebsocket, server, upload, visit } from "../ingress/app";
-import { casesOf } from "../ingress/cases";
+import { casesOf, casesWithTraffic } from "../ingress/cases";
 import { say } from "../make-world";
 import { Outside } from "../outside";
 import { lastOfItsCluster, type Scenario, Skipped } from "../scenario";
@@ -33,7 +33,6 @@ function withDomains(name: string, run: Scenario["run"]): Scenario {
   return lastOfItsCluster({
     name,
     account: "new",
-    alone: true,
     async run(world) {
       await provideProxy(world);
       for (const domain of [DOMAIN, OTHER]) await ask(world, "POST", "domains", { name: domain });
@@ -49,7 +48,13 @@ export const INGRESS_SCENARIOS: readonly Scenario[] = [
   withDomains("ingress: without a load balancer, each URL reaches its own service", world =>
     Outside.with(world, outside => withoutBalancer(world, outside)),
   ),
-  withDomains("ingress: that of fc6bd78 is upgraded and gets another image, and no request fails", upgraded),
+  {
+    ...withDomains(
+      "ingress: that of fc6bd78 is upgraded, its proxy and stacks change, and no request fails",
+      upgraded,
+    ),
+    alone: true,
+  },
 ];
 
 type Config = Record<string, unknown>;
@@ -84,9 +89,7 @@ async function behindBalancer(world: World): Promise<void> {
   await world.lab.behave({ certificatesFail: true });
   await world.lab.behaveAsUsual();
   const renamed = { ...config, stacks: { store: shop } };
-  await withoutFailures({ ...site, name: `shop.${DOMAIN}` }, "another name for a stack", () =>
-    world.up(renamed, { env }),
-  );
+  await world.up(renamed, { env });
   assert.match(await visit({ ...site, name: `shop.${DOMAIN}` }), /^200 store_web/);
   const { certificates } = await ask<{ certificates: { state: string }[] }>(world, "GET", "certificates");
   assert.deepEqual(
@@ -136,13 +139,8 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
     assert.equal(code, 0, stderr);
   };
   const patch = () => world.onControl("docker exec $(docker ps -qf name=ingress_traefik) printenv PATCH");
-  const stacks = { store: config.stacks.shop };
-  await withoutFailures({ ...site, name: `shop.${DOMAIN}` }, "another name for a stack", () =>
-    world.up({ ...config, stacks }, { env }),
-  );
   const own = {
     ...config,
-    stacks,
     ingress: { ...ingress, images: { traefik: image }, dockerConfig: outside.dockerConfig() },
   };
   await release(1);
@@ -152,10 +150,6 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
   await world.up({ ...own, maintenance: "1" }, { env });
   assert.equal(await patch(), "2");
   await world.destroy();
-}
-
-async function withoutFailures(site: Site, title: string, change: () => Promise<unknown>): Promise<void> {
-  assert.deepEqual(await failuresDuring(site, title, change), []);
 }
 
 /** Asserts what both forms promise. @param log - That of the `up` that has deployed `SHOP`. */
@@ -292,5 +286,15 @@ async function upgraded(world: World): Promise<void> {
   const events = `docker events --since ${since} --until 0s --filter type=service --format '{{.Actor.Attributes.name}}'`;
   assert.doesNotMatch(await world.onControl(events), /pre-start/);
   await world.onControl("docker service rm stage_caller stage_web");
+
+  const renamed = { ...again, stacks: { store: again.stacks.prod } };
+  failures.push(
+    ...(await failuresDuring(site, "another name for a stack", () => world.up(renamed, { env }))),
+  );
+  assert.match(await visit(site), /^200 store_web/);
+  await sideBySide(
+    world,
+    casesWithTraffic(host => ({ ...site, name: `${host}.${DOMAIN}` })),
+  );
   assert.deepEqual(failures, []);
 }

@@ -159,7 +159,7 @@ async function silentSites(world: World): Promise<void> {
   say(said.slice(said.indexOf("PORT ")).replaceAll(/^/gm, "     "));
   assert.match(said, /8080\/tcp +site_web +all nodes/);
   assert.match(said, /9090\/tcp of site_closed is closed in the firewall/);
-  assert.match(said, /8086\/tcp of site_stopped leads nowhere, as the service has no task/);
+  assert.match(said, /8086\/tcp of site_stopped does not respond, because the service has no running task/);
   assert.match(said, /8083\/tcp of site_hosted has `mode: host`, so it answers only on worker-\d/);
   assert.match(said, /8084\/tcp of site_deaf .* nothing listens.\s+The container listens on 80: .*"8084:80"/);
   assert.match(said, /8085\/tcp of site_local .* listens only on localhost/);

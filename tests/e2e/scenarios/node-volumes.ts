@@ -11,6 +11,8 @@ const cluster = (db: object) => ({
   workers: { db: { count: 1, volumes: { data: { size: 1 } }, ...db } },
 });
 
+const LARGER = { revision: "r3", volumes: { data: { size: 2 } } };
+
 /** The data on a node's volume outlives its droplet. */
 export const NODE_VOLUMES: readonly Scenario[] = [
   {
@@ -34,8 +36,7 @@ export const NODE_VOLUMES: readonly Scenario[] = [
       await world.unchanged(cluster({ revision: "r2" }));
 
       // The volume gets larger, and its file system grows with the next droplet.
-      const larger = { revision: "r3", volumes: { data: { size: 2 } } };
-      await world.up(cluster(larger));
+      await world.up(cluster(LARGER));
       const size = await inside(world, "stat --file-system --format '%b %S' /mnt/data");
       const [blocks = 0, bytes = 0] = size.split(" ").map(Number);
       assert.ok(blocks * bytes > 1.5 * 2 ** 30, `the file system has ${blocks} blocks of ${bytes} bytes`);
@@ -44,7 +45,7 @@ export const NODE_VOLUMES: readonly Scenario[] = [
       const lost = await written(world, "by hand", "sync");
       await world.lab.deleteDroplet(lost);
       await gone(world, lost);
-      await world.up(cluster(larger), { refresh: true });
+      await world.up(cluster(LARGER), { refresh: true });
       await kept(world, "by hand");
       await diary(world, pages + 2);
     },
@@ -52,9 +53,7 @@ export const NODE_VOLUMES: readonly Scenario[] = [
   {
     name: `${BOTH} after a reboot they are mounted before the engine starts; another volume waits for a revision`,
     async run(world) {
-      // No volume can be made smaller again.
-      await world.destroy();
-      await world.up(cluster({}));
+      await world.ensure(cluster(LARGER));
       await world.lab.act(world.node("db-0").hostname, "reboot");
       await world.eventually(90, "the volume to be mounted before the engine started", async () => {
         const times = await inside(
@@ -70,10 +69,10 @@ export const NODE_VOLUMES: readonly Scenario[] = [
       });
       await settled(world);
 
-      const more = { volumes: { data: { size: 1 }, logs: { size: 1 } } };
+      const more = { ...LARGER, volumes: { ...LARGER.volumes, logs: { size: 1 } } };
       const { log } = await world.up(cluster(more));
       assert.match(log, /db-0 keeps volumes data, not data, logs: .* Change the node's `revision`/);
-      await world.up(cluster({ ...more, revision: "r2" }));
+      await world.up(cluster({ ...more, revision: "r4" }));
       await inside(world, "mountpoint /mnt/data && mountpoint /mnt/logs");
       await world.destroy();
       assert.deepEqual(await world.lab.leftovers(), []);

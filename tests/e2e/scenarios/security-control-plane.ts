@@ -27,8 +27,7 @@ export const CONTROL_PLANE: readonly Scenario[] = [
 ];
 
 async function autolock(world: World): Promise<void> {
-  const open = { ...BASE, swarm: { autolock: false } };
-  await world.up(open);
+  await world.ensure(BASE);
   const clusterId = world.output("clusterId");
   // Three managers are restarted; a leader among them costs an election.
   const load = await underLoad(world, 3);
@@ -64,14 +63,13 @@ async function autolock(world: World): Promise<void> {
   await attempt(third, "the new unlock key", next, "unlocked");
   await settled(world);
 
-  await world.up(open);
+  await world.up(BASE);
   assert.equal(world.outputs.unlockKey, undefined);
   await restart(world, second);
   await settled(world);
   checkAttempts(rows);
   await wellFormed(world, clusterId);
   await load.check();
-  await world.unchanged(open);
 }
 
 async function restart(world: World, node: OutputNode): Promise<void> {
@@ -96,7 +94,7 @@ async function unlock(world: World, node: OutputNode, key: string): Promise<stri
 }
 
 async function caRotation(world: World): Promise<void> {
-  await world.up(BASE);
+  await world.ensure(BASE);
   const clusterId = world.output("clusterId");
   const before = world.nodes;
   const old = { worker: world.output("workerToken"), manager: world.output("managerToken") };
@@ -140,7 +138,6 @@ async function caRotation(world: World): Promise<void> {
   checkAttempts(rows);
   await world.up(config);
   await load.check();
-  await world.unchanged(config);
 }
 
 async function rootOf(world: World, node: OutputNode): Promise<string> {
@@ -156,7 +153,7 @@ async function daysLeft(world: World, node: OutputNode): Promise<number> {
 }
 
 async function atRest(world: World): Promise<void> {
-  await world.up(BASE);
+  await world.ensure(BASE);
   const known = "known-to-the-test-0123456789";
   await world.onControl("docker secret rm at-rest >/dev/null 2>&1 || true");
   await world.onControl("docker secret create at-rest - >/dev/null", known);

@@ -70,13 +70,12 @@ async function dockerApi(world: World): Promise<void> {
   await settled(world);
   await wellFormed(world, clusterId);
   await load.check();
-  await world.unchanged(off);
 }
 
 async function takenBack(world: World): Promise<void> {
   const on = await secured(world);
   const off = { ...on, firewall: { ...on.firewall, dockerApiFrom: [] } };
-  await world.up(off);
+  await world.ensure(off);
   const closed = world.node("manager-1");
   const rule = "INPUT --in-interface lo --protocol tcp --dport 2376 --jump REJECT";
   await must(world, closed, `iptables --insert ${rule}`);

@@ -22,7 +22,6 @@ export const PLANES: readonly Scenario[] = [
 ];
 
 async function planes(world: World): Promise<void> {
-  await world.destroy();
   const swarm = { listenPort: 2378, dataPathPort: 7789, dataPath: "public" };
   const config = { ...(await secured(world)), managers: managers(1), workers: workers(1), swarm };
   await world.up(config);
