@@ -1,4 +1,4 @@
-/** `npm run demo` brings up a swarm with a page on the lab; `npm run demo -- down` removes all of it. */
+/** `npm run demo` creates a swarm in the lab and deploys a test page. `npm run demo -- down` removes the swarm and the lab. */
 import "../broken-pipe";
 
 import { existsSync } from "node:fs";
@@ -27,29 +27,29 @@ interface OutputNode {
 }
 
 const cli = new Command("demo").description(
-  "A Docker Swarm on this machine, made by the components that run on DigitalOcean",
+  "Creates a Docker swarm in the lab, a simulation of DigitalOcean on this machine",
 );
 
 cli
   .command("up", { isDefault: true })
-  .description("start the lab and bring the cluster up; again: change only what differs")
+  .description("start the lab and create the cluster, or update the cluster if it already exists")
   .option(
     "--driver <kind>",
-    "cli or rehearsal; default: the Pulumi CLI where it is on PATH or can be fetched within 20 s",
+    "cli (the Pulumi CLI) or rehearsal (its stand-in); default: cli if Pulumi is on PATH or can be downloaded in 20 s",
   )
   .action(async (options: { driver?: Driver["kind"] }) => up(options.driver));
 
 cli
   .command("down")
   .description("remove the cluster, the lab and their state")
-  .option("--purge", "also the droplet image, which the next demo would have to build again")
+  .option("--purge", "also remove the droplet image, which the next demo then has to rebuild")
   .action(async (options: { purge?: boolean }) => down(options.purge ?? false));
 
 cli.parseAsync().catch((error: unknown) => {
   if (error instanceof RunFailed) process.stderr.write(`\n${error.log}\n`);
   process.stderr.write(`\nThe demo failed: ${messageOf(error)}\n`);
   process.stderr.write(
-    "Nothing is lost: `npm run demo` goes on, `npm run demo -- down` removes what there is.\n",
+    "Run `npm run demo` again to resume, or `npm run demo -- down` to remove everything that was created.\n",
   );
   process.exitCode = 1;
 });
@@ -63,7 +63,8 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
     const missing =
       kind === "rehearsal" ? undefined : await findPulumiCli({ say: text => progress.step(text) });
     const driver = await chooseDriver(STATE, "lab", kind);
-    const why = missing === undefined ? "" : ` (no Pulumi CLI on PATH, and none was fetched: ${missing})`;
+    const why =
+      missing === undefined ? "" : ` (no Pulumi CLI on PATH, and downloading it failed: ${missing})`;
     progress.step(driver.kind === "cli" ? "pulumi up" : `rehearsal${why}`);
     const hello = await helloStack();
     const config = { ...(await labConfig(lab.endpoint)), "digitalocean-swarm:stacks": { hello } };
@@ -78,7 +79,10 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
   }
 }
 
-/** Returns the driver that made the existing cluster. The other driver would not know it, and would make a second cluster. */
+/**
+ * Returns the kind of driver that created the existing demo cluster, if any. Each driver has its own state, so the other
+ * driver would create a second cluster.
+ */
 function kindOfState(): Driver["kind"] | undefined {
   if (existsSync(path.join(STATE, "journal.jsonl"))) return "rehearsal";
   return existsSync(path.join(STATE, "Pulumi.yaml")) ? "cli" : undefined;
@@ -114,16 +118,16 @@ async function show({ outputs, changes }: UpResult, lab: Lab, seconds: number): 
   say(
     changed === 0
       ? `\nNothing changed (${seconds} s).`
-      : `\nUp in ${seconds} s: ${create} created, ${update} updated, ${replace} replaced, ${changes.delete} deleted.`,
+      : `\nFinished in ${seconds} s: ${create} created, ${update} updated, ${replace} replaced, ${changes.delete} deleted.`,
   );
   say(`\nControl endpoint  ${host}`);
   say(
-    `A node's shell    npm run lab -- shell --name ${LAB} ${(outputs.managers as OutputNode[])[0]?.hostname ?? ""}`,
+    `Shell on a node   npm run lab -- shell --name ${LAB} ${(outputs.managers as OutputNode[])[0]?.hostname ?? ""}`,
   );
-  say(`The API           ${lab.endpoint} (token: ${lab.token})`);
-  say("Take it down      npm run demo -- down");
+  say(`Simulated API     ${lab.endpoint} (token: ${lab.token})`);
+  say("Remove the demo   npm run demo -- down");
   const url = `http://${host}/`;
   const page = await fetch(url, { signal: AbortSignal.timeout(30_000) });
-  if (!page.ok) throw new Error(`${url} answers with the status ${page.status}`);
-  say(`\n${url} answers: ${await page.text()}`);
+  if (!page.ok) throw new Error(`${url} responded with HTTP status ${page.status}`);
+  say(`\n${url} responds with: ${await page.text()}`);
 }

@@ -2,9 +2,9 @@ import ora from "ora";
 
 /** Shows the progress on stderr: a spinner in a terminal, plain lines elsewhere. */
 export interface Progress {
-  /** Ends the previous step, and begins a new one. */
+  /** Marks the previous step as successful, and starts a new step. */
   step(text: string): void;
-  /** Takes output of a step. Its last line is shown beside the step. */
+  /** Receives output of the current step, and shows its last informative line beside the step's title. */
   output(text: string): void;
   done(): void;
   fail(): void;
@@ -20,7 +20,7 @@ export function startProgress(): Progress {
       spinner.start(text);
     },
     output(text) {
-      const line = text.trim().split("\n").findLast(isNews);
+      const line = text.trim().split("\n").findLast(isInformative);
       if (!line) return;
       const room = (process.stderr.columns || 110) - current.length - 6;
       if (spinner.isSpinning) spinner.text = `${current}: ${line.trim().slice(0, room)}`;
@@ -37,7 +37,7 @@ export function startProgress(): Progress {
   };
 }
 
-/** Returns whether a line is worth showing. The engine's dots and its notes on where it found its plugins are not. */
-function isNews(line: string): boolean {
+/** Returns whether a line of output is worth showing. Pulumi's progress dots and its notices about plugin paths are not. */
+function isInformative(line: string): boolean {
   return /[a-z]/i.test(line) && !line.startsWith("@") && !line.includes("from $PATH");
 }

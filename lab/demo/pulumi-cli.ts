@@ -7,8 +7,8 @@ import { version } from "@pulumi/pulumi/version";
 import execa from "execa";
 
 /**
- * The command that makes Pulumi's SDK install the CLI of its own version under `~/.pulumi/versions`, where `npx pulumi`
- * keeps it too.
+ * The command that makes Pulumi's SDK install the matching version of the Pulumi CLI. The CLI is installed under
+ * `~/.pulumi/versions`, the directory that `npx pulumi` also uses.
  */
 const INSTALL = [
   process.execPath,
@@ -16,40 +16,40 @@ const INSTALL = [
   'require("@pulumi/pulumi/automation").PulumiCommand.install().catch(error => { console.error(error.message ?? error); process.exit(1); })',
 ];
 
-export interface Fetching {
+export interface DownloadOptions {
   /** The time limit for the download, in seconds. @default 20 */
   readonly seconds?: number;
-  /** The command that fetches the CLI. @default the Automation API of Pulumi's SDK, which downloads it */
+  /** The command that downloads the Pulumi CLI. @default the installer in Pulumi's Automation API */
   readonly command?: readonly string[];
-  /** The user's home directory. @default the one of this process */
+  /** The user's home directory. @default `os.homedir()` */
   readonly home?: string;
   /** Receives a message when the download begins. */
   readonly say: (text: string) => void;
 }
 
 /**
- * Makes sure that this process finds a Pulumi CLI: the one on PATH, or else one that was fetched before, or else one
- * that it fetches now. The npm package `pulumi` could bring the CLI as a dependency. But then every `npm run` would
- * find that one first, and not the one that people have installed.
+ * Makes a Pulumi CLI available to this process. Uses the CLI on PATH if there is one, otherwise an earlier download,
+ * and otherwise downloads the CLI. The project does not depend on the npm package `pulumi`, because every `npm run`
+ * would then prefer that package's CLI to the CLI that the user has installed.
  *
- * @returns The reason why there is no CLI, or `undefined` if there is one.
+ * @returns `undefined` if a CLI is available, or else the reason why the download failed.
  */
 export async function findPulumiCli({
   seconds = 20,
   command = INSTALL,
   home = homedir(),
   say,
-}: Fetching): Promise<string | undefined> {
+}: DownloadOptions): Promise<string | undefined> {
   if (await runs("pulumi")) return undefined;
   const root = path.join(home, ".pulumi", "versions", version);
   const fetched = path.join(root, "bin", "pulumi");
   if (!(await runs(fetched))) {
-    say(`fetching the Pulumi CLI, for ${seconds} s at most`);
-    const wasThere = existsSync(root);
-    const failure = await bounded(command, seconds);
+    say(`downloading the Pulumi CLI (time limit: ${seconds} s)`);
+    const existedBefore = existsSync(root);
+    const failure = await runWithTimeout(command, seconds);
     if (failure !== undefined || !(await runs(fetched))) {
       // `npx pulumi` would mistake a partial download for a complete one.
-      if (!wasThere) await rm(root, { recursive: true, force: true });
+      if (!existedBefore) await rm(root, { recursive: true, force: true });
       return failure ?? `${fetched} does not run`;
     }
   }
@@ -64,19 +64,19 @@ async function runs(pulumi: string): Promise<boolean> {
 }
 
 /** Runs a command in its own process group, and kills the group at the time limit. @returns The reason if it failed. */
-async function bounded(
+async function runWithTimeout(
   [file = "", ...args]: readonly string[],
   seconds: number,
 ): Promise<string | undefined> {
   const child = execa(file, args, { cwd: __dirname, reject: false, stdin: "ignore", detached: true });
   let failure: string | undefined;
   const timer = setTimeout(() => {
-    failure = `it took longer than ${seconds} s`;
+    failure = `the download took longer than ${seconds} s`;
     if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
   }, seconds * 1000);
   const { failed, stderr } = await child;
   clearTimeout(timer);
   if (!failed) return undefined;
   const [last = ""] = /.*$/.exec(stderr.trim()) ?? [];
-  return failure ?? (last === "" ? "it could not be fetched" : last);
+  return failure ?? (last === "" ? "the installer failed without an error message" : last);
 }

@@ -31,19 +31,19 @@ import { storedOutputs } from "./stored-outputs";
 export interface Project {
   readonly name: string;
   readonly main: string;
-  /** How the program is run. @default the runtime in `Pulumi.yaml`, which users get too */
+  /** The Pulumi runtime that runs the program. @default the runtime in this repository's `Pulumi.yaml` */
   readonly runtime?: ProjectRuntimeInfo;
 }
 
 const ROOT = path.resolve(__dirname, "../..");
-/** This project. */
+/** The Pulumi project at the root of this repository, which creates a cluster. */
 export const CLUSTER: Project = { name: "digitalocean-swarm", main: path.join(ROOT, "index.ts") };
 
-/** The CLI on PATH. It is asked for its version only once. */
+/** The Pulumi CLI on PATH. The lookup is cached, because it starts the CLI to read its version. */
 let cli: Promise<PulumiCommand> | undefined;
 function pulumiCli(): Promise<PulumiCommand> {
   cli ??= PulumiCommand.get().catch((error: unknown) => {
-    // Somebody may still install the CLI, so the next call looks again.
+    // A failed lookup is not cached, because the CLI may be installed before the next call.
     cli = undefined;
     throw error;
   });
@@ -59,20 +59,20 @@ export async function hasPulumiCli(): Promise<boolean> {
 }
 
 /**
- * Runs the program with the Pulumi CLI, through its Automation API. The driver keeps the state in its own files, so it needs no
- * account, and does not touch the user's Pulumi account and stacks.
+ * Runs a Pulumi program with the Pulumi CLI, through the Automation API. The driver stores the state in local files, so it
+ * needs no Pulumi account, and does not touch the user's own stacks.
  */
 export class CliDriver implements Driver {
   public readonly kind = "cli";
-  /** The processes of plugins that killed runs have left behind. */
-  private readonly left: number[] = [];
+  /** The PIDs of plugin processes that were orphaned when a run was killed. */
+  private readonly orphans: number[] = [];
   private isSelected = false;
 
   /**
    * @param dir - The directory of the project file, the configuration and the state. It is created if it is missing.
    * @param stack - The stack's name.
    * @param project - The program to run.
-   * @param backend - The directory of the state. Stacks of one backend can refer to each other.
+   * @param backend - The directory of the state. Stacks that share this directory can use stack references to each other.
    */
   public constructor(
     private readonly dir: string,
@@ -116,36 +116,36 @@ export class CliDriver implements Driver {
     return (await this.open()).exportStack();
   }
 
-  /** Imports the state that a stack of the same name has exported. */
+  /** Imports a state that was exported from a Pulumi stack with the same name. */
   public async importState(state: Deployment): Promise<void> {
     await (await this.open()).importStack(state);
   }
 
-  /** Reads the file of the state, because the Automation API exports the state with its secrets in clear text. */
+  /** Returns the state file as it is stored, with its secrets encrypted. The Automation API's export would decrypt them. */
   public storedState(): Promise<string> {
     return readFile(this.stateFile, "utf8");
   }
 
   public async cancel(): Promise<void> {
-    for (const pid of this.left.splice(0)) end(pid);
-    await this.mendState();
+    for (const pid of this.orphans.splice(0)) end(pid);
+    await this.repairState();
     await (await this.open()).cancel();
   }
 
-  /** The file in which the backend keeps the state. */
+  /** The path of the Pulumi stack's state file in the local backend. */
   public get stateFile(): string {
     return path.join(this.backend, ".pulumi", "stacks", this.project.name, `${this.stack}.json`);
   }
 
   /**
-   * The directory and the environment variables with which other programs, such as `digitalocean-swarm orphans`, find
-   * the stack.
+   * The working directory and the environment variables that other programs, such as `digitalocean-swarm orphans`, need
+   * to find this Pulumi stack.
    */
   public get place(): { readonly cwd: string; readonly env: Readonly<Record<string, string>> } {
     return { cwd: this.dir, env: this.environment };
   }
 
-  /** Writes the configuration and the project file, so that the program runs from a directory of the driver's own. */
+  /** Writes the project file and the configuration to the driver's directory, and creates or selects the Pulumi stack. */
   private async open(config?: StackConfig, env: UpOptions["env"] = {}): Promise<Stack> {
     for (const dir of [this.dir, this.backend]) await mkdir(dir, { recursive: true, mode: 0o700 });
     const envVars = { ...this.environment, ...env };
@@ -159,15 +159,15 @@ export class CliDriver implements Driver {
         runtime: this.project.runtime ?? (await runtime(this.project, this.isSelected)),
       },
     });
-    // Each start of the CLI costs a third of a second.
+    // Skip `pulumi stack select` if the stack is already selected: each start of the CLI takes a third of a second.
     if (this.isSelected) workspace.selectStack = () => Promise.resolve();
     const stack = await Stack.createOrSelect(this.stack, workspace);
     this.isSelected = true;
-    // After each run the Automation API reads the run's entry in the history. Nobody here needs it.
+    // After each run, the Automation API starts the CLI again to read the update history. Skip that, as nothing uses it.
     stack.info = () => Promise.resolve(undefined);
     stack.outputs = async () =>
       storedOutputs(await this.storedState(), envVars.PULUMI_CONFIG_PASSPHRASE ?? "");
-    // The settings that exist are kept, because the salt of the passphrase is in the same file.
+    // Keep the other stack settings when saving the configuration, because they include the passphrase's salt.
     if (config)
       await workspace.saveStackSettings(this.stack, {
         ...(await workspace.stackSettings(this.stack)),
@@ -202,7 +202,7 @@ export class CliDriver implements Driver {
         onEvent: event => seen.push({ event, at: Date.now() }),
         color: "never",
       });
-      // After the run the Automation API reads outputs and history. That time does not count.
+      // Measure up to the last engine event, to exclude the time that the Automation API then spends reading outputs.
       const seconds = ((seen.at(-1)?.at ?? started) - started) / 1000;
       return { outcome, steps: stepsOf(seen), changes: changesOf(seen), started, seconds, log };
     } catch (error) {
@@ -215,21 +215,22 @@ export class CliDriver implements Driver {
   }
 
   /**
-   * Ends the current run with SIGKILL. The Automation API can only interrupt a run, and the engine then finishes all steps that
-   * it has begun. The process that the Automation API started may be a wrapper, like the one in the npm package `pulumi`, so
-   * this also looks for `pulumi` processes among its descendants.
+   * Kills the running `pulumi` process with SIGKILL. The Automation API can only interrupt a run, and Pulumi then finishes
+   * the steps in progress. The process that the Automation API started may be a wrapper, as in the npm package `pulumi`,
+   * so this method also searches that process's descendants for `pulumi` processes.
    */
   private kill(): void {
     for (const pid of processesIn(realpathSync(this.dir), "pulumi")) {
-      this.left.push(...childrenOf(pid));
+      this.orphans.push(...childrenOf(pid));
       end(pid);
     }
   }
 
   /**
-   * Removes the state's `.attrs` file, as docs/troubleshooting.md advises. A kill may have truncated it, and it is not needed.
+   * Removes the state's `.attrs` file, as docs/troubleshooting.md advises. Killing Pulumi can truncate that file, and
+   * Pulumi works without it.
    */
-  private async mendState(): Promise<void> {
+  private async repairState(): Promise<void> {
     await rm(`${this.stateFile}.attrs`, { force: true });
   }
 
@@ -238,16 +239,16 @@ export class CliDriver implements Driver {
       PULUMI_BACKEND_URL: `file://${this.backend}`,
       PULUMI_CONFIG_PASSPHRASE: process.env.PULUMI_CONFIG_PASSPHRASE ?? "lab",
       PULUMI_SKIP_UPDATE_CHECK: "true",
-      // The socket of an SSH agent that has ended would be an error. No agent is needed, because the program brings its
-      // own key.
+      // Disable the SSH agent, because a socket left by an agent that has exited would cause an error. The program
+      // generates its own SSH key, so it needs no agent.
       SSH_AUTH_SOCK: "",
     };
   }
 }
 
 /**
- * Returns the runtime of Pulumi.yaml. With SWARM_QUICK_START, quick-start.js loads the programs of this repository. A driver's first
- * run never uses it, so that the way of users is tested too.
+ * Returns the runtime settings from Pulumi.yaml. If SWARM_QUICK_START is set, the faster quick-start.js replaces ts-node for
+ * programs in this repository. A driver's first run always uses ts-node, so that the setup that users have is tested too.
  */
 async function runtime(project: Project, hasRun: boolean): Promise<ProjectRuntimeInfo> {
   const { runtime: described } = parse(await readFile(path.join(ROOT, "Pulumi.yaml"), "utf8")) as {

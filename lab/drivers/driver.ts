@@ -1,18 +1,18 @@
 /**
- * The two ways to run the program on the lab, behind one interface: the Pulumi CLI, or the rehearsal if there is no
- * CLI. The demo and the end-to-end scenarios use only this interface.
+ * A driver runs the Pulumi program against the lab. There are two drivers: one uses the Pulumi CLI, and the other uses the
+ * rehearsal, a stand-in for machines without the CLI. The demo and the end-to-end scenarios use this common interface.
  */
 import type { Changes } from "../rehearsal/stack";
 
 export type { Changes };
 
-/** The configuration by key. Keys have their namespace, as in `Pulumi.STACK.yaml`: `digitalocean-swarm:managers`. */
+/** A Pulumi stack's configuration. Keys include their namespace, as in `digitalocean-swarm:managers`. */
 export type StackConfig = Readonly<Record<string, unknown>>;
 
 /** A step of a run: one operation on one resource. Times are in ms since the epoch. */
 export interface Step {
   readonly urn: string;
-  /** `create`, `same`, `delete` ... */
+  /** Pulumi's name for the operation, such as `create`, `same` or `delete`. */
   readonly op: string;
   readonly started: number;
   readonly ended: number;
@@ -24,25 +24,25 @@ export interface RunResult {
   /** When the run began, in ms since the epoch, and how many seconds it took. */
   readonly started: number;
   readonly seconds: number;
-  /** The steps in the order in which they ended. Only the CLI has them. */
+  /** The steps in the order in which they finished. Only the CLI driver reports steps; the rehearsal's list is empty. */
   readonly steps: readonly Step[];
-  /** All output that the user saw. */
+  /** Everything that the run printed. */
   readonly log: string;
 }
 
 /** The result of `up`. */
 export interface UpResult extends RunResult {
-  /** The stack's outputs. Secret ones are in clear text, so that tests can use them and look for them. */
+  /** The stack's outputs. Secrets are decrypted, so that tests can use them and search for leaks. */
   readonly outputs: Readonly<Record<string, unknown>>;
-  /** The names of the secret outputs. The drivers differ for an output of which only a part is secret. */
+  /** The names of the secret outputs. The two drivers disagree on whether a partly secret output is listed. */
   readonly secretOutputs: readonly string[];
 }
 
-/** The error of a run that failed. Nothing is lost: the next run continues. */
+/** Thrown when a run fails. Completed steps are saved in the state, so the next run resumes from there. */
 export class RunFailed extends Error {
   public constructor(
     message: string,
-    /** All output that the user saw. */
+    /** Everything that the run printed. */
     public readonly log: string,
     options?: ErrorOptions,
   ) {
@@ -53,39 +53,39 @@ export class RunFailed extends Error {
 
 /** Options of one `up` or `destroy`. */
 export interface RunOptions {
-  /** Whether to read the real state of everything first. */
+  /** Whether to refresh the state from the actual resources first, like `pulumi up --refresh`. */
   readonly refresh?: boolean;
-  /** The number of steps at a time. Only for the CLI. @default Pulumi's: four for each core */
+  /** How many steps may run in parallel. Only the CLI driver uses it. @default Pulumi's default, four per core */
   readonly parallel?: number;
-  /** Receives the output as it comes. */
+  /** Receives the run's output while the run is in progress. */
   readonly onOutput?: (text: string) => void;
 }
 
-/** The longest time that a run may take, in seconds. */
+/** The time limit for one run, such as `up` or `destroy`, in seconds. */
 export const LONGEST_RUN = 20 * 60;
 
 /** Options of one `up`. */
 export interface UpOptions extends RunOptions {
-  /** Logical names of resources to replace although they have not changed, together with all resources that depend on them. */
+  /** Logical names of resources to replace even if they have not changed, like `pulumi up --replace`. */
   readonly replace?: readonly string[];
   /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
-  /** A signal that ends the run at once when it is aborted, as SIGKILL would. */
+  /** Aborting this signal kills the run immediately with SIGKILL. */
   readonly kill?: AbortSignal;
 }
 
-/** One stack, and the way to run it. */
+/** Runs Pulumi operations, such as `up` and `destroy`, on one Pulumi stack. */
 export interface Driver {
   readonly kind: "cli" | "rehearsal";
-  /** Changes the cluster to what `config` says. @throws RunFailed */
+  /** Creates or updates the cluster so that it matches `config`. @throws RunFailed */
   up(config: StackConfig, options?: UpOptions): Promise<UpResult>;
   /** Shows what `up` would do. @throws RunFailed */
   preview(config: StackConfig, options?: Pick<UpOptions, "env">): Promise<RunResult>;
-  /** Removes everything. @throws RunFailed */
+  /** Deletes all resources of the stack. @throws RunFailed */
   destroy(options?: RunOptions): Promise<RunResult>;
-  /** Reads the real state of everything. `changes` says what was different. */
+  /** Refreshes the state from the actual resources. The result's `changes` counts the resources that differed. */
   refresh(): Promise<RunResult>;
-  /** Returns the state or journal as it is stored, so that tests can look for secrets in it. */
+  /** Returns the raw text of the state file, so that tests can check it for unencrypted secrets. */
   storedState(): Promise<string>;
   /** Removes the lock that a killed run has left behind. */
   cancel(): Promise<void>;

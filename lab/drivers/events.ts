@@ -1,15 +1,15 @@
-/** Reads the steps and changes of a run from the engine's events. */
+/** Reads the steps and changes of a run from the Pulumi engine's events. */
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
 import type { Changes, Step } from "./driver";
 
-/** An event, and when it came, in ms since the epoch. The engine's own times are in whole seconds only. */
+/** A Pulumi event with its arrival time, in ms since the epoch. Pulumi's own timestamps have only whole seconds. */
 export interface Seen {
   readonly event: EngineEvent;
   readonly at: number;
 }
 
-/** Returns what the run did to each resource, in the order in which the steps ended. Failed steps are left out. */
+/** Returns what the run did to each resource, in the order in which the steps finished. Failed steps are omitted. */
 export function stepsOf(seen: readonly Seen[]): Step[] {
   const started = new Map<string, number>();
   const steps: Step[] = [];
@@ -23,7 +23,7 @@ export function stepsOf(seen: readonly Seen[]): Step[] {
   return steps;
 }
 
-/** Returns the engine's own count of the changes. */
+/** Returns the numbers of created, updated, replaced, deleted and unchanged resources from Pulumi's summary event. */
 export function changesOf(seen: readonly Seen[]): Changes {
   const counts = seen.findLast(({ event }) => event.summaryEvent)?.event.summaryEvent?.resourceChanges;
   const { create = 0, update = 0, replace = 0, delete: deleted = 0, same = 0 } = counts ?? {};

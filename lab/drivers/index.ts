@@ -9,7 +9,7 @@ import { RehearsalDriver } from "./rehearsal";
 
 export * from "./driver";
 
-/** Returns the way to run the program: `wanted`, or else the CLI if there is one, or else the rehearsal. */
+/** Returns the kind of driver to use: `wanted` if given, otherwise `cli` if Pulumi is installed, otherwise `rehearsal`. */
 export async function chooseKind(wanted?: Driver["kind"]): Promise<Driver["kind"]> {
   return wanted ?? ((await hasPulumiCli()) ? "cli" : "rehearsal");
 }
@@ -28,7 +28,7 @@ export async function chooseDriver(
   return new CliDriver(dir, stack, program === undefined ? undefined : { ...CLUSTER, main: program });
 }
 
-/** Returns the configuration of the `lab` stack, as people use it, with the endpoint of a lab. */
+/** Returns the configuration in `Pulumi.lab.yaml`, with the DigitalOcean API endpoint set to `endpoint`. */
 export async function labConfig(endpoint: string): Promise<StackConfig> {
   const text = await readFile(path.resolve(__dirname, "../..", "Pulumi.lab.yaml"), "utf8");
   const { config } = parse(text) as { config: StackConfig };

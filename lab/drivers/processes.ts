@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
-/** Returns the processes that any thread of a process has started. */
+/** Returns the PIDs of a process's children, whichever of its threads started them. */
 export function childrenOf(pid: number): number[] {
   return readdirSync(`/proc/${pid}/task`)
     .flatMap(thread => readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").split(" "))
@@ -8,7 +8,7 @@ export function childrenOf(pid: number): number[] {
     .map(Number);
 }
 
-/** Returns a process and all processes below it, at any depth. */
+/** Returns `pid` and the PIDs of all its descendants. */
 export function descendantsOf(pid: number): number[] {
   try {
     return [pid, ...childrenOf(pid).flatMap(descendantsOf)];
@@ -18,8 +18,8 @@ export function descendantsOf(pid: number): number[] {
 }
 
 /**
- * Finds the processes that have a name and run in a directory. It looks at the process `pid` and at all processes below
- * it, at any depth.
+ * Returns the PIDs of the processes that are called `name` and whose working directory is `dir`. Searches the process
+ * `pid` and all its descendants.
  * @param dir - The directory, without symbolic links.
  */
 export function processesIn(dir: string, name: string, pid = process.pid): number[] {
@@ -32,7 +32,7 @@ export function processesIn(dir: string, name: string, pid = process.pid): numbe
   }
 }
 
-/** Ends a process at once. It may have ended already. */
+/** Kills a process with SIGKILL. Does nothing if the process has already exited. */
 export function end(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");

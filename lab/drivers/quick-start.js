@@ -1,28 +1,28 @@
 /**
- * Takes the place of ts-node in the rehearsal and in scenarios, which start the program a thousand times. It has the same transpiler,
- * keeps its results, and leaves out what Pulumi's SDK loads for source maps, to serialize functions, and for the Automation API. The
- * pages and the examples run without it.
+ * A faster replacement for ts-node in the rehearsal and the scenarios, which start the Pulumi program about a thousand times.
+ * It uses the same transpiler (Sucrase) and caches the output. It also skips the modules that Pulumi's SDK loads for source
+ * maps, function serialization and the Automation API. The tests of the manual and of the examples do not use this loader.
  */
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
 
-// `npm ci` empties it, so that no result outlives its version of Sucrase.
+// The cache is inside node_modules so that `npm ci` clears it, and output of an older Sucrase version is never reused.
 const CACHE = path.join(__dirname, "../../node_modules/.cache/quick-start");
 
 require.extensions[".ts"] = (module, file) => {
   const source = fs.readFileSync(file, "utf8");
-  const kept = path.join(CACHE, createHash("sha256").update(source).digest("hex"));
-  if (!fs.existsSync(kept)) {
+  const cached = path.join(CACHE, createHash("sha256").update(source).digest("hex"));
+  if (!fs.existsSync(cached)) {
     const options = { transforms: ["typescript", "imports"], disableESTransforms: true, filePath: file };
     fs.mkdirSync(CACHE, { recursive: true });
-    fs.writeFileSync(`${kept}.${process.pid}`, require("sucrase").transform(source, options).code);
-    fs.renameSync(`${kept}.${process.pid}`, kept);
+    fs.writeFileSync(`${cached}.${process.pid}`, require("sucrase").transform(source, options).code);
+    fs.renameSync(`${cached}.${process.pid}`, cached);
   }
-  module._compile(fs.readFileSync(kept, "utf8"), file);
+  module._compile(fs.readFileSync(cached, "utf8"), file);
 };
 
-const LEFT_OUT = {
+const STUBBED_MODULES = {
   "@pulumi/pulumi/runtime/closure/codePaths": {},
   "@pulumi/pulumi/runtime/closure/serializeClosure": {},
   "@pulumi/pulumi/automation": {},
@@ -33,5 +33,5 @@ const LEFT_OUT = {
   "source-map-support/register": {},
 };
 const paths = [path.dirname(require.resolve("@pulumi/pulumi"))];
-for (const [name, exports] of Object.entries(LEFT_OUT))
+for (const [name, exports] of Object.entries(STUBBED_MODULES))
   require.cache[require.resolve(name, { paths })] = { loaded: true, exports };

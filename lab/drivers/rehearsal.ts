@@ -29,7 +29,7 @@ export class RehearsalDriver implements Driver {
   public readonly kind = "rehearsal";
 
   /**
-   * @param dir - The directory of the journal. It is created if it is missing.
+   * @param dir - The directory of the journal, which is the rehearsal's state file. It is created if it is missing.
    * @param stack - The stack's name.
    * @param program - The file whose exports are the stack's outputs.
    */
@@ -41,7 +41,7 @@ export class RehearsalDriver implements Driver {
 
   public up(config: StackConfig, options: UpOptions = {}): Promise<UpResult> {
     const replace = (options.replace ?? []).flatMap(name => ["--replace", name]);
-    return this.run("up", [...refreshing(options), ...replace], options, config);
+    return this.run("up", [...refreshFlag(options), ...replace], options, config);
   }
 
   public preview(config: StackConfig): Promise<RunResult> {
@@ -49,7 +49,7 @@ export class RehearsalDriver implements Driver {
   }
 
   public destroy(options: RunOptions = {}): Promise<RunResult> {
-    return this.run("down", refreshing(options), options);
+    return this.run("down", refreshFlag(options), options);
   }
 
   public refresh(): Promise<RunResult> {
@@ -71,7 +71,7 @@ export class RehearsalDriver implements Driver {
     config?: StackConfig,
   ): Promise<UpResult> {
     await mkdir(this.dir, { recursive: true, mode: 0o700 });
-    // Only this user can read the directory: the configuration and the result have secrets in clear text.
+    // The configuration and the report contain unencrypted secrets, so they go into a directory that only this user can read.
     const temp = await mkdtemp(path.join(tmpdir(), "rehearsal-"));
     try {
       const [configFile, reportFile] = [path.join(temp, "config.json"), path.join(temp, "report.json")];
@@ -81,7 +81,8 @@ export class RehearsalDriver implements Driver {
       const started = Date.now();
       const log = await this.spawn([verb, ...common, ...files, ...flags], options);
       const text = await readFile(reportFile, "utf8").catch(() => undefined);
-      if (text === undefined) throw new RunFailed(`rehearsal ${verb} was ended before it was done`, log);
+      if (text === undefined)
+        throw new RunFailed(`rehearsal ${verb} was killed or crashed before it finished`, log);
       const { errors, outputs, secretOutputs, changes } = JSON.parse(text) as Report;
       if (errors.length > 0) throw new RunFailed(`rehearsal ${verb} failed:\n${errors.join("\n")}`, log);
       const seconds = (Date.now() - started) / 1000;
@@ -105,15 +106,15 @@ export class RehearsalDriver implements Driver {
       env: options.env,
     });
     child.all?.on("data", (chunk: Buffer) => options.onOutput?.(chunk.toString()));
-    const end = () => void child.kill("SIGKILL");
-    if (options.kill?.aborted) end();
-    options.kill?.addEventListener("abort", end);
+    const kill = () => void child.kill("SIGKILL");
+    if (options.kill?.aborted) kill();
+    options.kill?.addEventListener("abort", kill);
     const { all = "" } = await child;
-    options.kill?.removeEventListener("abort", end);
+    options.kill?.removeEventListener("abort", kill);
     return all;
   }
 }
 
-function refreshing(options: RunOptions): string[] {
+function refreshFlag(options: RunOptions): string[] {
   return options.refresh ? ["--refresh"] : [];
 }

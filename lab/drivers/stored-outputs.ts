@@ -1,8 +1,8 @@
 /**
- * Reads a stack's outputs from its state file. The Automation API starts the CLI twice for them, and each start derives the key from the
- * passphrase again. That is a fifth of the CPU time of a short run.
+ * Reads a Pulumi stack's outputs directly from its state file. The Automation API would start the CLI twice to read them, and
+ * each start derives the key from the passphrase again, which costs a fifth of the CPU time of a short run.
  *
- * The format: https://github.com/pulumi/pulumi/blob/master/sdk/go/common/resource/config/crypt.go
+ * The encryption format: https://github.com/pulumi/pulumi/blob/master/sdk/go/common/resource/config/crypt.go
  */
 import { createDecipheriv, pbkdf2 } from "node:crypto";
 import { promisify } from "node:util";
@@ -22,10 +22,10 @@ interface StateFile {
   };
 }
 
-/** The keys by passphrase and salt. */
+/** A cache of the derived encryption keys, indexed by passphrase and salt. */
 const keys = new Map<string, Promise<Buffer>>();
 
-/** Returns the outputs in clear text. As with the CLI, only an output that is secret as a whole counts as secret. */
+/** Returns the decrypted outputs. As in the Pulumi CLI, an output is marked secret only if its entire value is secret. */
 export async function storedOutputs(state: string, passphrase: string): Promise<OutputMap> {
   const { secrets_providers: secrets, resources = [] } = (JSON.parse(state) as StateFile).checkpoint.latest;
   const key = await keyOf(passphrase, secrets.state.salt);
@@ -33,7 +33,7 @@ export async function storedOutputs(state: string, passphrase: string): Promise<
   return Object.fromEntries(
     Object.entries(outputs).map(([name, value]) => [
       name,
-      { value: inClear(JSON.stringify(value), key), secret: isSecret(value) },
+      { value: parseDecrypted(JSON.stringify(value), key), secret: isSecret(value) },
     ]),
   );
 }
@@ -45,9 +45,9 @@ function keyOf(passphrase: string, salt: string): Promise<Buffer> {
   return key;
 }
 
-function inClear(json: string, key: Buffer): unknown {
+function parseDecrypted(json: string, key: Buffer): unknown {
   return JSON.parse(json, (_, value: unknown) =>
-    isSecret(value) ? inClear(decrypt(value.ciphertext, key), key) : value,
+    isSecret(value) ? parseDecrypted(decrypt(value.ciphertext, key), key) : value,
   );
 }
 
@@ -55,7 +55,7 @@ function isSecret(value: unknown): value is { readonly ciphertext: string } {
   return typeof value === "object" && value !== null && "ciphertext" in value;
 }
 
-/** @param ciphertext - `v1:NONCE:DATA` */
+/** Decrypts one secret. @param ciphertext - The secret in Pulumi's format, `v1:NONCE:DATA`. */
 function decrypt(ciphertext: string, key: Buffer): string {
   const data = partOf(ciphertext, 2);
   const cipher = createDecipheriv("aes-256-gcm", key, partOf(ciphertext, 1)).setAuthTag(
