@@ -1,4 +1,4 @@
-/** Makes the resources of `tls:index/*` other than SSH keys, with the machine's `openssl`. */
+/** Implements the TLS provider's certificates, certificate requests and ECDSA keys with the local `openssl` command. */
 import { createHash } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -6,13 +6,13 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { type Handler, type Made, type Props, text, texts } from "./entry";
+import { asString, type Created, type Handler, type Props, strings } from "./entry";
 
-const EXTENDED = new Map([
+const EXTENDED_KEY_USAGES = new Map([
   ["server_auth", "serverAuth"],
   ["client_auth", "clientAuth"],
 ]);
-const ALWAYS = ["privateKeyPem", "subject", "allowedUses", "validityPeriodHours"];
+const COMMON_REPLACE_ON = ["privateKeyPem", "subject", "allowedUses", "validityPeriodHours"];
 
 /** Returns a new ECDSA key on the curve P-256, as PEM. */
 export async function ecdsaKey(): Promise<string> {
@@ -20,35 +20,35 @@ export async function ecdsaKey(): Promise<string> {
 }
 
 export const certRequest: Handler = {
-  replaceOn: [...ALWAYS, "dnsNames", "ipAddresses"],
+  replaceOn: [...COMMON_REPLACE_ON, "dnsNames", "ipAddresses"],
   async create(inputs) {
     const names = [
-      ...texts(inputs.dnsNames).map(name => `DNS:${name}`),
-      ...texts(inputs.ipAddresses).map(address => `IP:${address}`),
+      ...strings(inputs.dnsNames).map(name => `DNS:${name}`),
+      ...strings(inputs.ipAddresses).map(address => `IP:${address}`),
     ].join(",");
     const command = ["req", "-new", "-key", "key.pem", "-subj", subject(inputs)];
     if (names !== "") command.push("-addext", `subjectAltName=${names}`);
-    return made("certRequestPem", await openssl({ "key.pem": text(inputs.privateKeyPem) }, command));
+    return made("certRequestPem", await openssl({ "key.pem": asString(inputs.privateKeyPem) }, command));
   },
 };
 
 export const selfSignedCert: Handler = {
-  replaceOn: [...ALWAYS, "isCaCertificate"],
+  replaceOn: [...COMMON_REPLACE_ON, "isCaCertificate"],
   async create(inputs) {
     const command = ["req", "-x509", "-new", "-key", "key.pem", "-subj", subject(inputs)];
     command.push("-days", days(inputs), "-addext", "keyUsage=critical,keyCertSign,cRLSign");
-    return made("certPem", await openssl({ "key.pem": text(inputs.privateKeyPem) }, command));
+    return made("certPem", await openssl({ "key.pem": asString(inputs.privateKeyPem) }, command));
   },
 };
 
 export const locallySignedCert: Handler = {
   replaceOn: ["certRequestPem", "caCertPem", "caPrivateKeyPem", "allowedUses", "validityPeriodHours"],
   async create(inputs) {
-    const uses = texts(inputs.allowedUses).flatMap(use => EXTENDED.get(use) ?? []);
+    const uses = strings(inputs.allowedUses).flatMap(use => EXTENDED_KEY_USAGES.get(use) ?? []);
     const files = {
-      "request.pem": text(inputs.certRequestPem),
-      "ca.pem": text(inputs.caCertPem),
-      "ca-key.pem": text(inputs.caPrivateKeyPem),
+      "request.pem": asString(inputs.certRequestPem),
+      "ca.pem": asString(inputs.caCertPem),
+      "ca-key.pem": asString(inputs.caPrivateKeyPem),
       extensions: `basicConstraints=critical,CA:FALSE\nextendedKeyUsage=${uses.join(",")}\n`,
     };
     const command = ["x509", "-req", "-in", "request.pem", "-CA", "ca.pem", "-CAkey", "ca-key.pem"];
@@ -57,7 +57,7 @@ export const locallySignedCert: Handler = {
   },
 };
 
-function made(output: string, pem: string): Made {
+function made(output: string, pem: string): Created {
   return { id: createHash("sha1").update(pem).digest("hex"), outputs: { [output]: pem } };
 }
 

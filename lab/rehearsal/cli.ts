@@ -7,7 +7,7 @@ import { Command } from "commander";
 import { parse } from "yaml";
 
 import { messageOf } from "../engine/errors";
-import { type Props, text } from "./entry";
+import { asString, type Props } from "./entry";
 import { Journal, type StackOutputs } from "./journal";
 import { runProgram } from "./program";
 import { type Changes, Stack } from "./stack";
@@ -38,20 +38,22 @@ const say = (line: string) => void process.stdout.write(`${line}\n`);
 async function run(verb: Verb, flags: Flags): Promise<void> {
   const journal = Journal.open(path.resolve(flags.state ?? path.join(ROOT, ".rehearsal", flags.stack)));
   let stack: Stack | undefined;
-  const strays = new Set<string>();
-  let ended = false;
-  const end = (outputs: StackOutputs) => {
-    if (ended) return;
-    ended = true;
+  const programErrors = new Set<string>();
+  let isFinished = false;
+  const finish = (outputs: StackOutputs) => {
+    if (isFinished) return;
+    isFinished = true;
     journal.close();
-    report(verb, flags, stack, [...(stack?.errors ?? []), ...strays], outputs);
+    report(verb, flags, stack, [...(stack?.errors ?? []), ...programErrors], outputs);
   };
   // Collects the program's uncaught errors, for instance from an `apply`. Steps that are in progress still finish.
-  const stray = (error: unknown) => void strays.add(messageOf(error));
-  process.on("unhandledRejection", stray).on("uncaughtException", stray);
+  const recordError = (error: unknown) => void programErrors.add(messageOf(error));
+  process.on("unhandledRejection", recordError).on("uncaughtException", recordError);
   process.on("beforeExit", () => {
-    strays.add("the program waits for something that never comes");
-    end(journal.outputs);
+    programErrors.add(
+      "the Pulumi program did not finish: it is waiting for a promise or Output that never resolves",
+    );
+    finish(journal.outputs);
   });
   try {
     const config = readConfig(flags, verb === "up" || verb === "preview" ? {} : journal.provider);
@@ -60,20 +62,20 @@ async function run(verb: Verb, flags: Flags): Promise<void> {
     stack = new Stack(journal, { ...provider, replace: flags.replace, preview: verb === "preview", say });
     if (flags.refresh || verb === "refresh") {
       await stack.refresh();
-      // Changes that the refresh found do not count, as with the Pulumi CLI.
+      // As in the Pulumi CLI, the summary of a run with `--refresh` does not count the differences that the refresh found.
       if (verb !== "refresh")
         for (const op of Object.keys(stack.changes)) stack.changes[op as keyof Changes] = 0;
     }
     if (verb === "up" || verb === "preview") {
       const outputs = await runProgram(stack, {
         file: path.resolve(flags.program),
-        project: text((parse(readFileSync(path.join(ROOT, "Pulumi.yaml"), "utf8")) as Props).name) ?? "",
+        project: asString((parse(readFileSync(path.join(ROOT, "Pulumi.yaml"), "utf8")) as Props).name) ?? "",
         stack: flags.stack,
-        config: asTexts(config),
+        config: asStrings(config),
         preview: verb === "preview",
       });
-      // After an error nothing is deleted, because it may still be needed.
-      if (stack.errors.length === 0 && strays.size === 0) {
+      // Delete obsolete resources only if the run had no errors. After an error they may still be needed.
+      if (stack.errors.length === 0 && programErrors.size === 0) {
         if (verb === "up") journal.outputs = outputs;
         await stack.prune();
       }
@@ -82,9 +84,9 @@ async function run(verb: Verb, flags: Flags): Promise<void> {
       if (stack.errors.length === 0) journal.outputs = { values: {}, secrets: [] };
     }
   } catch (error) {
-    stray(error);
+    recordError(error);
   }
-  end(journal.outputs);
+  finish(journal.outputs);
 }
 
 function report(
@@ -113,59 +115,74 @@ function report(
 }
 
 /**
- * Returns the stack's configuration: a file of keys and values, or `Pulumi.STACK.yaml`. `refresh` and `down` use the
- * provider's settings from the last `up`, as the engine does, and so find the resources where they were made.
+ * Returns the stack's configuration, from the `--config` file or from `Pulumi.STACK.yaml`. Like Pulumi, `refresh` and `down`
+ * use the provider settings that the last `up` recorded, so that they contact the API in which the resources were created.
  */
 function readConfig(flags: Flags, recorded: Props): Props {
   if (flags.config) return parse(readFileSync(flags.config, "utf8")) as Props;
   if (Object.keys(recorded).length > 0) return recorded;
   const file = path.join(ROOT, `Pulumi.${flags.stack}.yaml`);
-  if (!existsSync(file)) throw new Error(`there is no Pulumi.${flags.stack}.yaml`);
+  if (!existsSync(file)) throw new Error(`the configuration file Pulumi.${flags.stack}.yaml does not exist`);
   return (parse(readFileSync(file, "utf8")) as { config?: Props }).config ?? {};
 }
 
-function asTexts(config: Props): Record<string, string> {
+function asStrings(config: Props): Record<string, string> {
   return Object.fromEntries(
     Object.entries(config).map(([key, value]) => {
       if (typeof value === "object" && value !== null && "secure" in value)
-        throw new Error(`${key} is encrypted, and only the Pulumi CLI can decrypt it`);
+        throw new Error(
+          `the configuration value ${key} is encrypted, and only the Pulumi CLI can decrypt it`,
+        );
       return [key, typeof value === "string" ? value : JSON.stringify(value)];
     }),
   );
 }
 
 /**
- * Returns the provider's settings. It refuses DigitalOcean itself: a rehearsal must cost nothing, and it must not matter if its
- * resources are lost.
+ * Returns the API endpoint and token of the DigitalOcean provider. Refuses the real DigitalOcean API, because the rehearsal
+ * must never create resources that cost money or whose loss would matter.
  */
 function providerOf(config: Props): { endpoint: string; token: string } {
-  const endpoint = text(config["digitalocean:apiEndpoint"]) ?? text(config.endpoint);
-  if (!endpoint) throw new Error("digitalocean:apiEndpoint is missing: the rehearsal runs on a lab only");
+  const endpoint = asString(config["digitalocean:apiEndpoint"]) ?? asString(config.endpoint);
+  if (!endpoint)
+    throw new Error(
+      "digitalocean:apiEndpoint is not set; set it to the lab's API, because the rehearsal runs only against the lab",
+    );
   if (new URL(endpoint).hostname.endsWith("digitalocean.com"))
-    throw new Error("digitalocean:apiEndpoint is DigitalOcean itself: the rehearsal runs on a lab only");
-  return { endpoint, token: text(config["digitalocean:token"]) ?? text(config.token) ?? "" };
+    throw new Error(
+      "digitalocean:apiEndpoint points to the real DigitalOcean API, but the rehearsal runs only against the lab",
+    );
+  return { endpoint, token: asString(config["digitalocean:token"]) ?? asString(config.token) ?? "" };
 }
 
-const cli = new Command("rehearse").description("Runs the program on the lab without the Pulumi CLI");
+const cli = new Command("rehearse").description(
+  "Runs the Pulumi program against the lab (a local simulation of DigitalOcean) without the Pulumi CLI",
+);
 const verb = (name: Verb, description: string) =>
   cli
     .command(name)
     .description(description)
-    .option("--stack <name>", "reads Pulumi.<name>.yaml", "lab")
-    .option("--state <dir>", "where the journal is (default: .rehearsal/<stack>)")
-    .option("--config <file>", "configuration in place of Pulumi.<stack>.yaml: keys and values, YAML or JSON")
-    .option("--json <file>", "writes the result there, secrets in clear text")
-    .option("--program <file>", "what is run", path.join(ROOT, "index.ts"))
+    .option("--stack <name>", "the Pulumi stack, whose configuration is read from Pulumi.<name>.yaml", "lab")
+    .option("--state <dir>", "the directory of the state file (default: .rehearsal/<stack>)")
+    .option(
+      "--config <file>",
+      "a YAML or JSON file of configuration keys and values, used instead of Pulumi.<stack>.yaml",
+    )
+    .option("--json <file>", "write the result to this file as JSON, with secrets unencrypted")
+    .option("--program <file>", "the Pulumi program to run", path.join(ROOT, "index.ts"))
     .action((flags: Flags) =>
       run(name, flags).catch((error: unknown) =>
         report(name, flags, undefined, [messageOf(error)], { values: {}, secrets: [] }),
       ),
     );
-verb("up", "brings the lab to what the program says")
-  .option("--refresh", "first checks which resources still exist")
-  .option("--replace <name...>", "replaces resources though nothing about them changed");
-verb("preview", "says what `up` would do");
-verb("refresh", "checks which resources still exist");
-verb("down", "removes everything").option("--refresh", "first checks which resources still exist");
+verb("up", "create, update and delete resources in the lab to match the program")
+  .option("--refresh", "first check which resources still exist")
+  .option("--replace <name...>", "replace these resources even if they have not changed");
+verb("preview", "show what `up` would do");
+verb("refresh", "check which resources still exist, and update the state");
+verb("down", "delete all resources of the stack").option(
+  "--refresh",
+  "first check which resources still exist",
+);
 
 void cli.parseAsync();

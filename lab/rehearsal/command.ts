@@ -7,11 +7,11 @@ import type { Client } from "ssh2";
 
 import { messageOf } from "../engine/errors";
 import { execute, login, NO_STATUS, type SshTarget } from "../ssh";
-import { type Handler, type Props, text } from "./entry";
+import { asString, type Handler, type Props } from "./entry";
 import { Unsupported } from "./unsupported";
 
 /** Receives the output of a Command, line by line. */
-export type Tell = (resource: string, line: string) => void;
+export type OutputListener = (resource: string, line: string) => void;
 
 interface Connection extends Omit<SshTarget, "user"> {
   readonly user?: string;
@@ -20,21 +20,22 @@ interface Connection extends Omit<SshTarget, "user"> {
 }
 
 /** Handles `command:remote:Command`. */
-export function command(tell: Tell): Handler {
+export function command(onLine: OutputListener): Handler {
   const perform = async (line: string | undefined, inputs: Props, name: string): Promise<Props> => {
-    if ("environment" in inputs) throw new Unsupported("cannot pass an environment to a Command");
+    if ("environment" in inputs)
+      throw new Unsupported("cannot pass environment variables to a remote Command");
     if (line === undefined) return { stdout: "", stderr: "" };
-    return loggedIn(inputs, client => run(client, line, inputs, name, tell));
+    return withConnection(inputs, client => run(client, line, inputs, name, onLine));
   };
   return {
     replaceOn: ["triggers"],
     volatile: true,
     create: async (inputs, name) => ({
       id: newId(name),
-      outputs: await perform(text(inputs.create), inputs, name),
+      outputs: await perform(asString(inputs.create), inputs, name),
     }),
-    update: ({ name }, inputs) => perform(text(inputs.update) ?? text(inputs.create), inputs, name),
-    delete: ({ inputs, name }) => perform(text(inputs.delete), inputs, name),
+    update: ({ name }, inputs) => perform(asString(inputs.update) ?? asString(inputs.create), inputs, name),
+    delete: ({ inputs, name }) => perform(asString(inputs.delete), inputs, name),
   };
 }
 
@@ -42,8 +43,8 @@ export function command(tell: Tell): Handler {
 export const copyToRemote: Handler = {
   replaceOn: ["triggers"],
   create: async (inputs, name) => {
-    const [source, target] = [text(inputs.source) ?? "", text(inputs.remotePath) ?? ""];
-    await loggedIn(inputs, client => copyFile(client, source, target));
+    const [source, target] = [asString(inputs.source) ?? "", asString(inputs.remotePath) ?? ""];
+    await withConnection(inputs, client => copyFile(client, source, target));
     return { id: newId(name), outputs: {} };
   },
 };
@@ -60,7 +61,7 @@ async function copyFile(client: Client, source: string, target: string): Promise
   await promisify((done: (error?: Error | null) => void) => sftp.fastPut(source, target, done))();
 }
 
-async function loggedIn<T>(inputs: Props, work: (client: Client) => Promise<T>): Promise<T> {
+async function withConnection<T>(inputs: Props, work: (client: Client) => Promise<T>): Promise<T> {
   const client = await dial(inputs.connection as Connection);
   try {
     return await work(client);
@@ -69,22 +70,22 @@ async function loggedIn<T>(inputs: Props, work: (client: Client) => Promise<T>):
   }
 }
 
-/** Handles `command:local:Command`. The program uses only Commands that run nothing. */
+/** Handles `command:local:Command`. This project's local Commands have only triggers, so nothing is executed. */
 export const localCommand: Handler = {
   replaceOn: ["triggers"],
   create: (inputs, name) => {
     if (Object.keys(inputs).some(key => key !== "triggers"))
-      throw new Unsupported("knows only local Commands that have nothing but triggers");
+      throw new Unsupported("supports a local Command only if `triggers` is its only input");
     return Promise.resolve({ id: newId(name), outputs: {} });
   },
 };
 
-/** Returns a new id each time, as the provider does. */
+/** Returns a resource ID with a random suffix, as Pulumi's command provider does. */
 const newId = (name: string) => `${name}${randomBytes(4).toString("hex")}`;
 
 /**
- * Connects, and retries until it succeeds or reaches the limit. As in the provider, the first wait is 100 ms, and each further
- * one is 1.5 times as long, up to 5 s.
+ * Opens an SSH connection, and retries up to `dialErrorLimit` attempts. As in Pulumi's command provider, the delay between
+ * attempts starts at 100 ms and grows by a factor of 1.5, up to 5 s.
  */
 async function dial(connection: Connection): Promise<Client> {
   const { dialErrorLimit: limit = 10, perDialTimeout = 15, user = "root" } = connection;
@@ -103,16 +104,22 @@ async function dial(connection: Connection): Promise<Client> {
   }
 }
 
-/** Runs one command line. @throws Error With the line and its output, in the provider's words. */
-async function run(client: Client, line: string, inputs: Props, name: string, tell: Tell): Promise<Props> {
-  const logging = text(inputs.logging) ?? "stdoutAndStderr";
-  const lines = (told: boolean) => new Lines(said => told && tell(name, said));
+/** Runs one command over SSH. @throws Error If the command fails. The message has the format of Pulumi's command provider. */
+async function run(
+  client: Client,
+  line: string,
+  inputs: Props,
+  name: string,
+  onLine: OutputListener,
+): Promise<Props> {
+  const logging = asString(inputs.logging) ?? "stdoutAndStderr";
+  const lines = (isLogged: boolean) => new Lines(outputLine => isLogged && onLine(name, outputLine));
   const shown = { stdout: lines(logging.startsWith("stdout")), stderr: lines(/stderr/i.test(logging)) };
   const output: Buffer[] = [];
   const { code, signal, stdout, stderr } = await execute(
     client,
     line,
-    text(inputs.stdin) ?? "",
+    asString(inputs.stdin) ?? "",
     (of, chunk) => {
       output.push(chunk);
       shown[of].add(chunk);
@@ -125,18 +132,18 @@ async function run(client: Client, line: string, inputs: Props, name: string, te
       : signal
         ? `Process exited from signal ${signal}`
         : NO_STATUS;
-  const said = Buffer.concat(output).toString();
-  throw new Error(`${end}: running ${JSON.stringify(line)}:\n${said}`);
+  const printed = Buffer.concat(output).toString();
+  throw new Error(`${end}: running ${JSON.stringify(line)}:\n${printed}`);
 }
 
 /** Splits the output into lines as it arrives. */
 class Lines {
   private rest = "";
-  public constructor(private readonly tell: (line: string) => void) {}
+  public constructor(private readonly onLine: (line: string) => void) {}
 
   public add(chunk: Buffer): void {
     const lines = (this.rest + chunk.toString()).split("\n");
     this.rest = lines.pop() ?? "";
-    lines.forEach(this.tell);
+    lines.forEach(this.onLine);
   }
 }

@@ -1,35 +1,35 @@
 import type { Entry } from "./entry";
 
 /**
- * Removes resources, each one as soon as all resources that depend on it are removed. If a removal fails, that resource's
- * dependencies stay. Dependencies can form a cycle, because they were recorded in different runs. In a cycle, the newest
- * resource goes first.
- * @param remove - Removes a resource, and returns whether it did.
+ * Deletes each resource as soon as all resources that depend on it are deleted. If a deletion fails, that resource's
+ * dependencies are not deleted. Dependencies that were recorded in different runs can form a cycle. A cycle is broken by
+ * deleting the newest resource first.
+ * @param remove - Deletes a resource, and returns whether it succeeded.
  */
 export async function deleteInOrder(
   entries: readonly Entry[],
   remove: (entry: Entry) => Promise<boolean>,
 ): Promise<void> {
-  const left = new Set(entries);
-  const standing = new Set(entries);
+  const pending = new Set(entries);
+  const existing = new Set(entries);
   const running = new Map<Entry, Promise<void>>();
   const dependants = dependantsOf(entries);
   const start = (entry: Entry) => {
-    left.delete(entry);
+    pending.delete(entry);
     const run = remove(entry).then(removed => {
       running.delete(entry);
-      if (removed) standing.delete(entry);
+      if (removed) existing.delete(entry);
     });
     running.set(entry, run);
   };
   for (;;) {
-    const free = [...left].filter(entry => !dependants.get(entry)?.some(other => standing.has(other)));
-    free.sort((one, other) => other.seq - one.seq).forEach(start);
+    const free = [...pending].filter(entry => !dependants.get(entry)?.some(other => existing.has(other)));
+    free.sort((a, b) => b.seq - a.seq).forEach(start);
     if (running.size === 0) {
-      const newest = [...left].sort((one, other) => other.seq - one.seq)[0];
-      // A resource that could not be removed is in `standing` but not in `left`. If there is one, the rest waits for the next
-      // run.
-      if (!newest || standing.size > left.size) return;
+      const newest = [...pending].sort((a, b) => b.seq - a.seq)[0];
+      // A resource whose deletion failed is in `existing` but not in `pending`. After such a failure, the remaining
+      // resources are left for the next run.
+      if (!newest || existing.size > pending.size) return;
       start(newest);
     }
     await Promise.race(running.values());
@@ -39,7 +39,8 @@ export async function deleteInOrder(
 /** Returns a resource and all resources that have to be replaced when it is replaced. */
 export function withReplaced(entry: Entry, all: readonly Entry[]): Entry[] {
   const found = new Set([entry]);
-  for (const one of found) for (const other of all) if (other.replacedBy?.includes(one.urn)) found.add(other);
+  for (const replaced of found)
+    for (const other of all) if (other.replacedBy?.includes(replaced.urn)) found.add(other);
   return [...found];
 }
 

@@ -10,7 +10,7 @@ export interface Decision {
   readonly changed: readonly string[];
 }
 
-/** Compares a resource with its wanted inputs. If `forced` is set, it is replaced even if nothing differs. */
+/** Chooses the operation for a resource by comparing its old and new inputs. `forced` replaces even an unchanged resource. */
 export function decide(
   handler: Pick<Handler, "replaceOn" | "update">,
   old: Pick<Entry, "inputs"> | undefined,
@@ -25,12 +25,13 @@ export function decide(
   return { op: handler.update ? "update" : "replace", changed };
 }
 
-/** Applies `ignoreChanges`: these inputs keep their values from the journal. `*` means all inputs. */
+/** Applies `ignoreChanges`: the inputs named in `ignored` keep their previous values. `*` means all inputs. */
 export function withIgnored(wanted: Props, old: Props | undefined, ignored: readonly string[]): Props {
   if (!old || ignored.length === 0) return wanted;
   if (ignored.includes("*")) return old;
   const nested = ignored.find(path => /[.[]/.test(path));
-  if (nested) throw new Unsupported(`ignores changes of whole inputs only, not of ${nested}`);
+  if (nested)
+    throw new Unsupported(`supports only top-level inputs in ignoreChanges, not the path ${nested}`);
   const rest = Object.entries(wanted).filter(([key]) => !ignored.includes(key));
   const kept = Object.entries(old).filter(([key]) => ignored.includes(key));
   return Object.fromEntries([...rest, ...kept]);
@@ -41,14 +42,14 @@ export function autoName(name: string): string {
   return `${name}-${randomBytes(4).toString("hex").slice(0, 7)}`;
 }
 
-/** Returns the entry that a preview can foresee. Outputs that only the real resource would have are missing, and so unknown. */
-export function foreseen(
+/** Returns a resource's predicted state for a preview. Outputs that are known only after the operation are omitted. */
+export function previewEntry(
   op: Decision["op"],
   handler: Handler,
   old: Entry | undefined,
-  about: Omit<Entry, "seq" | "id" | "outputs">,
+  declared: Omit<Entry, "seq" | "id" | "outputs">,
 ): Entry {
-  if (!old || op === "create" || op === "replace") return { ...about, seq: 0, id: "", outputs: {} };
+  if (!old || op === "create" || op === "replace") return { ...declared, seq: 0, id: "", outputs: {} };
   const outputs = op === "update" && handler.volatile ? {} : old.outputs;
-  return { ...about, seq: 0, id: old.id, outputs };
+  return { ...declared, seq: 0, id: old.id, outputs };
 }

@@ -1,14 +1,14 @@
 import { type Action, type ApiClient, POLL_MS } from "../client";
 import { waitFor } from "../engine/wait";
 import { droplet } from "./droplet";
-import { type Handler, type Props, text } from "./entry";
+import { asString, type Handler, type Props } from "./entry";
 
 interface ReservedIp {
   readonly ip: string;
   readonly droplet: { readonly id: number } | null;
 }
 
-/** Returns the handlers for the resources of `@pulumi/digitalocean` that a cluster of the core scenarios has, by type. */
+/** Returns a handler for each DigitalOcean resource type that the core test scenarios use, indexed by type. */
 export function digitalOcean(api: ApiClient): Record<string, Handler> {
   return {
     "digitalocean:index/tag:Tag": tag(api),
@@ -20,7 +20,7 @@ export function digitalOcean(api: ApiClient): Record<string, Handler> {
   };
 }
 
-const gone = (found: unknown): Props | undefined => (found === undefined ? undefined : {});
+const readResult = (found: unknown): Props | undefined => (found === undefined ? undefined : {});
 
 function tag(api: ApiClient): Handler {
   return {
@@ -31,7 +31,7 @@ function tag(api: ApiClient): Handler {
       return { id: String(name), outputs: {} };
     },
     delete: ({ id }) => api.call("DELETE", `tags/${id}`),
-    read: async ({ id }) => gone(await api.find(`tags/${id}`)),
+    read: async ({ id }) => readResult(await api.find(`tags/${id}`)),
   };
 }
 
@@ -67,7 +67,7 @@ function firewall(api: ApiClient): Handler {
       return outputs;
     },
     delete: ({ id }) => api.call("DELETE", `firewalls/${id}`),
-    read: async ({ id }) => gone(await api.find(`firewalls/${id}`)),
+    read: async ({ id }) => readResult(await api.find(`firewalls/${id}`)),
   };
 }
 
@@ -89,7 +89,7 @@ function sshKey(api: ApiClient): Handler {
       return outputs;
     },
     delete: ({ id }) => api.call("DELETE", `account/keys/${id}`),
-    read: async ({ id }) => gone(await api.find(`account/keys/${id}`)),
+    read: async ({ id }) => readResult(await api.find(`account/keys/${id}`)),
   };
 }
 
@@ -102,19 +102,19 @@ function reservedIp(api: ApiClient): Handler {
       return { id: ip, outputs: { ipAddress: ip, reservedIpUrn: `do:reservedip:${ip}` } };
     },
     delete: ({ id }) => api.call("DELETE", `reserved_ips/${id}`),
-    read: async ({ id }) => gone(await api.find(`reserved_ips/${id}`)),
+    read: async ({ id }) => readResult(await api.find(`reserved_ips/${id}`)),
   };
 }
 
 function assignment(api: ApiClient): Handler {
   const holder = async (inputs: Props) =>
-    (await api.find<{ reserved_ip: ReservedIp }>(`reserved_ips/${text(inputs.ipAddress) ?? ""}`))?.reserved_ip
-      .droplet?.id;
+    (await api.find<{ reserved_ip: ReservedIp }>(`reserved_ips/${asString(inputs.ipAddress) ?? ""}`))
+      ?.reserved_ip.droplet?.id;
   return {
     replaceOn: ["ipAddress", "dropletId"],
     async create(inputs) {
       const { ipAddress, dropletId } = inputs as { ipAddress: string; dropletId: number };
-      const what = `droplet ${dropletId} to be idle`;
+      const what = `droplet ${dropletId} to finish its pending actions`;
       await waitFor({ what, timeoutMs: 120_000, intervalMs: POLL_MS }, async () => {
         const path = `droplets/${dropletId}/actions?per_page=50`;
         const { actions } = await api.call<{ actions: Action[] }>("GET", path);
@@ -123,10 +123,10 @@ function assignment(api: ApiClient): Handler {
       await api.act(`reserved_ips/${ipAddress}`, { type: "assign", droplet_id: dropletId });
       return { id: `${dropletId}-${ipAddress}`, outputs: {} };
     },
-    // If the assignment is replaced, the next droplet has the address by now and keeps it.
+    // When an assignment is replaced, the IP already belongs to the new droplet, and must not be unassigned from it.
     async delete({ inputs }) {
       if ((await holder(inputs)) !== inputs.dropletId) return;
-      await api.act(`reserved_ips/${text(inputs.ipAddress) ?? ""}`, { type: "unassign" });
+      await api.act(`reserved_ips/${asString(inputs.ipAddress) ?? ""}`, { type: "unassign" });
     },
     read: async ({ inputs }) => ((await holder(inputs)) === inputs.dropletId ? {} : undefined),
   };

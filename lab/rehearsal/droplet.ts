@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type ApiClient, POLL_MS, RequestFailed } from "../client";
 import { messageOf } from "../engine/errors";
 import { waitFor } from "../engine/wait";
-import { type Handler, type Props, text, texts } from "./entry";
+import { asString, type Handler, type Props, strings } from "./entry";
 import { Unsupported } from "./unsupported";
 
 interface Droplet {
@@ -19,9 +19,9 @@ interface Address {
   readonly type: string;
 }
 
-/** How many times in a row a new droplet may be missing before the provider gives up. */
+/** How many consecutive 404 responses for a new droplet the DigitalOcean provider tolerates before it fails. */
 const NOT_FOUND_CHECKS = 120;
-/** How long the provider waits for a deleted droplet to be gone, in ms. */
+/** How long the provider waits for a deleted droplet to disappear from the API, in ms. */
 const DELETION_MS = 60_000;
 
 /** Handles `digitalocean:index/droplet:Droplet`. */
@@ -35,8 +35,8 @@ export function droplet(api: ApiClient): Handler {
         name: inputs.name,
         region: inputs.region,
         size: inputs.size,
-        image: number(text(inputs.image) ?? ""),
-        ssh_keys: texts(inputs.sshKeys).map(number),
+        image: number(asString(inputs.image) ?? ""),
+        ssh_keys: strings(inputs.sshKeys).map(number),
         tags: inputs.tags,
         user_data: inputs.userData,
         vpc_uuid: inputs.vpcUuid,
@@ -49,14 +49,15 @@ export function droplet(api: ApiClient): Handler {
       let unseen = 0;
       const what = `droplet ${id} to become active`;
       const ready = await waitFor({ what, timeoutMs: 600_000, intervalMs: POLL_MS }, async () => {
-        const now = await find(id);
-        // A new droplet is sometimes not found yet. A droplet that somebody has deleted meanwhile looks the same.
-        unseen = now ? 0 : unseen + 1;
+        const current = await find(id);
+        // The API can briefly return 404 for a new droplet. The retries are limited, because a deleted droplet also gives 404.
+        unseen = current ? 0 : unseen + 1;
         if (unseen > NOT_FOUND_CHECKS) throw new Error(`couldn't find resource (${unseen} retries)`);
-        return now?.status === "new" ? undefined : now;
+        return current?.status === "new" ? undefined : current;
       });
       if (ready.status === "active") return { id, outputs: outputsOf(ready) };
-      // The real engine would remember the droplet as tainted. The rehearsal does not, so it deletes the droplet.
+      // Pulumi would keep a droplet that failed to boot in its state. The rehearsal records no failed steps, so it deletes
+      // the droplet to avoid leaking it.
       await api.call("DELETE", `droplets/${id}`).catch(() => undefined);
       throw new Error(
         `waiting for droplet (${id}) to become ready: unexpected state '${ready.status}', wanted target 'active'`,
@@ -64,7 +65,7 @@ export function droplet(api: ApiClient): Handler {
     },
     async update({ id, inputs: old, outputs }, inputs) {
       if (old.size !== inputs.size || Boolean(old.backups) !== Boolean(inputs.backups))
-        throw new Unsupported("changes only the name and the tags of a droplet");
+        throw new Unsupported("can update only a droplet's name and tags");
       if (old.name !== inputs.name) await api.act(`droplets/${id}`, { type: "rename", name: inputs.name });
       const resources = [{ resource_id: id, resource_type: "droplet" }];
       for (const tag of missing(old.tags, inputs.tags))
@@ -73,18 +74,18 @@ export function droplet(api: ApiClient): Handler {
         await api.call("POST", "tags", { name: tag });
         await api.call("POST", `tags/${tag}/resources`, { resources });
       }
-      const now = await find(id);
-      return now ? outputsOf(now) : outputs;
+      const current = await find(id);
+      return current ? outputsOf(current) : outputs;
     },
     async delete({ id }) {
       let refusal = "";
       await api.call("DELETE", `droplets/${id}`).catch((error: unknown) => {
-        // The provider fails if the droplet is gone. After any other refusal it waits, as if the deletion had begun.
+        // Like the DigitalOcean provider, fail on a 404, but after any other API error wait as if the deletion had begun.
         if (error instanceof RequestFailed && error.status === 404) throw error;
         refusal = messageOf(error);
       });
       const wait = {
-        what: `droplet ${id} to be gone`,
+        what: `droplet ${id} to be deleted`,
         timeoutMs: DELETION_MS,
         intervalMs: POLL_MS,
         advice: () => refusal,
@@ -92,14 +93,16 @@ export function droplet(api: ApiClient): Handler {
       await waitFor(wait, async () => ((await find(id)) ? undefined : true));
     },
     async read({ id, inputs }) {
-      const now = await find(id);
-      if (!now) return undefined;
-      return isDeepStrictEqual([...now.tags].sort(), texts(inputs.tags).sort()) ? {} : { tags: now.tags };
+      const current = await find(id);
+      if (!current) return undefined;
+      return isDeepStrictEqual([...current.tags].sort(), strings(inputs.tags).sort())
+        ? {}
+        : { tags: current.tags };
     },
   };
 }
 
-/** Converts an id to a number, as the API wants it. Other keys, such as slugs, stay as they are. */
+/** Converts a numeric ID to a number, as the API requires. Other strings, such as image slugs, are returned unchanged. */
 function number(key: string): string | number {
   return /^\d+$/.test(key) ? Number(key) : key;
 }
@@ -119,6 +122,6 @@ function outputsOf(droplet: Droplet): Props {
 
 /** Returns the names that are in the first list and not in the second. */
 function missing(from: unknown, other: unknown): string[] {
-  const there = new Set(texts(other));
-  return texts(from).filter(name => !there.has(name));
+  const excluded = new Set(strings(other));
+  return strings(from).filter(name => !excluded.has(name));
 }

@@ -1,7 +1,7 @@
 import type { ApiClient } from "../client";
-import { type Props, text } from "./entry";
+import { asString, type Props } from "./entry";
 
-/** Answers a call of a provider's function. */
+/** Implements a provider function, such as `getVpc`. */
 export type Function = (inputs: Props) => Promise<Props>;
 
 interface Vpc {
@@ -16,29 +16,29 @@ interface Droplet {
   readonly volume_ids: readonly string[];
 }
 
-/** Returns the functions of `@pulumi/digitalocean` that the program calls, by token. */
+/** Returns implementations of the `@pulumi/digitalocean` functions that the program calls, indexed by Pulumi's token. */
 export function functions(api: ApiClient): Record<string, Function> {
   return {
     "digitalocean:index/getVpc:getVpc": async ({ id, region }) => {
-      const [found] = text(id)
-        ? [(await api.call<{ vpc: Vpc }>("GET", `vpcs/${text(id) ?? ""}`)).vpc]
-        : (await api.list<Vpc>("vpcs", "vpcs")).filter(one => one.default && one.region === region);
+      const [found] = asString(id)
+        ? [(await api.call<{ vpc: Vpc }>("GET", `vpcs/${asString(id) ?? ""}`)).vpc]
+        : (await api.list<Vpc>("vpcs", "vpcs")).filter(vpc => vpc.default && vpc.region === region);
       if (!found)
         throw new Error(`Error retrieving VPC: unable to find default VPC in ${String(region)} region`);
       const { ip_range: ipRange, ...vpc } = found;
       return { ...vpc, ipRange };
     },
     "digitalocean:index/getDroplets:getDroplets": async () => ({
-      droplets: (await api.list<Droplet>("droplets", "droplets")).map(one => ({
-        ...one,
-        vpcUuid: one.vpc_uuid,
-        volumeIds: one.volume_ids,
+      droplets: (await api.list<Droplet>("droplets", "droplets")).map(droplet => ({
+        ...droplet,
+        vpcUuid: droplet.vpc_uuid,
+        volumeIds: droplet.volume_ids,
       })),
     }),
-    "digitalocean:index/getTag:getTag": ({ name }) => api.call<Props>("GET", `tags/${text(name) ?? ""}`),
+    "digitalocean:index/getTag:getTag": ({ name }) => api.call<Props>("GET", `tags/${asString(name) ?? ""}`),
     "digitalocean:index/getSizes:getSizes": async () => ({ sizes: await api.list("sizes", "sizes") }),
     "digitalocean:index/getImage:getImage": async ({ id, slug }) => {
-      const found = await api.find<{ image: Props }>(`images/${text(slug) ?? String(id)}`);
+      const found = await api.find<{ image: Props }>(`images/${asString(slug) ?? String(id)}`);
       if (!found) throw new Error("image not found");
       return { ...found.image, minDiskSize: found.image.min_disk_size };
     },
@@ -48,7 +48,7 @@ export function functions(api: ApiClient): Record<string, Function> {
     },
     "digitalocean:index/getReservedIp:getReservedIp": async ({ ipAddress }) => {
       const found = await api.find<{ reserved_ip: { region: Props } }>(
-        `reserved_ips/${text(ipAddress) ?? ""}`,
+        `reserved_ips/${asString(ipAddress) ?? ""}`,
       );
       return { region: found?.reserved_ip.region.slug };
     },

@@ -12,7 +12,7 @@ import * as path from "node:path";
 
 import { isAlive } from "../engine/wait";
 import type { Entry, Props } from "./entry";
-import { KnownSecrets, openEntry, Seal, sealEntry } from "./seal";
+import { decryptEntry, encryptEntry, KnownSecrets, Seal } from "./seal";
 
 /** The stack's outputs, and the names of the secret ones. */
 export interface StackOutputs {
@@ -29,8 +29,8 @@ type Line =
   | { readonly provider: Props };
 
 /**
- * The resources of a stack, in a file of JSON lines. Each step appends a line, so a run that is killed loses at most
- * the step that it was in. Appending is synchronous, so lines never mix.
+ * The rehearsal's state file, which records a stack's resources as JSON lines. Each step appends a line, so a killed run
+ * loses only the steps that were in progress. Appending is synchronous, so lines are never interleaved.
  */
 export class Journal {
   private readonly entries = new Map<number, Entry>();
@@ -47,7 +47,7 @@ export class Journal {
 
   /**
    * Opens a stack's journal, or creates it, and takes the stack's lock.
-   * @throws Error If another run holds the lock, or if the journal has another passphrase.
+   * @throws Error If another run holds the lock, or if the journal was encrypted with a different passphrase.
    */
   public static open(dir: string, passphrase = process.env.PULUMI_CONFIG_PASSPHRASE): Journal {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -55,13 +55,15 @@ export class Journal {
     const lines = readLines(path.join(dir, "journal.jsonl"));
     const head = lines[0] && "version" in lines[0] ? lines[0] : undefined;
     if (head?.salt && !passphrase)
-      throw new Error("the journal is encrypted with a passphrase: set PULUMI_CONFIG_PASSPHRASE");
+      throw new Error(
+        "the rehearsal's state file is encrypted with a passphrase: set PULUMI_CONFIG_PASSPHRASE",
+      );
     const salt = head ? head.salt : passphrase ? randomBytes(16).toString("hex") : undefined;
     const seal = Seal.from(salt && passphrase ? { passphrase, salt } : keyFile(path.join(dir, "key")));
     try {
-      seal.open(head?.check);
+      seal.decrypt(head?.check);
     } catch {
-      throw new Error("the journal was encrypted with another passphrase or key");
+      throw new Error("the rehearsal's state file was encrypted with a different passphrase or key");
     }
     const journal = new Journal(dir, seal, salt);
     for (const line of lines) journal.replay(line);
@@ -71,7 +73,7 @@ export class Journal {
 
   /** Returns all resources that exist, in order of creation. */
   public all(): Entry[] {
-    return [...this.entries.values()].sort((one, other) => one.seq - other.seq);
+    return [...this.entries.values()].sort((a, b) => a.seq - b.seq);
   }
 
   /** Returns the current resource with this URN, ignoring those that were replaced. */
@@ -84,10 +86,10 @@ export class Journal {
     return this.next++;
   }
 
-  /** Adds or changes entries, all in one step. */
+  /** Adds or updates entries atomically, by appending a single line to the journal. */
   public put(...entries: readonly Entry[]): void {
     for (const entry of entries) this.entries.set(entry.seq, entry);
-    this.append({ put: entries.map(entry => sealEntry(entry, this.seal, this.known)) });
+    this.append({ put: entries.map(entry => encryptEntry(entry, this.seal, this.known)) });
   }
 
   public drop(seq: number): void {
@@ -101,33 +103,33 @@ export class Journal {
 
   public set outputs(outputs: StackOutputs) {
     this.stored = outputs;
-    this.append({ outputs: this.sealOutputs() });
+    this.append({ outputs: this.encryptOutputs() });
   }
 
-  /** The provider's settings in the last `up`, for runs without configuration. */
+  /** The provider settings that the last `up` used. `refresh` and `down` use them when they get no configuration. */
   public get provider(): Props {
     return this.settings;
   }
 
   public set provider(settings: Props) {
     this.settings = settings;
-    this.append({ provider: this.sealProvider() });
+    this.append({ provider: this.encryptProvider() });
   }
 
-  /** Rewrites the journal and releases the lock. Values that turned out to be secret only later are now encrypted, too. */
+  /** Rewrites the journal and releases the lock. The rewrite also encrypts values that were found to be secret only later. */
   public close(): void {
     this.compact();
     rmSync(path.join(this.dir, "lock"), { force: true });
   }
 
   private compact(): void {
-    // This first pass only finds secrets: one from the last entry may be part of the first entry.
-    for (const entry of this.entries.values()) sealEntry(entry, this.seal, this.known);
+    // Collect the secrets of all entries before writing any, because an early entry may contain a later entry's secret.
+    for (const entry of this.entries.values()) encryptEntry(entry, this.seal, this.known);
     const lines: Line[] = [
-      { version: 1, ...(this.salt === undefined ? {} : { salt: this.salt }), check: this.seal.close("ok") },
-      ...this.all().map(entry => ({ put: [sealEntry(entry, this.seal, this.known)] })),
-      { outputs: this.sealOutputs() },
-      { provider: this.sealProvider() },
+      { version: 1, ...(this.salt === undefined ? {} : { salt: this.salt }), check: this.seal.encrypt("ok") },
+      ...this.all().map(entry => ({ put: [encryptEntry(entry, this.seal, this.known)] })),
+      { outputs: this.encryptOutputs() },
+      { provider: this.encryptProvider() },
     ];
     const file = path.join(this.dir, "journal.jsonl");
     writeFileSync(`${file}.new`, lines.map(line => `${JSON.stringify(line)}\n`).join(""), { mode: 0o600 });
@@ -141,36 +143,37 @@ export class Journal {
   private replay(line: Line): void {
     if ("put" in line) {
       for (const entry of line.put) {
-        this.entries.set(entry.seq, openEntry(entry, this.seal));
+        this.entries.set(entry.seq, decryptEntry(entry, this.seal));
         this.next = Math.max(this.next, entry.seq + 1);
       }
     } else if ("drop" in line) this.entries.delete(line.drop);
-    else if ("outputs" in line) this.stored = { ...line.outputs, values: this.openAll(line.outputs.values) };
-    else if ("provider" in line) this.settings = this.openAll(line.provider);
+    else if ("outputs" in line)
+      this.stored = { ...line.outputs, values: this.decryptAll(line.outputs.values) };
+    else if ("provider" in line) this.settings = this.decryptAll(line.provider);
   }
 
-  private sealOutputs(): StackOutputs {
+  private encryptOutputs(): StackOutputs {
     const { values, secrets } = this.stored;
-    for (const key of secrets) this.known.learn(values[key]);
-    const sealed = Object.entries(values).map(([key, value]) => [
+    for (const key of secrets) this.known.add(values[key]);
+    const encrypted = Object.entries(values).map(([key, value]) => [
       key,
-      secrets.includes(key) || this.known.within(value) ? this.seal.close(value) : value,
+      secrets.includes(key) || this.known.occurIn(value) ? this.seal.encrypt(value) : value,
     ]);
-    return { values: Object.fromEntries(sealed) as Props, secrets };
+    return { values: Object.fromEntries(encrypted) as Props, secrets };
   }
 
-  private sealProvider(): Props {
+  private encryptProvider(): Props {
     return "token" in this.settings
-      ? { ...this.settings, token: this.seal.close(this.settings.token) }
+      ? { ...this.settings, token: this.seal.encrypt(this.settings.token) }
       : this.settings;
   }
 
-  private openAll(props: Props): Props {
-    return Object.fromEntries(Object.entries(props).map(([key, value]) => [key, this.seal.open(value)]));
+  private decryptAll(props: Props): Props {
+    return Object.fromEntries(Object.entries(props).map(([key, value]) => [key, this.seal.decrypt(value)]));
   }
 }
 
-/** Reads the lines of a journal. A killed run may have left half a line at the end. It is left out, and nothing depends on it. */
+/** Reads the lines of a journal. Ignores an incomplete last line, which a killed run may have left. */
 function readLines(file: string): Line[] {
   if (!existsSync(file)) return [];
   const complete = readFileSync(file, "utf8").split("\n").slice(0, -1);
@@ -182,7 +185,7 @@ function keyFile(file: string): Buffer {
   return Buffer.from(readFileSync(file, "utf8"), "hex");
 }
 
-/** Takes the lock, so that there is one run at a time. If the process that has the lock is gone, takes it over. */
+/** Acquires the lock file that prevents concurrent runs. A lock whose process has exited is taken over. */
 function takeLock(file: string): void {
   const holder = existsSync(file) ? Number(readFileSync(file, "utf8")) : 0;
   if (holder > 0 && holder !== process.pid && isAlive(holder))

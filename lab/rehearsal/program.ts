@@ -20,22 +20,22 @@ export interface ProgramOptions {
   readonly file: string;
   readonly project: string;
   readonly stack: string;
-  /** The values as the Pulumi CLI passes them on: strings as they are, anything else as JSON. */
+  /** The configuration, encoded as the Pulumi CLI encodes it: strings unchanged, and all other values as JSON. */
   readonly config: Readonly<Record<string, string>>;
   readonly preview: boolean;
 }
 
 type Callback = (error: unknown, response?: RegisterResourceResponse) => void;
-/** The part of Pulumi's mock monitor that is intercepted here, because mocks are not told a resource's options. */
+/** The methods of Pulumi's mock monitor that this module uses to read resource options, which mocks do not receive. */
 interface Monitor {
   newUrn(parent: string, type: string, name: string): string;
   registerResource(request: RegisterResourceRequest, callback: Callback): Promise<void>;
 }
 
 /**
- * Runs the program on Pulumi's mocks. A process can do this only once. The stack creates or changes each resource when
- * its turn comes. If a resource fails, its outputs are unknown to the program from then on, and the stack has the
- * error.
+ * Runs the program on Pulumi's mocks, which a process can do only once. `stack` creates or updates each resource as the
+ * program registers it. If a resource fails, the error is added to `stack.errors`, and the program sees that resource's
+ * outputs as unknown.
  */
 export async function runProgram(stack: Stack, options: ProgramOptions): Promise<StackOutputs> {
   const requests = new Map<string, Omit<Registration, "inputs">>();
@@ -43,7 +43,7 @@ export async function runProgram(stack: Stack, options: ProgramOptions): Promise
     {
       call: ({ token, inputs }) =>
         stack.call(token, inputs as Props).catch((error: unknown) => {
-          // The SDK looks in `details` for the engine's message.
+          // Pulumi's SDK reads the error message from the `details` property.
           throw Object.assign(new Error(messageOf(error)), { details: messageOf(error) });
         }),
       newResource: async ({ type, name, inputs, custom }) => {
@@ -68,7 +68,7 @@ export async function runProgram(stack: Stack, options: ProgramOptions): Promise
     return exported;
   });
   const values: Props | undefined = await run.finally(() => pulumi.runtime.disconnect());
-  // Node reports errors that nobody caught in the program only in the next turn of the event loop.
+  // Wait one turn of the event loop, because Node.js reports the program's unhandled rejections only then.
   await nextTurn();
   const secrets: string[] = [];
   for (const [key, value] of Object.entries(exported))
@@ -76,7 +76,10 @@ export async function runProgram(stack: Stack, options: ProgramOptions): Promise
   return { values: values ?? {}, secrets };
 }
 
-/** Keeps the options of each request. Answers requests that fail or cannot be run. */
+/**
+ * Intercepts resource registrations to record each resource's options in `requests`. Also reports a resource to the SDK as
+ * failed if its operation fails, or as skipped if one of its dependencies has failed.
+ */
 function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Registration, "inputs">>): void {
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (request, callback) => {
@@ -89,7 +92,7 @@ function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Regis
       return Promise.resolve();
     }
     if (requests.has(`${type}::${name}`))
-      stack.fail(urn, type, name, new Error("the program has two of this type and name"));
+      stack.fail(urn, type, name, new Error("the program declares two resources with this type and name"));
     requests.set(`${type}::${name}`, {
       urn,
       type,
@@ -99,7 +102,7 @@ function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Regis
       deletedWith: request.getDeletedwith() || undefined,
       ignoreChanges: request.getIgnorechangesList(),
       deleteBeforeReplace: request.getDeletebeforereplace(),
-      // The provider's SDK adds paths such as `triggers[*]` for its own resources. They are left out.
+      // Keep only top-level input names. The command provider's SDK adds paths such as `triggers[*]`, which are ignored.
       replaceOnChanges: request.getReplaceonchangesList().filter(key => /^\w+$/.test(key)),
       replacementTrigger: request.getReplacementTrigger()?.toJavaScript() as string | undefined,
       origins: Object.fromEntries(
@@ -113,7 +116,7 @@ function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Regis
   };
 }
 
-/** Tells the SDK that the outputs are unknown, like an engine that continues after an error. */
+/** Returns the response for a failed or skipped resource, whose outputs are unknown, as with `--continue-on-error`. */
 function notDone(urn: string, result: Result): RegisterResourceResponse {
   return new RegisterResourceResponse().setUrn(urn).setResult(result);
 }
@@ -122,7 +125,7 @@ async function withInputs(request: Omit<Registration, "inputs">, raw: Props): Pr
   const secret = Object.keys(raw).filter(key => pulumi.runtime.isRpcSecret(raw[key]));
   const inputs = await Promise.all(
     Object.entries(raw).map(async ([key, value]) => {
-      // The journal stores a file as its path.
+      // A file asset is recorded in the state as its path, not its content.
       if (value instanceof pulumi.asset.FileAsset) return [key, await value.path];
       return [key, pulumi.runtime.unwrapRpcSecret(value) as unknown];
     }),

@@ -11,9 +11,9 @@ export interface Registration {
   readonly dependencies: readonly string[];
   readonly deletedWith?: string;
   readonly ignoreChanges: readonly string[];
-  /** Whether the resource is deleted before its replacement is made. The resources that are replaced with it are deleted too. */
+  /** Whether to delete the resource, and the dependents that are replaced with it, before creating its replacement. */
   readonly deleteBeforeReplace: boolean;
-  /** The inputs whose change replaces the resource, in addition to the provider's own. */
+  /** The inputs whose change replaces the resource, in addition to the inputs that the provider replaces on. */
   readonly replaceOnChanges: readonly string[];
   /** If this value changes, the resource is replaced. */
   readonly replacementTrigger?: string;
@@ -21,7 +21,7 @@ export interface Registration {
   readonly origins: Readonly<Record<string, readonly string[]>>;
 }
 
-/** The answer that the program gets. In a preview, `id` is missing as long as it is unknown. */
+/** The result of registering a resource, which is returned to the program. In a preview, an unknown `id` is omitted. */
 export interface Registered {
   readonly id?: string;
   readonly state: Props;

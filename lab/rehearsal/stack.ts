@@ -5,7 +5,7 @@ import { messageOf } from "../engine/errors";
 import { certRequest, locallySignedCert, selfSignedCert } from "./certificates";
 import { command, copyToRemote, localCommand } from "./command";
 import { deleteInOrder, withReplaced } from "./deletes";
-import { autoName, decide, foreseen, withIgnored } from "./diff";
+import { autoName, decide, previewEntry, withIgnored } from "./diff";
 import { digitalOcean } from "./digitalocean";
 import { type Entry, type Handler, type Props, shortType } from "./entry";
 import { type Function, functions } from "./functions";
@@ -20,7 +20,7 @@ export interface StackOptions {
   readonly token: string;
   /** Logical names of resources to replace although they have not changed. */
   readonly replace?: readonly string[];
-  /** Whether to show only what a run would do. */
+  /** Whether to only print the planned operations, without performing them. */
   readonly preview?: boolean;
   readonly say: (line: string) => void;
 }
@@ -44,7 +44,7 @@ const DONE: Record<Op, string> = {
   same: "unchanged",
 };
 
-/** The resources of one stack, on the lab and in the journal. */
+/** Creates, updates and deletes the resources of one Pulumi stack in the lab, and records them in the journal. */
 export class Stack {
   public readonly changes: Record<Op, number> = { create: 0, update: 0, replace: 0, delete: 0, same: 0 };
   public readonly errors: string[] = [];
@@ -61,7 +61,7 @@ export class Stack {
     const api = new ApiClient(options.endpoint, options.token);
     this.functions = {
       ...functions(api),
-      // This function belongs to the engine itself.
+      // This function is built into the Pulumi engine, not into a provider. It returns the outputs in the last saved state.
       "pulumi:pulumi:readStackResourceOutputs": () => Promise.resolve({ outputs: lastState(journal) }),
     };
     this.handlers = {
@@ -76,7 +76,7 @@ export class Stack {
     };
   }
 
-  /** Returns whether a resource that this one depends on has failed. If so, this one is not run. */
+  /** Returns whether the resource must be skipped because one of its dependencies has failed. */
   public isBlocked(urn: string, dependencies: readonly string[]): boolean {
     this.registered.add(urn);
     const blocked = dependencies.some(dependency => this.failed.has(dependency));
@@ -90,7 +90,7 @@ export class Stack {
     this.options.say(`!  ${shortType(type)} ${name} failed: ${messageOf(error)}`);
   }
 
-  /** Creates, updates or replaces one resource, as the program wants it. */
+  /** Creates, updates or replaces one resource so that it matches the program's declaration. */
   public async register(wanted: Registration): Promise<Registered> {
     const own = this.handlerOf(wanted.type);
     const handler = { ...own, replaceOn: [...own.replaceOn, ...wanted.replaceOnChanges] };
@@ -105,20 +105,20 @@ export class Stack {
     const triggered = trigger !== undefined && trigger !== (old?.replacementTrigger ?? trigger);
     const decision = decide(handler, old, inputs, forced || triggered);
     const { changed } = decision;
-    // The old resource may have been deleted already, together with one of its dependencies. This still counts as a
-    // replacement.
+    // `deleteBeforeReplace` on a dependency may already have deleted the old resource. Creating the resource again still
+    // counts as a replacement.
     const op = this.replacedNow.has(wanted.urn) ? "replace" : decision.op;
-    // A new resource gets all its inputs from the program, even those whose changes are ignored.
+    // A replacement uses the program's current inputs, including the inputs listed in `ignoreChanges`.
     if (op === "replace") inputs = wanted.inputs;
     if (op === "replace" && autoNamed) inputs = { ...inputs, name: autoName(wanted.name) };
     if (op === "replace") this.replacedNow.add(wanted.urn);
     if (op === "replace" && old && wanted.deleteBeforeReplace) {
-      await this.clear(old);
+      await this.deleteBeforeReplace(old);
       old = undefined;
     }
 
     const kept = wanted.ignoreChanges.length > 0 ? (old?.secrets ?? []) : [];
-    const about = {
+    const declared = {
       urn: wanted.urn,
       type: wanted.type,
       name: wanted.name,
@@ -130,10 +130,10 @@ export class Stack {
       replacedBy: [...new Set(handler.replaceOn.flatMap(key => origins[key] ?? []))].sort(),
       ...(trigger === undefined ? {} : { replacementTrigger: trigger }),
     };
-    const entry = await this.timed(op, about, changed, () =>
+    const entry = await this.timed(op, declared, changed, () =>
       this.options.preview
-        ? Promise.resolve(foreseen(op, handler, old, about))
-        : this.act(op, handler, old, about),
+        ? Promise.resolve(previewEntry(op, handler, old, declared))
+        : this.act(op, handler, old, declared),
     );
     return {
       ...(entry.id === "" ? {} : { id: entry.id }),
@@ -142,14 +142,14 @@ export class Stack {
     };
   }
 
-  /** Answers a call of a provider's function, also in a preview. */
+  /** Calls a provider function, such as `getVpc`. Functions also run during a preview. */
   public async call(token: string, inputs: Props): Promise<Props> {
-    const answer = this.functions[token];
-    if (!answer) throw new Unsupported(`does not know the function ${token}`);
-    return answer(inputs);
+    const implementation = this.functions[token];
+    if (!implementation) throw new Unsupported(`does not support the provider function ${token}`);
+    return implementation(inputs);
   }
 
-  /** Deletes the resources that were replaced, and those that the program no longer has. */
+  /** Deletes the resources that were replaced, and those that the program no longer declares. */
   public async prune(): Promise<void> {
     await this.remove(
       this.journal.all().filter(({ urn, replaced }) => (replaced ?? false) || !this.registered.has(urn)),
@@ -160,7 +160,7 @@ export class Stack {
     await this.remove(this.journal.all());
   }
 
-  /** Reads all resources. Forgets those that are gone, and records changes that somebody else has made. */
+  /** Reads all actual resources. Removes deleted resources from the state, and records changes made outside the program. */
   public async refresh(): Promise<void> {
     const waiting = this.journal.all();
     const worker = async () => {
@@ -172,15 +172,15 @@ export class Stack {
         if (!found) this.journal.drop(entry.seq);
         else if (op === "update") this.journal.put({ ...entry, inputs: { ...entry.inputs, ...found } });
         if (op === "same") continue;
-        const what = found ? `differs: ${Object.keys(found).join(", ")}` : "is gone";
+        const what = found ? `differs: ${Object.keys(found).join(", ")}` : "no longer exists";
         this.options.say(`${SIGNS[op]}  ${shortType(entry.type)} ${entry.name} ${what}`);
       }
     };
     await Promise.all(Array.from({ length: 10 }, worker));
   }
 
-  /** Deletes a resource that cannot exist beside its replacement. The resources that are replaced with it are deleted first. */
-  private async clear(old: Entry): Promise<void> {
+  /** Implements `deleteBeforeReplace`: deletes the dependents that must be replaced with a resource, and then the resource. */
+  private async deleteBeforeReplace(old: Entry): Promise<void> {
     const entries = withReplaced(old, this.journal.all()).map(entry => ({ ...entry, replaced: true }));
     for (const { urn } of entries) this.replacedNow.add(urn);
     if (this.options.preview) return;
@@ -188,40 +188,44 @@ export class Stack {
     await this.remove(entries);
     const left = new Set(this.journal.all().map(({ seq }) => seq));
     if (entries.some(({ seq }) => left.has(seq)))
-      throw new Error("the resource that it replaces was not deleted");
+      throw new Error(
+        "cannot create the replacement, because the old resource or one of its dependents could not be deleted",
+      );
   }
 
   private async act(
     op: Op,
     handler: Handler,
     old: Entry | undefined,
-    about: Omit<Entry, "seq" | "id" | "outputs">,
+    declared: Omit<Entry, "seq" | "id" | "outputs">,
   ): Promise<Entry> {
     let entry: Entry;
     if (old && (op === "same" || op === "update")) {
-      const outputs = op === "update" ? await handler.update?.(old, about.inputs) : undefined;
-      entry = { ...about, seq: old.seq, id: old.id, outputs: outputs ?? old.outputs };
+      const outputs = op === "update" ? await handler.update?.(old, declared.inputs) : undefined;
+      entry = { ...declared, seq: old.seq, id: old.id, outputs: outputs ?? old.outputs };
       if (!isDeepStrictEqual(entry, old)) this.journal.put(entry);
     } else {
-      const made = await handler.create(about.inputs, about.name);
-      entry = { ...about, ...made, seq: this.journal.newSeq() };
+      const made = await handler.create(declared.inputs, declared.name);
+      entry = { ...declared, ...made, seq: this.journal.newSeq() };
       this.journal.put(...(old ? [{ ...old, replaced: true }] : []), entry);
     }
     return entry;
   }
 
   private async remove(entries: readonly Entry[]): Promise<void> {
-    const going = new Set(entries.map(({ urn }) => urn));
-    // The journal has no components, so a component counts as deleted only if everything is deleted.
+    const urnsToDelete = new Set(entries.map(({ urn }) => urn));
+    // `deletedWith` can name a component resource, but the journal does not record components. A component therefore
+    // counts as deleted only when all resources are being deleted.
     const isAll = entries.length === this.journal.all().length;
     await deleteInOrder(entries, async entry => {
       try {
-        // A replaced resource was already counted when its replacement was made.
+        // Do not count this as a deletion if the same run has already counted the resource as replaced.
         const op = entry.replaced && this.replacedNow.has(entry.urn) ? undefined : "delete";
         await this.timed("delete", entry, [], async () => {
           if (this.options.preview) return;
-          const isMoot = entry.deletedWith !== undefined && (isAll || going.has(entry.deletedWith));
-          if (!isMoot) await this.handlerOf(entry.type).delete?.(entry);
+          const skipsDelete =
+            entry.deletedWith !== undefined && (isAll || urnsToDelete.has(entry.deletedWith));
+          if (!skipsDelete) await this.handlerOf(entry.type).delete?.(entry);
           this.journal.drop(entry.seq);
         });
         if (!op) this.changes.delete--;
@@ -253,12 +257,12 @@ export class Stack {
 
   private handlerOf(type: string): Handler {
     const handler = this.handlers[type];
-    if (!handler) throw new Unsupported(`does not know resources of type ${type}`);
+    if (!handler) throw new Unsupported(`does not support resources of type ${type}`);
     return handler;
   }
 }
 
-/** Returns the outputs of the stack and its resources by URN. As with Pulumi's providers, they include the inputs. */
+/** Returns the outputs of the stack and its resources by URN. As in Pulumi, a resource's outputs include its inputs. */
 function lastState(journal: Journal): Props {
   const resources = journal.all().filter(({ replaced }) => !replaced);
   return {

@@ -20,7 +20,7 @@ export const privateKey: Handler = {
       return { id, outputs: { privateKeyPem } };
     }
     if (algorithm !== "ED25519")
-      throw new Unsupported(`makes keys of ED25519 and ECDSA (P256) only, not ${String(algorithm)}`);
+      throw new Unsupported(`supports only ED25519 and ECDSA (P256) keys, not ${String(algorithm)}`);
     const pair = generate();
     const bytes = Buffer.from(pair.public.split(" ")[1] ?? "", "base64");
     const sha256 = createHash("sha256").update(bytes).digest("base64").replace(/=+$/, "");
@@ -35,7 +35,7 @@ export const privateKey: Handler = {
   },
 };
 
-/** Makes an ED25519 key pair. It retries, because one in 150 pairs from ssh2 1.17 is unreadable, even for ssh2 itself. */
+/** Generates an ED25519 key pair. Retries, because ssh2 1.17 cannot parse 1 in 150 of the pairs that it generates. */
 function generate(): { private: string; public: string } {
   for (;;) {
     const pair = utils.generateKeyPairSync("ed25519");

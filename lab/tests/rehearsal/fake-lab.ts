@@ -11,16 +11,16 @@ export interface Ran {
   readonly stdin: string;
 }
 
-/** An in-process fake of the few parts of DigitalOcean's API that the rehearsal needs, and of a host that answers SSH. */
+/** An in-process fake of the few parts of DigitalOcean's API that the rehearsal needs, and of a host with an SSH server. */
 export class FakeLab {
-  /** Things by kind and id: `droplets/1`. */
+  /** The fake API's resources, indexed by kind and ID, such as `droplets/1`. */
   public readonly things = new Map<string, Json>();
   /** Requests that change something, as `METHOD path`. */
   public readonly requests: string[] = [];
   public readonly ran: Ran[] = [];
-  /** Command lines that fail. */
+  /** The commands that the fake SSH host responds to with a failure. */
   public readonly failing = new Set<string>();
-  /** Command lines that never end. */
+  /** The commands that never finish on the fake SSH host. */
   public readonly endless = new Set<string>();
   public readonly hostKey: string;
   private readonly api: Server;
@@ -37,12 +37,12 @@ export class FakeLab {
         response.writeHead(answer ? 200 : 404).end(JSON.stringify(answer ?? { message: "not found" }));
       });
     });
-    // One in 150 key pairs from ssh2 is unreadable.
+    // Retry if needed, because ssh2 cannot parse 1 in 150 of the key pairs that it generates.
     let key = utils.generateKeyPairSync("ed25519");
     while (utils.parseKey(key.private) instanceof Error) key = utils.generateKeyPairSync("ed25519");
     this.hostKey = key.public;
     this.ssh = new SshServer({ hostKeys: [key.private] }, client => {
-      // The types lack `setNoDelay` here. Without it, each step waits for a delayed TCP acknowledgement.
+      // `setNoDelay` avoids waiting for a delayed TCP acknowledgement in each step. ssh2's types omit it, hence the cast.
       (client as unknown as Client).setNoDelay();
       client.on("error", () => undefined);
       client.on("authentication", context =>

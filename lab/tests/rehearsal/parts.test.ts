@@ -26,7 +26,7 @@ function entry(seq: number, changes: Partial<Entry> = {}): Entry {
 
 test("a path in `ignoreChanges` is refused, with the advice to install the CLI", () => {
   expect(() => withIgnored({}, {}, ["connection.host"])).toThrow(
-    "the rehearsal ignores changes of whole inputs only, not of connection.host: install the Pulumi CLI",
+    "the rehearsal supports only top-level inputs in ignoreChanges, not the path connection.host: install the Pulumi CLI",
   );
 });
 
@@ -76,7 +76,7 @@ describe("Journal", () => {
   ])("stores no secret in clear text, and reads secrets back, with %s", (_what, passphrase) => {
     const journal = Journal.open(dir, passphrase);
     journal.put(token);
-    // Nobody said that this one is secret.
+    // This entry contains the secret in an input that is not marked as secret.
     journal.put(entry(2, { inputs: { stdin: [`join with ${SECRET}`], host: "198.18.0.2" } }));
     journal.provider = { endpoint: "http://127.0.0.1", token: "lab token" };
     journal.outputs = { values: { token: SECRET, again: `x${SECRET}` }, secrets: ["token"] };
@@ -101,7 +101,7 @@ describe("Journal", () => {
 
   test("is refused with another passphrase", () => {
     Journal.open(dir, "one").close();
-    expect(() => Journal.open(dir, "other")).toThrow("another passphrase");
+    expect(() => Journal.open(dir, "other")).toThrow("a different passphrase");
   });
 
   test("goes on after a run that was killed while it wrote", () => {

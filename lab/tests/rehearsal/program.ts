@@ -3,8 +3,8 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-// The program that the rehearsal's own test runs. It has the swarm's main resource types and options, on as few resources as
-// possible.
+// The Pulumi program that run.test.ts runs with the rehearsal. It covers the main resource types and resource options of a
+// real cluster with as few resources as possible.
 const config = new pulumi.Config();
 const count = config.requireNumber("count");
 

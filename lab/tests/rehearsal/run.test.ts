@@ -44,7 +44,7 @@ function config(changes: Record<string, unknown> = {}): StackConfig {
   };
 }
 
-/** Returns the events since the last call: requests in order, then Commands by name. */
+/** Returns what the fake lab has recorded since the last call: API requests in order, then SSH commands in sorted order. */
 function happened(): string[] {
   return [
     ...lab.requests.splice(0),
@@ -101,7 +101,7 @@ describe("in the life of a stack, the rehearsal", () => {
   test("changes in place only what differs", async () => {
     const { changes } = await driver.up(config({ port: "2222", size: "s-2vcpu-4gb", about: "second" }));
     expect(changes).toEqual({ create: 0, update: 3, replace: 0, delete: 0, same: 10 });
-    // The token ignores all changes, and the droplets a change of their size.
+    // Through `ignoreChanges`, the token resource ignores all changed inputs, and the droplets ignore a changed size.
     expect(happened()).toEqual([
       expect.stringMatching("^PUT firewalls/"),
       "ssh join node-0",
@@ -125,7 +125,7 @@ describe("in the life of a stack, the rehearsal", () => {
 
   test("creates a missing resource again with --refresh", async () => {
     for (const key of lab.things.keys()) if (key.startsWith("droplets/")) lab.things.delete(key);
-    // The holder of the reserved IP is gone, and so is the assignment.
+    // The droplet that held the reserved IP was deleted, which also unassigns the IP.
     for (const [key, thing] of lab.things) if (key.startsWith("reserved_ips/")) thing.droplet = null;
     const { changes } = await driver.up(config({ port: "2222", about: "second", count: 1 }), {
       refresh: true,
@@ -188,6 +188,6 @@ describe("if something goes wrong, the rehearsal", () => {
     const error = await failure(
       driver.up({ ...config(), "digitalocean:apiEndpoint": "https://api.digitalocean.com" }),
     );
-    expect(error.message).toContain("on a lab only");
+    expect(error.message).toContain("runs only against the lab");
   });
 });
