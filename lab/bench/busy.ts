@@ -1,4 +1,4 @@
-/** Measures a cluster that a team has used for a while: ten nodes, an ingress, and many stacks in one Pulumi program. */
+/** Benchmarks a busy cluster: ten nodes, an ingress, and many stacks in one Pulumi program. */
 import * as assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -17,7 +17,7 @@ const ROUNDS = 3;
 const IDLE_SECONDS = 30;
 const SAMPLE_MS = 500;
 
-/** The cells of a column, by the title of their row. */
+/** One column of the result table: each cell's text, indexed by the title of its row. */
 type Column = Readonly<Record<string, string>>;
 
 /** Measures a new cluster for each number of stacks, and returns the results as a table. */
@@ -73,7 +73,7 @@ async function measureCluster(world: World, size: number): Promise<Column> {
   };
 }
 
-/** @param version - That of the first stack's web service. */
+/** Returns the configuration of a cluster with `size` stacks. Changing `version` changes only the first stack. */
 function configOf(size: number, version: number): Record<string, unknown> {
   const stack = (i: number): object => {
     const web = server([`app${i}.${DOMAIN}`], { labels: { version: i === 0 ? version : 0 } });
@@ -92,14 +92,14 @@ function configOf(size: number, version: number): Record<string, unknown> {
   };
 }
 
-/** Returns the result of `act`, and the most memory that the processes below this one had meanwhile, in MB. */
+/** Runs `act`, and returns its result and the peak memory use of this process's descendants during the run, in MB. */
 async function withPeakMemory<Result>(act: () => Promise<Result>): Promise<[Result, number]> {
   let peak = 0;
   const timer = setInterval(() => (peak = Math.max(peak, megabytesBelow(process.pid))), SAMPLE_MS);
   return [await act().finally(() => clearInterval(timer)), peak];
 }
 
-/** Returns the load on the managers while no request arrives. Traefik polls the engine all the same. */
+/** Measures CPU and memory use on the managers without HTTP traffic. Traefik polls the Docker API even when it is idle. */
 async function idleLoad(world: World): Promise<Column> {
   const managers = world.nodes.filter(({ name }) => name.startsWith("manager"));
   const onEach = (program: string, file: string, script: string): Promise<number[]> =>

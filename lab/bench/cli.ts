@@ -23,16 +23,16 @@ const SCRATCH = path.resolve(__dirname, "../..", ".bench");
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 
 /** Returns the number of runs for each cluster size: the defaults, or three runs of the size that `--nodes` gives. */
-function chosen(usual: Readonly<Record<number, number>>): Readonly<Record<number, number>> {
+function runsBySize(defaults: Readonly<Record<number, number>>): Readonly<Record<number, number>> {
   const { nodes } = program.opts<{ nodes?: number }>();
-  return nodes ? { [nodes]: 3 } : usual;
+  return nodes ? { [nodes]: 3 } : defaults;
 }
 
-/** The benchmarks by name. Each function measures and returns a table. */
-const QUESTIONS = {
-  stock: () => measureStock(chosen({ 5: 3, 20: 1 }), SCRATCH, say),
-  readiness: () => measureReadiness(chosen({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
-  whole: () => measureWhole(chosen({ 5: 3, 50: 1 }), SCRATCH, say),
+/** The benchmarks by name. Each function runs one benchmark and returns its results as a Markdown table. */
+const BENCHMARKS = {
+  stock: () => measureStock(runsBySize({ 5: 3, 20: 1 }), SCRATCH, say),
+  readiness: () => measureReadiness(runsBySize({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
+  whole: () => measureWhole(runsBySize({ 5: 3, 50: 1 }), SCRATCH, say),
   release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,
@@ -40,7 +40,7 @@ const QUESTIONS = {
   compose: () => measureCompose(SCRATCH),
   hash: () => measureHash(SCRATCH),
 };
-const NAMES = Object.keys(QUESTIONS) as (keyof typeof QUESTIONS)[];
+const NAMES = Object.keys(BENCHMARKS) as (keyof typeof BENCHMARKS)[];
 
 async function machine(): Promise<string> {
   const { stdout: pulumi } = await execa("pulumi", ["version"]);
@@ -51,14 +51,25 @@ async function machine(): Promise<string> {
 program
   .name("bench")
   .description(
-    "stock: from nothing to a swarm, on stock droplets\nreadiness: from ready hosts to a swarm\nwhole: up from nothing, up that changes nothing, and destroy\nrelease: from an edit to a served page\nbusy: a cluster with many stacks\nplan: planning the deployment of many services\nmove: a volume from one node to another\ncompose: reading large compose files\nhash: the hash of a large build context",
+    [
+      "Runs the benchmarks, and prints a table of results for each:",
+      "stock: creating a swarm on new droplets, including the installation of Docker",
+      "readiness: creating a swarm on running hosts that already have Docker",
+      "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
+      "release: deploying a new image for one service",
+      "busy: operating a cluster with many stacks",
+      "plan: planning the deployment of many services",
+      "move: moving a volume from one node to another",
+      "compose: reading large compose files",
+      "hash: hashing a large build context",
+    ].join("\n"),
   )
-  .addArgument(new Argument("[question]", "only one of them").choices(NAMES))
-  .option("--nodes <count>", "only clusters of this size", Number)
-  .option("--stacks <counts...>", "the numbers of stacks of the busy cluster", ["3", "30"])
-  .action(async (only?: keyof typeof QUESTIONS) => {
+  .addArgument(new Argument("[benchmark]", "run only this benchmark").choices(NAMES))
+  .option("--nodes <count>", "measure only clusters with this number of nodes", Number)
+  .option("--stacks <counts...>", "the numbers of stacks to measure in the `busy` benchmark", ["3", "30"])
+  .action(async (only?: keyof typeof BENCHMARKS) => {
     for (const name of only ? [only] : NAMES)
-      process.stdout.write(`\n${await QUESTIONS[name]()}\n${name}: ${await machine()}\n`);
+      process.stdout.write(`\n${await BENCHMARKS[name]()}\n${name}: ${await machine()}\n`);
   })
   .parseAsync()
   .catch((error: unknown) => {

@@ -1,4 +1,4 @@
-/** Measures how the time and the memory of reading a stack's files grow with their size. */
+/** Measures the time and memory needed to read compose files and env files of increasing size. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -21,12 +21,12 @@ const withEnvFile = (count: number) => ({
 });
 const CASES = {
   "100 services that extend from one file": extending(100),
-  "1,000 of them": extending(1000),
+  "1,000 services that extend from one file": extending(1000),
   "an env file of 1,000 lines": withEnvFile(1000),
-  "one of 10,000 lines": withEnvFile(10_000),
+  "an env file of 10,000 lines": withEnvFile(10_000),
 };
 
-/** Returns the table. Each run has a process of its own, as each `pulumi up` has. */
+/** Runs the benchmark and returns a Markdown table. Each measurement uses a new process, as each `pulumi up` does. */
 export async function measureCompose(scratch: string): Promise<string> {
   const folder = path.join(scratch, "compose");
   const rows: string[][] = [];
@@ -46,7 +46,7 @@ export async function measureCompose(scratch: string): Promise<string> {
     rows.push([name, ...[0, 1].map(column => spread(runs.map(run => run[column] ?? NaN)))]);
     rmSync(folder, { recursive: true });
   }
-  return markdownTable(["`npm run bench -- compose`", "ms", "more memory, MB"], rows);
+  return markdownTable(["`npm run bench -- compose`", "ms", "additional memory, MB"], rows);
 }
 
 if (require.main === module) {

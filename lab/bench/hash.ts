@@ -1,4 +1,4 @@
-/** Measures the hash of a large build context. */
+/** Measures how long it takes to hash a large Docker build context. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -7,7 +7,7 @@ import { markdownTable, spread } from "./table";
 
 const [FOLDERS, FILES_IN_EACH, RUNS] = [1000, 50, 5];
 
-/** Returns the table. */
+/** Runs the benchmark, and returns the results as a Markdown table. */
 export function measureHash(scratch: string): Promise<string> {
   const context = path.join(scratch, "context");
   for (let i = 0; i < FOLDERS; i++) {

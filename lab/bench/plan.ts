@@ -8,7 +8,7 @@ import { markdownTable, spread } from "./table";
 const ROOT = path.resolve(__dirname, "../..");
 const NODES = 50;
 
-/** Returns the table. */
+/** Runs the benchmark, and returns the results as a Markdown table. */
 export async function measurePlan(): Promise<string> {
   const rows: string[][] = [];
   for (const services of [30, 300, 3000]) {

@@ -2,7 +2,7 @@
 
 /** Returns the middle value, or the mean of the two middle values. @throws RangeError if there are no values. */
 export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((one, other) => one - other);
+  const sorted = [...values].sort((a, b) => a - b);
   const high = sorted[Math.floor(sorted.length / 2)];
   const low = sorted[Math.floor((sorted.length - 1) / 2)];
   if (low === undefined || high === undefined) throw new RangeError("a median needs at least one value");

@@ -1,4 +1,4 @@
-/** Measures `volumes move` of 2 GiB in 100,000 files, in turns with a pipe from one `ssh tar` to another. */
+/** Measures `volumes move` on 2 GiB in 100,000 files, and compares it with piping `tar` between two SSH sessions. */
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -15,14 +15,14 @@ const FILES = 1000;
 const BYTES = Math.ceil(2 ** 31 / FOLDERS / FILES);
 const ROUNDS = 3;
 const VOLUME = "/var/lib/docker/volumes/shop_rows/_data";
-const LONGEST_MS = 20 * 60_000;
+const TIMEOUT_MS = 20 * 60_000;
 
-/** Returns the results as a table. */
+/** Runs the benchmark, and returns the results as a Markdown table. */
 export async function measureMove(site: Site, say: (line: string) => void): Promise<string> {
   await execa("npm", ["run", "build"], { cwd: ROOT });
   await site.deploy({ services: { db: { ...IDLE, volumes: ["rows:/data"] } }, volumes: { rows: null } });
-  const [, one, other] = site.nodes;
-  let [from, to] = (await site.run(one, "docker volume ls --quiet")) ? [one, other] : [other, one];
+  const [, first, second] = site.nodes;
+  let [from, to] = (await site.run(first, "docker volume ls --quiet")) ? [first, second] : [second, first];
   await site.run(
     from,
     `set -e; for i in $(seq ${FOLDERS}); do mkdir ${VOLUME}/$i; head -c ${BYTES * FILES} /dev/urandom | split -a 3 -b ${BYTES} - ${VOLUME}/$i/; done; sync`,
@@ -52,10 +52,10 @@ async function byPipe({ ssh }: Site, from: NodeOutput, to: NodeOutput): Promise<
     words.map(word => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
   const send = quoted([...ssh(from), `tar -C ${VOLUME} -c .`]);
   const receive = quoted([...ssh(to), "mkdir /var/tmp/copy && tar -C /var/tmp/copy -x"]);
-  await execa("bash", ["-o", "pipefail", "-c", `${send} | ${receive}`], { timeout: LONGEST_MS });
+  await execa("bash", ["-o", "pipefail", "-c", `${send} | ${receive}`], { timeout: TIMEOUT_MS });
 }
 
-/** Runs the command, and returns the peak memory of its process, in MB. */
+/** Runs `volumes move`, and returns the peak memory of its process, in MB. */
 async function byCommand({ cluster }: Site, to: NodeOutput): Promise<number> {
   const args = [
     path.join(ROOT, "dist/commands/cli.js"),
@@ -66,10 +66,10 @@ async function byCommand({ cluster }: Site, to: NodeOutput): Promise<number> {
     "shop_rows",
     to.name,
   ];
-  const child = execa(process.execPath, args, { ...cluster.place, timeout: LONGEST_MS });
+  const child = execa(process.execPath, args, { ...cluster.place, timeout: TIMEOUT_MS });
   let kilobytes = 0;
   while (!(await Promise.race([child, setTimeout(200)]))) {
-    // The process may end at any moment.
+    // Ignore read errors, because the process may exit at any moment.
     const status = await readFile(`/proc/${child.pid}/status`, "utf8").catch(() => "");
     kilobytes = Number(/VmHWM:\s+(\d+)/.exec(status)?.[1] ?? kilobytes);
   }

@@ -1,11 +1,14 @@
-/** Measures the time from an edit to a served page: one service of a stack gets another image. The contenders take turns. */
+/**
+ * Measures how long it takes to deploy a new image for one service of a stack. Runs of this project alternate with runs of
+ * `docker stack deploy`, for comparison.
+ */
 import { markdownTable, median, spread } from "../table";
 import { IDLE, type Site, timed } from "./site";
 
 const PORTS = { shop: 8001, rival: 8002 };
 const ROUNDS = 3;
 
-/** Measures stacks of these numbers of services, and returns the results as a table. */
+/** Runs the benchmark for each number of services in `sizes`, and returns the results as a table. */
 export async function measureRelease(
   site: Site,
   sizes: readonly number[],
@@ -13,7 +16,7 @@ export async function measureRelease(
 ): Promise<string> {
   const [manager, worker] = site.nodes;
   let version = 0;
-  /** Makes the next image, deploys it, and checks that its page is served. */
+  /** Builds a new version of the web image, deploys it, and checks that the service responds with the new version. */
   async function release<Result>(
     stack: keyof typeof PORTS,
     size: number,
@@ -29,13 +32,13 @@ export async function measureRelease(
       ...IDLE,
       image,
       command: "httpd -f -p 80 -h /",
-      // The routing mesh needs a kernel with IPVS.
+      // Publish in host mode, because the routing mesh needs IPVS, which this machine's kernel may lack.
       ports: [{ target: 80, published: PORTS[stack], mode: "host" }],
       deploy: { placement: { constraints: [`node.hostname == ${worker.hostname}`] } },
     };
     const result = await deploy(composeOf(web, size, isChain));
     const page = await site.run(worker, `curl --silent --fail --max-time 5 127.0.0.1:${PORTS[stack]}/page`);
-    if (page !== image) throw new Error(`${stack} serves ${page}, not ${image}`);
+    if (page !== image) throw new Error(`the stack ${stack} serves the version ${page} instead of ${image}`);
     return result;
   }
   const byHand = (compose: object): Promise<number> =>
@@ -72,12 +75,22 @@ export async function measureRelease(
     ]);
   }
   return markdownTable(
-    ["services", "our steps, s", "`docker stack deploy`, s", "ratio", "our steps in stages, s", "Pulumi, s"],
+    [
+      "services",
+      "deployment steps, s",
+      "`docker stack deploy`, s",
+      "ratio",
+      "deployment with `depends_on`, s",
+      "Pulumi, s",
+    ],
     rows,
   );
 }
 
-/** Returns a file with `web` and idle services. In a chain each one waits for the one before it, and `web` is the last. */
+/**
+ * Returns a compose file with `size` services: idle services, followed by `web`. If `isChain` is set, each service has a
+ * `depends_on` for the previous service.
+ */
 function composeOf(web: object, size: number, isChain: boolean): object {
   const services = Array.from({ length: size }, (_, i): [string, object] => {
     const order = isChain && i > 0 ? { depends_on: [`idle-${i - 1}`] } : {};

@@ -1,4 +1,4 @@
-/** A cluster of one manager and two workers, and a project that deploys a stack on it. */
+/** The fixture for application benchmarks: one manager, two workers, and a Pulumi project that deploys a stack to them. */
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -11,9 +11,9 @@ import { withLab } from "../../with-lab";
 import { sshCommand } from "../readiness/hosts";
 
 const SHOP = { name: "shop", main: path.join(__dirname, "../contenders/shop.ts") };
-const LONGEST_MS = 20 * 60_000;
+const TIMEOUT_MS = 20 * 60_000;
 
-/** A service that does nothing, and stops at once. */
+/** A compose service that only sleeps, and stops immediately when it is asked to. */
 export const IDLE = { image: "lab/workload:1", command: "sleep 100000", stop_signal: "SIGKILL" };
 
 export interface Site {
@@ -22,13 +22,13 @@ export interface Site {
   readonly nodes: readonly [NodeOutput, NodeOutput, NodeOutput];
   /** Runs `pulumi up` for the stack `shop`. */
   readonly deploy: (compose: object) => Promise<UpResult>;
-  /** Returns `ssh` with all that it needs to log in to a node. */
+  /** Returns the `ssh` command and the arguments that log in to a node. */
   readonly ssh: (node: NodeOutput) => string[];
   /** Runs a command on a node over SSH, and returns its output. */
   readonly run: (node: NodeOutput, command: string, input?: string) => Promise<string>;
 }
 
-/** Creates a site in a lab of its own, which is removed after `measure`. */
+/** Starts a separate lab, creates the benchmark's cluster in it, calls `measure`, and then removes the lab. */
 export function withSite(
   scratch: string,
   say: (line: string) => void,
@@ -56,13 +56,13 @@ export function withSite(
       deploy: compose => shop.up({ "shop:compose": JSON.stringify(compose) }),
       async run(node, command, input = "") {
         const [program = "", ...args] = ssh(node);
-        return (await execa(program, [...args, command], { input, timeout: LONGEST_MS })).stdout;
+        return (await execa(program, [...args, command], { input, timeout: TIMEOUT_MS })).stdout;
       },
     });
   });
 }
 
-/** Returns the seconds that something takes. */
+/** Runs `act`, and returns its duration in seconds. */
 export async function timed(act: () => Promise<unknown>): Promise<number> {
   const started = performance.now();
   await act();

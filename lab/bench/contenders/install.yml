@@ -1,4 +1,4 @@
-# Installs Docker's engine on hosts that are still booting.
+# Installs Docker Engine on hosts that are still booting.
 - name: Install the Docker engine
   hosts: managers:workers
   gather_facts: false
@@ -6,7 +6,7 @@
     - name: Wait for SSH
       ansible.builtin.wait_for_connection:
         sleep: 1
-    - name: Install it
+    - name: Run the installation script
       ansible.builtin.script: install.sh
       environment:
         DOCKER_MIRROR: "{{ docker_mirror }}"

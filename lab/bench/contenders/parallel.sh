@@ -1,22 +1,25 @@
 #!/usr/bin/env bash
-# Makes a swarm about as fast as is practical: with one connection per node, and with as much as possible at the same time.
-# Environment: NODES, a line per node: NAME ROLE PUBLIC PRIVATE, the first manager first; SSH, the ssh command with its options.
+# Creates a swarm about as fast as a shell script can: it opens one SSH connection per node, and joins all nodes in parallel.
+# Environment:
+#   NODES  one line per node, starting with the first manager: NAME ROLE PUBLIC_ADDRESS PRIVATE_ADDRESS
+#   SSH    the ssh command with its options
 set -euo pipefail
 
 read -r _ _ first first_private <<<"$NODES"
 count=$(wc -l <<<"$NODES")
 labelled=$(awk '$2 == "worker" { print $1 }' <<<"$NODES" | tr '\n' ' ')
 
-# The first manager's one session: it prints the tokens, and goes on when it reads that all have joined.
+# A single SSH session on the first manager creates the swarm and prints the join tokens. It then waits for a line on stdin,
+# which signals that all nodes have joined, and labels the workers.
 coproc FIRST {
-  # shellcheck disable=SC2086 # SSH is words
+  # shellcheck disable=SC2086 # $SSH holds a command and its options, so it must be split into words
   $SSH "root@$first" "set -e
     docker swarm init --advertise-addr $first_private >/dev/null
     docker swarm join-token --quiet worker
     docker swarm join-token --quiet manager
     read -r _
     until [ \$(docker node ls --format '{{.Status}}' | grep -c Ready) = $count ]; do sleep 0.1; done
-    # The swarm refuses it if the node's state has just changed.
+    # Retry, because Swarm rejects a node update if the node's state has just changed.
     label() { for _ in {1..50}; do docker node update --label-add tier=web \$1 >/dev/null 2>&1 && return; sleep 0.1; done; }
     for name in $labelled; do label \$name & done
     wait

@@ -1,13 +1,13 @@
-# Makes the same swarm with a playbook that needs only ansible-core. Roles of Ansible Galaxy do these steps, and more checks.
+# Creates the benchmark's swarm using only ansible-core. Swarm roles on Ansible Galaxy run the same steps, with more checks.
 - name: Initialise the swarm
   hosts: first
   gather_facts: false
   tasks:
-    - name: Look whether it is there
+    - name: Check whether the swarm exists
       ansible.builtin.command: docker info --format "{{ '{{.Swarm.LocalNodeState}}' }}"
       register: state
       changed_when: false
-    - name: Initialise it
+    - name: Run docker swarm init
       ansible.builtin.command: docker swarm init --advertise-addr {{ private }}
       when: state.stdout != "active"
       changed_when: true
@@ -22,14 +22,14 @@
       changed_when: false
       no_log: true
 
-- name: Join the others
+- name: Join the other nodes to the swarm
   hosts: managers:workers:!first
   gather_facts: false
   vars:
     first: "{{ hostvars[groups['first'][0]] }}"
     token: "{{ (first.manager_token if 'managers' in group_names else first.worker_token).stdout }}"
   tasks:
-    - name: Look whether it is a member
+    - name: Check whether the node is already in the swarm
       ansible.builtin.command: docker info --format "{{ '{{.Swarm.LocalNodeState}}' }}"
       register: state
       changed_when: false
@@ -50,7 +50,7 @@
       retries: 100
       delay: 0.2
       changed_when: false
-    - name: Label them
+    - name: Add the label to each worker
       ansible.builtin.command: docker node update --label-add tier=web {{ item }}
       loop: "{{ groups['workers'] }}"
       changed_when: true

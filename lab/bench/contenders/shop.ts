@@ -1,4 +1,4 @@
-/** A program with one `SwarmStack`, on the cluster of the benchmark. The configuration has its compose file. */
+/** Deploys one `SwarmStack` to the benchmark's cluster. The configuration key `compose` holds the compose file's text. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { clusterFromStack, SwarmStack } from "../../../components";

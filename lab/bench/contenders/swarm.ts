@@ -1,4 +1,4 @@
-/** The Pulumi program that makes a swarm of hosts that exist already: {@link Swarm} alone, without droplets. */
+/** A Pulumi program that creates a swarm on existing hosts. It uses only {@link Swarm}, and creates no droplets. */
 import { readFileSync } from "node:fs";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -29,7 +29,7 @@ const nodes = (role: "manager" | "worker"): SwarmNode[] =>
     }));
 
 const first = hosts.find(({ role }) => role === "manager");
-if (!first) throw new pulumi.RunError("there is no manager among the hosts");
+if (!first) throw new pulumi.RunError("the benchmark's list of hosts contains no manager");
 
 new Swarm("bench", {
   controlAddress: first.publicAddress,

@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-# Runs the commands of the tutorials one after the other, each with its own connection.
-# Environment: NODES, a line per node: NAME ROLE PUBLIC PRIVATE, the first manager first; SSH, the ssh command with its options.
+# Creates a swarm as typical Swarm tutorials do: one command after the other, each over a new SSH connection.
+# Environment:
+#   NODES  one line per node, starting with the first manager: NAME ROLE PUBLIC_ADDRESS PRIVATE_ADDRESS
+#   SSH    the ssh command with its options
 set -euo pipefail
 
 on() {
   local host=$1
   shift
-  # shellcheck disable=SC2086 # SSH is words
+  # shellcheck disable=SC2086 # $SSH holds a command and its options, so it must be split into words
   $SSH "root@$host" "$@" </dev/null
 }
 

@@ -11,19 +11,19 @@ export async function ansibleVersion(): Promise<string> {
   return (await readFile(REQUIREMENTS, "utf8")).trim();
 }
 
-/** Runs a playbook. `hosts` is the number of hosts to work on at once. @throws If it fails. */
+/** Runs a playbook. `hosts` is the number of hosts to configure in parallel. @throws If the playbook fails. */
 export type Playbook = (inventory: string, playbook: string, hosts: number) => Promise<unknown>;
 
-/** Installs ansible-core into a directory of `scratch`, unless it is there. Returns the function that runs a playbook. */
+/** Installs ansible-core under `scratch` unless it is already installed, and returns a function that runs a playbook. */
 export async function ansible(scratch: string, say: (line: string) => void): Promise<Playbook> {
   const version = await ansibleVersion();
   const home = path.join(scratch, version);
   const binary = path.join(home, "bin", "ansible-playbook");
-  const there = await access(binary).then(
+  const isInstalled = await access(binary).then(
     () => true,
     () => false,
   );
-  if (!there) {
+  if (!isInstalled) {
     say(`installing ${version}`);
     await execa("python3", ["-m", "venv", home]);
     await execa(path.join(home, "bin", "pip"), ["install", "--quiet", "--requirement", REQUIREMENTS]);
@@ -31,7 +31,7 @@ export async function ansible(scratch: string, say: (line: string) => void): Pro
   return (inventory, playbook, hosts) =>
     execa(binary, ["--inventory", inventory, playbook], {
       env: {
-        // These are the fast settings from Ansible's documentation: as few SSH operations as possible, and all hosts at once.
+        // Ansible's documentation recommends these settings for speed: fewer SSH operations, and all hosts in parallel.
         ANSIBLE_PIPELINING: "True",
         ANSIBLE_FORKS: String(hosts),
         ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",

@@ -1,4 +1,4 @@
-/** The contenders: different ways to make a swarm of running hosts. Each measures its own time. */
+/** The methods of creating a swarm on running hosts that the benchmarks compare. Each method measures its own duration. */
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -8,28 +8,28 @@ import { CliDriver, hasPulumiCli } from "../../drivers/cli";
 import { ansible } from "./ansible";
 import { type BenchHost, type BenchHosts, sshCommand } from "./hosts";
 
-/** The start of a run, and the moment when all nodes had their roles and labels; in ms since the epoch. */
-export interface Took {
+/** When a run started, and when all nodes had their roles and labels. Both times are in ms since the epoch. */
+export interface TimeSpan {
   readonly from: number;
   readonly to: number;
 }
 
-/** One way to make the swarm. */
+/** One of the compared methods of creating a swarm: this project, a shell script or an Ansible playbook. */
 export interface Contender {
   readonly name: string;
   /**
-   * Waits for the droplets to boot, and installs the engine. The Pulumi program lacks this step, because its droplets install
-   * the engine themselves.
-   * @throws If it fails.
+   * Waits for the droplets to boot, and installs Docker. The Pulumi program has no such step, because its droplets install
+   * Docker through cloud-init.
+   * @throws If the installation fails.
    */
   install?(hosts: BenchHosts, dockerMirror: string): Promise<unknown>;
-  /** Makes the swarm. @throws If it fails. */
-  run(hosts: BenchHosts): Promise<Took>;
+  /** Creates the swarm, and returns the start and end times. @throws If the swarm cannot be created. */
+  run(hosts: BenchHosts): Promise<TimeSpan>;
 }
 
 const FILES = path.join(__dirname, "..", "contenders");
-const LONGEST_MS = 10 * 60_000;
-/** Pulumi's `--parallel`. It is above the default of four per core, so that the program can join all nodes at once. */
+const TIMEOUT_MS = 10 * 60_000;
+/** Pulumi's `--parallel`. It exceeds the default of four per core, so that all nodes can join in parallel. */
 const PARALLEL = 64;
 
 /** Returns a contender that runs a shell script. The script gets the hosts in environment variables. */
@@ -44,25 +44,25 @@ function script(name: string, file: string, install: Contender["install"]): Cont
           .join("\n"),
         SSH: sshCommand(hosts).join(" "),
       };
-      return timed(() => execa("bash", [path.join(FILES, file)], { env, timeout: LONGEST_MS }));
+      return timed(() => execa("bash", [path.join(FILES, file)], { env, timeout: TIMEOUT_MS }));
     },
   };
 }
 
-/** Installs the engine on a host, as soon as the host accepts SSH logins. */
+/** Installs Docker on a host, as soon as the host accepts SSH logins. */
 async function installOn(hosts: BenchHosts, { publicAddress }: BenchHost, mirror: string): Promise<void> {
   const env = { SSH: sshCommand(hosts).join(" "), HOST: `root@${publicAddress}`, DOCKER_MIRROR: mirror };
-  await execa("bash", [path.join(FILES, "install-on.sh")], { env, timeout: LONGEST_MS });
+  await execa("bash", [path.join(FILES, "install-on.sh")], { env, timeout: TIMEOUT_MS });
 }
 
-const allAtOnce: Contender["install"] = (hosts, mirror) =>
+const installInParallel: Contender["install"] = (hosts, mirror) =>
   Promise.all(hosts.hosts.map(host => installOn(hosts, host, mirror)));
 
-const inTurns: Contender["install"] = async (hosts, mirror) => {
+const installSequentially: Contender["install"] = async (hosts, mirror) => {
   for (const host of hosts.hosts) await installOn(hosts, host, mirror);
 };
 
-/** The Pulumi program. Its time runs from the start of its first remote copy or Command to the end of its last one. */
+/** This project's Pulumi program, timed from the start of its first SSH operation to the end of its last. */
 const program: Contender = {
   name: "this program",
   async run({ dir }) {
@@ -90,8 +90,8 @@ export async function contenders(scratch: string, say: (line: string) => void): 
   };
   return [
     program,
-    script("the same in parallel", "parallel.sh", allAtOnce),
-    script("the tutorials' commands", "tutorial.sh", inTurns),
+    script("a parallel shell script", "parallel.sh", installInParallel),
+    script("the tutorials' commands", "tutorial.sh", installSequentially),
     {
       name: "an Ansible playbook",
       install: (hosts, mirror) => play(hosts, "install.yml", `docker_mirror=${mirror}\n`),
@@ -119,7 +119,7 @@ ansible_ssh_retries=10
 `;
 }
 
-async function timed(run: () => Promise<unknown>): Promise<Took> {
+async function timed(run: () => Promise<unknown>): Promise<TimeSpan> {
   const from = Date.now();
   await run();
   return { from, to: Date.now() };

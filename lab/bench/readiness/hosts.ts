@@ -1,4 +1,4 @@
-/** Creates hosts in a lab: either prepared with the program's user data, or stock. */
+/** Creates droplets in the lab for benchmarks, either set up by this project's cloud-init user data or left unconfigured. */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -19,26 +19,26 @@ export interface BenchHost {
   readonly privateAddress: string;
 }
 
-/** Some hosts, and the keys to log in as root. */
+/** The hosts of a benchmark, and the SSH keys needed to log in to them as root. */
 export interface BenchHosts {
   /** The hosts, with the first manager at the beginning. */
   readonly hosts: readonly BenchHost[];
   /** OpenSSH private key. */
   readonly privateKey: string;
-  /** OpenSSH public key of all hosts. */
+  /** The public SSH host key, which all hosts share, in OpenSSH format. */
   readonly hostKey: string;
-  /** The directory of the files that {@link firstOf} writes: `key`, `known_hosts` and `hosts.json`, which has this object. */
+  /** The directory in which {@link firstOf} writes `key`, `known_hosts` and `hosts.json` (this object as JSON). */
   readonly dir: string;
 }
 
-/** The file to which a host writes the result of its preparation when that has ended. */
+/** The file in which a host records the result of its boot-time setup: `ok`, or the reason for the failure. */
 export const PREPARED = "/var/lib/digitalocean-swarm/prepared";
 const MANAGERS = 3;
 const BOOT_MS = 600_000;
 /** The most droplets that DigitalOcean creates in one request. */
 const PER_REQUEST = 10;
 
-/** Creates droplets in a lab and waits until all are prepared. The first three are managers. */
+/** Creates droplets in a lab and waits until all have finished their boot-time setup. The first three are managers. */
 export async function createHosts(lab: Lab, count: number, dir: string): Promise<BenchHosts> {
   const made = await requestHosts(lab, count, dir, "ubuntu-24-04-x64", host =>
     userData({
@@ -108,7 +108,7 @@ async function requestHosts(
   const droplets = await lab.droplets();
   const hosts = names.map((name): BenchHost => {
     const droplet = droplets.find(({ hostname }) => hostname === name);
-    if (!droplet) throw new Error(`the lab lost ${name}`);
+    if (!droplet) throw new Error(`the droplet ${name} was created, but the lab does not list it`);
     const { publicAddress, privateAddress } = droplet;
     return { name, role: name.startsWith("manager") ? "manager" : "worker", publicAddress, privateAddress };
   });
@@ -140,7 +140,7 @@ async function keyPair(file: string): Promise<KeyPair> {
 }
 
 async function untilPrepared(lab: Lab, name: string): Promise<void> {
-  const what = `${name} to be prepared`;
+  const what = `${name} to finish its boot-time setup`;
   await waitFor({ what, timeoutMs: BOOT_MS, intervalMs: POLL_MS }, async () => {
     const { stdout } = await lab.exec(name, ["cat", PREPARED]).catch(() => ({ stdout: "" }));
     return stdout.trim() === "ok" || undefined;

@@ -1,6 +1,6 @@
 /**
- * Measures the time from running hosts to a swarm, with all contenders on the same hosts. Every round runs all contenders and
- * all sizes, so that a few slow minutes of this machine affect them all alike.
+ * Measures how long each compared method takes to create a swarm on the same running hosts. Every round includes all methods
+ * and all cluster sizes, so that a temporary slowdown of this machine affects them equally.
  */
 import { mkdir } from "node:fs/promises";
 import * as path from "node:path";
@@ -9,13 +9,13 @@ import { withLab } from "../../with-lab";
 import { markdownTable, median, spread } from "../table";
 import { contenders } from "./contenders";
 import { createHosts, firstOf } from "./hosts";
-import { checkSwarm, makeFresh } from "./state";
+import { checkSwarm, resetHosts } from "./state";
 
-/** Above this number of nodes, the program is compared only with its fastest rival. */
-const FEW = 5;
+/** On clusters with more nodes than this, the project is compared only with the fastest alternative, `parallel.sh`. */
+const SMALL_CLUSTER = 5;
 
 /**
- * Measures all contenders, and returns the results as a table.
+ * Measures each method of creating a swarm, and returns the results as a table.
  * @param runs - The number of runs for each number of nodes.
  * @param scratch - The directory for installed tools and for keys.
  */
@@ -33,24 +33,24 @@ export async function measureReadiness(
     const hosts = await createHosts(lab, most, path.join(scratch, "hosts"));
     const trials = sizes.flatMap(nodes =>
       all
-        .slice(0, nodes > FEW ? 2 : all.length)
+        .slice(0, nodes > SMALL_CLUSTER ? 2 : all.length)
         .map(contender => ({ nodes, contender, seconds: [] as number[] })),
     );
-    // The first round is not counted: unused engines and disks would slow down whichever contender runs first.
+    // Round 0 is a warm-up and is not counted, because cold Docker engines and disks slow down the method that runs first.
     for (let round = 0; round <= Math.max(...Object.values(runs)); round++)
-      for (const { nodes, contender, seconds } of trials.filter(one => round <= (runs[one.nodes] ?? 0))) {
+      for (const { nodes, contender, seconds } of trials.filter(trial => round <= (runs[trial.nodes] ?? 0))) {
         const chosen = await firstOf(nodes, hosts);
         const { from, to } = await contender.run(chosen);
         await checkSwarm(lab, chosen);
-        // The hosts are reset now, not before the next run. That run may use fewer hosts, and the rest would keep looking for
-        // their managers during it.
-        await makeFresh(lab, chosen);
+        // Reset the hosts after each run instead of before the next. The next run may use fewer hosts, and the unused hosts
+        // would keep trying to reach their old managers during that run.
+        await resetHosts(lab, chosen);
         if (round > 0) seconds.push((to - from) / 1000);
         say(`${nodes} nodes: ${contender.name}: ${((to - from) / 1000).toFixed(2)} s`);
       }
-    const ours = (nodes: number) => trials.find(one => one.nodes === nodes)?.seconds ?? [];
+    const ours = (nodes: number) => trials.find(trial => trial.nodes === nodes)?.seconds ?? [];
     return markdownTable(
-      ["from ready hosts to a swarm", "nodes", "s", "speed against ours"],
+      ["from ready hosts to a swarm", "nodes", "s", "speed relative to this program"],
       trials.map(({ nodes, contender, seconds }) => [
         contender.name,
         nodes,

@@ -1,4 +1,4 @@
-/** Gives hosts fresh engines before a run, and checks that they are one swarm after it. */
+/** Resets the hosts' Docker engines between benchmark runs, and checks that a run has joined the hosts into one swarm. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { POLL_MS } from "../../client";
@@ -7,21 +7,21 @@ import type { Lab } from "../../lab";
 import type { BenchHosts } from "./hosts";
 
 /**
- * Takes every host out of its swarm, and restarts its engine. Without a restart, Docker 26.1 creates no swarm network after the
- * sixth join, and hangs after the thirty-third.
+ * Makes every host leave its swarm, and restarts Docker. Without the restart, Docker 26.1 stops creating swarm networks once a
+ * host has joined a swarm 6 times, and hangs after 33 times.
  */
-export async function makeFresh(lab: Lab, { hosts }: BenchHosts): Promise<void> {
+export async function resetHosts(lab: Lab, { hosts }: BenchHosts): Promise<void> {
   const script =
     "timeout 15 docker swarm leave --force; docker network rm docker_gwbridge; " +
-    // systemd counts restarts, and refuses the third in a minute.
+    // Reset systemd's restart counter, because systemd refuses a third restart of Docker within a minute.
     "systemctl reset-failed docker.service docker.socket; systemctl restart docker; " +
     "[ $(docker info --format '{{.Swarm.LocalNodeState}}') = inactive ]";
-  const freshened = hosts.map(async ({ name }) => {
+  const resets = hosts.map(async ({ name }) => {
     const { code, stdout } = await lab.exec(name, ["bash", "-c", script]);
-    if (code !== 0) throw new Error(`${name} could not be made fresh: ${stdout}`);
+    if (code !== 0) throw new Error(`could not remove ${name} from its swarm and restart Docker: ${stdout}`);
   });
-  await Promise.all(freshened);
-  // The engines are still cleaning up, which must not count against the next contender.
+  await Promise.all(resets);
+  // Let the Docker engines finish cleaning up, so that the cleanup does not slow down the next measurement.
   await sleep(2000);
 }
 
@@ -44,10 +44,10 @@ export async function checkSwarm(lab: Lab, { hosts }: BenchHosts): Promise<void>
     .join("\n");
   let found = "";
   const wait = {
-    what: "the swarm to be what was asked for",
+    what: "all nodes to be ready and to have the expected roles and labels",
     timeoutMs: CHECK_MS,
     intervalMs: POLL_MS,
-    advice: () => `It is:\n${found}`,
+    advice: () => `The nodes are currently:\n${found}`,
   };
   await waitFor(wait, async () => {
     const { stdout } = await lab.exec(first, ["bash", "-c", script]);

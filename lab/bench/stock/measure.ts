@@ -1,6 +1,6 @@
 /**
- * Measures the time from nothing to a swarm, on stock droplets. They take as long to create as DigitalOcean's, and install
- * their engine from a mirror on this machine.
+ * Measures the time to create a swarm on new droplets with a stock Debian image. The simulated droplets take as long to
+ * create as real ones, and install Docker from a mirror on this machine.
  */
 import { mkdir, rm } from "node:fs/promises";
 import * as path from "node:path";
@@ -17,11 +17,11 @@ import { checkSwarm } from "../readiness/state";
 import { markdownTable, median, spread } from "../table";
 
 const STOCK = "debian-13-x64";
-/** A snapshot in the lab's account with Docker installed, like one that the command `image` makes. */
+/** The name of a droplet snapshot in the lab that has Docker installed, like those that `digitalocean-swarm image` creates. */
 const PREPARED = "lab-docker-28-5";
 /** The times that DigitalOcean's droplets need to become active, in ms. */
 const CREATION_MS = [32_000, 27_000, 40_000, 25_000, 35_000];
-const GONE_MS = 120_000;
+const DELETION_TIMEOUT_MS = 120_000;
 const PARALLEL = 64;
 
 /** Returns how many nodes of each role a cluster has. It has three managers, or five if it has 20 nodes or more. */
@@ -33,23 +33,23 @@ function countsOf(nodes: number): { readonly managers: number; readonly workers:
 /** The times of one run, in seconds. */
 interface Run {
   /** The time from the first command until all nodes are in the swarm. */
-  readonly whole: number;
-  /** The part of `whole` from the request for the droplets until the last of them has its engine. */
+  readonly total: number;
+  /** The time from requesting the droplets until Docker is installed on all of them. It is included in `total`. */
   readonly hosts: number;
 }
 
 /** The name of the trial that runs the program with an image that has Docker installed. */
 const WITH_IMAGE = "with a prepared image";
 
-/** A contender that starts from nothing and ends with a swarm. */
+/** One of the compared methods of creating droplets and forming a swarm from them. */
 interface Trial {
   readonly name: string;
   run(lab: Lab, nodes: number): Promise<Run>;
 }
 
 /**
- * Measures the contenders that install an engine, and the program with a stock image and with a prepared one. Returns the
- * results as a table.
+ * Compares this project, on a stock image and on an image with Docker preinstalled, with shell scripts and an Ansible
+ * playbook that install Docker and create a swarm. Returns the results as a table.
  * @param runs - The number of runs for each number of nodes.
  */
 export async function measureStock(
@@ -80,27 +80,28 @@ export async function measureStock(
       all.push(...trials);
       for (let round = 0; round < (runs[nodes] ?? 0); round++)
         for (const { trial, taken } of trials) {
-          // This restarts the list of creation times, so that every trial gets the same ones.
+          // Restart the lab's sequence of droplet creation times, so that every trial gets the same delays.
           await lab.behave({ creationMs: CREATION_MS });
           const run = await trial.run(lab, nodes);
           taken.push(run);
-          say(`${nodes} nodes: ${trial.name}: ${run.whole.toFixed(1)} s, hosts ${run.hosts.toFixed(1)} s`);
+          say(`${nodes} nodes: ${trial.name}: ${run.total.toFixed(1)} s, hosts ${run.hosts.toFixed(1)} s`);
           await removeAll(lab);
         }
     }
   });
-  const ours = (nodes: number) => all.find(one => one.nodes === nodes)?.taken.map(run => run.whole) ?? [];
+  const ours = (nodes: number) =>
+    all.find(result => result.nodes === nodes)?.taken.map(run => run.total) ?? [];
   return markdownTable(
-    ["from nothing to a swarm", "nodes", "s", "hosts ready after, s", "speed against ours"],
+    ["from nothing to a swarm", "nodes", "s", "hosts ready after, s", "speed relative to this program"],
     all.map(({ nodes, trial, taken }) => {
-      const whole = taken.map(run => run.whole);
-      const ratio = median(ours(nodes)) / median(whole);
-      return [trial.name, nodes, spread(whole), spread(taken.map(run => run.hosts)), ratio.toFixed(2)];
+      const totals = taken.map(run => run.total);
+      const ratio = median(ours(nodes)) / median(totals);
+      return [trial.name, nodes, spread(totals), spread(taken.map(run => run.hosts)), ratio.toFixed(2)];
     }),
   );
 }
 
-/** Returns the contender that runs the whole program with `pulumi up`. */
+/** Returns a trial that creates the droplets and the swarm with this project's `pulumi up`. */
 function program(name: string, scratch: string, imageOf: (lab: Lab) => Promise<string>): Trial {
   return {
     name,
@@ -121,7 +122,7 @@ function program(name: string, scratch: string, imageOf: (lab: Lab) => Promise<s
       );
       const hosts = ((await lastPrepared(lab)) - firstRequest(up)) / 1000;
       await stack.destroy();
-      return { whole: up.seconds, hosts };
+      return { total: up.seconds, hosts };
     },
   };
 }
@@ -132,7 +133,7 @@ function firstRequest({ steps }: RunResult): number {
   );
 }
 
-/** Returns when the last host was prepared, in ms since the epoch. */
+/** Returns the time at which the last host finished its boot-time setup, in ms since the epoch. */
 async function lastPrepared(lab: Lab): Promise<number> {
   const hosts = (await lab.droplets()).map(async ({ hostname }) => {
     const { stdout } = await lab.exec(hostname, ["stat", "--format", "%.3Y", MARKER]);
@@ -141,7 +142,7 @@ async function lastPrepared(lab: Lab): Promise<number> {
   return Math.max(...(await Promise.all(hosts)));
 }
 
-/** Returns a trial that creates droplets through the API, then lets the contender install the engine and make the swarm. */
+/** Returns a trial that creates droplets through the API, then installs Docker and creates the swarm with `contender`. */
 function other(contender: Contender, scratch: string): Trial {
   return {
     name: contender.name,
@@ -153,7 +154,7 @@ function other(contender: Contender, scratch: string): Trial {
       const installed = Date.now();
       const { to } = await contender.run(hosts);
       await checkSwarm(lab, hosts);
-      return { whole: (to - from) / 1000, hosts: (installed - from) / 1000 };
+      return { total: (to - from) / 1000, hosts: (installed - from) / 1000 };
     },
   };
 }
@@ -166,12 +167,13 @@ async function snapshotId(lab: Lab): Promise<string> {
   return String(found.id);
 }
 
-/** Removes all that a run has made, so that the next one does not find it. */
+/** Deletes the droplets and other resources that a run has created, so that the next run starts with an empty account. */
 async function removeAll(lab: Lab): Promise<void> {
   const api = new ApiClient(lab.endpoint, lab.token);
   for (const { id } of await lab.droplets()) await api.call("DELETE", `droplets/${id}`);
-  await waitFor({ what: "all droplets to be gone", timeoutMs: GONE_MS, intervalMs: POLL_MS }, async () =>
-    (await lab.droplets()).length === 0 ? true : undefined,
+  await waitFor(
+    { what: "all droplets to be deleted", timeoutMs: DELETION_TIMEOUT_MS, intervalMs: POLL_MS },
+    async () => ((await lab.droplets()).length === 0 ? true : undefined),
   );
   await lab.removeLeftovers();
 }

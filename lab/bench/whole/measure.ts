@@ -10,13 +10,13 @@ import { markdownTable, spread } from "../table";
 
 const ONE_RESOURCE = path.join(__dirname, "../contenders/one-resource.ts");
 const MANAGERS = 3;
-/** Pulumi's `--parallel`, and the account's droplet limit. */
+/** The value for Pulumi's `--parallel` option. It is also used as the simulated account's droplet limit. */
 const PARALLEL = 100;
 /**
- * Above this number of nodes, the provider needs the request rate that docs/operate.md gives. It is also the most droplets that
- * two cores can boot at once.
+ * Clusters with more nodes than this need the API rate limit (`requestsPerSecond`) that docs/operate.md recommends. This is
+ * also the largest number of simulated droplets that two cores can boot at the same time.
  */
-const MANY = 25;
+const LARGE_CLUSTER = 25;
 
 /**
  * Measures the life cycles of clusters, and returns the results as a table.
@@ -31,12 +31,12 @@ export async function measureWhole(
   await withLab("bench", say, async lab => {
     await lab.behave({ dropletLimit: PARALLEL });
     for (const [nodes, count] of Object.entries(runs)) {
-      const lives: Life[] = [];
+      const cycles: LifeCycle[] = [];
       for (let run = 0; run < count; run++) {
-        lives.push(await liveOnce(lab, Number(nodes), scratch));
-        say(`${nodes} nodes: ${JSON.stringify(lives.at(-1))}`);
+        cycles.push(await measureLifeCycle(lab, Number(nodes), scratch));
+        say(`${nodes} nodes: ${JSON.stringify(cycles.at(-1))}`);
       }
-      const all = (phase: keyof Life) => spread(lives.flatMap(life => life[phase]));
+      const all = (phase: keyof LifeCycle) => spread(cycles.flatMap(cycle => cycle[phase]));
       rows.push([nodes, all("up"), all("unchanged"), all("floor"), all("destroy")]);
     }
   });
@@ -52,8 +52,8 @@ export async function measureWhole(
   );
 }
 
-/** The times of the runs in one life cycle, in seconds. */
-interface Life {
+/** The durations of the Pulumi runs from a cluster's creation to its destruction, in seconds. */
+interface LifeCycle {
   readonly up: readonly number[];
   readonly unchanged: readonly number[];
   /** The times of an `up` without changes, for a program with one resource. */
@@ -61,17 +61,17 @@ interface Life {
   readonly destroy: readonly number[];
 }
 
-async function liveOnce(lab: Lab, nodes: number, scratch: string): Promise<Life> {
+async function measureLifeCycle(lab: Lab, nodes: number, scratch: string): Promise<LifeCycle> {
   const config = {
     ...(await labConfig(lab.endpoint)),
-    ...(nodes > MANY ? { "digitalocean:requestsPerSecond": "4" } : {}),
+    ...(nodes > LARGE_CLUSTER ? { "digitalocean:requestsPerSecond": "4" } : {}),
     "digitalocean-swarm:managers": { count: MANAGERS },
     "digitalocean-swarm:workers": { worker: { count: nodes - MANAGERS, labels: { tier: "web" } } },
   };
   const dir = path.join(scratch, "whole");
   await rm(dir, { recursive: true, force: true });
   const stack = new CliDriver(dir, "bench");
-  const up = await stack.up(config, { parallel: nodes > MANY ? MANY : PARALLEL });
+  const up = await stack.up(config, { parallel: nodes > LARGE_CLUSTER ? LARGE_CLUSTER : PARALLEL });
   const small = new CliDriver(path.join(dir, "floor"), "bench", { ...CLUSTER, main: ONE_RESOURCE });
   await small.up(config);
   const unchanged: number[] = [];
