@@ -1,38 +1,38 @@
-/** A lab without hosts for contract tests, and typed requests to it. */
+/** Helpers for API contract tests: they start the lab's API without real hosts, and send typed requests to it. */
 import { type Api, type ApiOptions, createApi } from "../../api/server";
 import { NoHosts } from "../../hosts/none";
 
 /** A token that must never show up in any log. */
 export const TOKEN = "dop_v1_token-of-the-test";
 
-/** An answer. Its JSON body is cast to the type that the test gives, without a check. */
+/** An HTTP response. Its JSON body is cast to the type that the test gives, without a check. */
 export interface Answer<Body> {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | number | string[] | undefined>>;
   readonly body: Body;
 }
 
-/** DigitalOcean's error. */
+/** The body of an error response from DigitalOcean's API. */
 export interface ErrorBody {
   readonly id: string;
   readonly message: string;
   readonly request_id: string;
 }
 
-/** The fields of every list. */
+/** The pagination fields that every list response has. */
 export interface Pages {
   readonly links: { readonly pages?: { first?: string; prev?: string; next?: string; last?: string } };
   readonly meta: { readonly total: number };
 }
 
-/** The part of an action that tests look at. */
+/** The part of an action that tests check. */
 export interface ActionBody {
   readonly id: number;
   readonly status: string;
   readonly type: string;
 }
 
-/** The part of a droplet that tests look at. */
+/** The part of a droplet that tests check. */
 export interface DropletBody {
   readonly id: number;
   readonly name: string;
@@ -48,7 +48,7 @@ export interface DropletBody {
   };
 }
 
-/** The part of a firewall that tests look at. */
+/** The part of a firewall that tests check. */
 export interface FirewallBody {
   readonly id: string;
   readonly name: string;
@@ -58,7 +58,7 @@ export interface FirewallBody {
   readonly tags: string[];
 }
 
-/** The part of a volume that tests look at. */
+/** The part of a volume that tests check. */
 export interface VolumeBody {
   readonly id: string;
   readonly name: string;
@@ -68,7 +68,7 @@ export interface VolumeBody {
   readonly tags: string[];
 }
 
-/** The part of a VPC that tests look at. */
+/** The part of a VPC that tests check. */
 export interface VpcBody {
   readonly id: string;
   readonly name: string;
@@ -93,7 +93,7 @@ export class Lab {
       publicRange: "198.18.0.0/24",
       log: line => log.push(line),
       ...options,
-      // A VPC can be deleted at once, unless a test wants it otherwise.
+      // By default in tests, a VPC can be deleted immediately after its last member is deleted.
       behaviour: { membersMs: 0, ...options.behaviour },
       hosts,
     });
@@ -144,7 +144,7 @@ export class Lab {
     return (await this.get<{ droplet: DropletBody }>(`/v2/droplets/${id}`)).body.droplet;
   }
 
-  /** Reserves an IP in fra1, assigns it to a droplet, and waits until that has ended. Returns the address. */
+  /** Reserves an IP in fra1, assigns it to a droplet, and waits for the assignment to finish. Returns the address. */
   public async reservedIp(droplet_id: number): Promise<string> {
     const { body } = await this.post<{ reserved_ip: { ip: string } }>("/v2/reserved_ips", { region: "fra1" });
     await this.post(`/v2/reserved_ips/${body.reserved_ip.ip}/actions`, { type: "assign", droplet_id });
@@ -152,7 +152,7 @@ export class Lab {
     return body.reserved_ip.ip;
   }
 
-  /** Creates a firewall and waits until it is in force. */
+  /** Creates a firewall and waits until its rules are applied. */
   public async firewall(more: object = {}): Promise<FirewallBody> {
     const { body } = await this.post<{ firewall: FirewallBody }>("/v2/firewalls", firewallRequest(more));
     await this.settled();

@@ -19,7 +19,7 @@ const TLS = {
 };
 const ENDED = { entry_protocol: "https", entry_port: 443, target_protocol: "http", target_port: 80 };
 
-/** Returns a request as the provider sends it. */
+/** Returns the body that the DigitalOcean provider sends to create a load balancer. */
 const request = (more: object = {}) => ({
   name: "web",
   region: "fra1",
@@ -36,8 +36,9 @@ async function create(lab: Lab, more: object = {}): Promise<Balancer> {
 }
 const find = async (lab: Lab, { id }: Balancer) =>
   (await lab.get<{ load_balancer: Balancer }>(`/v2/load_balancers/${id}`)).body.load_balancer;
-/** Returns the last settings that the only load balancer's machine got. */
-const told = (lab: Lab) => [...lab.hosts.hosts.values()].find(({ balancer }) => balancer)?.balancer;
+/** Returns the settings that were last applied to the simulated host of the lab's only load balancer. */
+const appliedSettings = (lab: Lab) =>
+  [...lab.hosts.hosts.values()].find(({ balancer }) => balancer)?.balancer;
 const privateOf = (lab: Lab, id: number) => lab.hosts.hosts.get(id)?.spec.privateInterface.address;
 
 test("a load balancer whose machine does not boot is errored, and can be deleted", async () => {
@@ -56,13 +57,13 @@ test("a load balancer follows the droplets that have its tag, in its own VPC", a
   await lab.droplet({ name: "elsewhere", region: "nyc3", tags: ["web"] });
   await lab.droplet({ name: "other", tags: ["db"] });
   await create(lab, { tag: "web" });
-  expect(told(lab)?.targets).toEqual([privateOf(lab, first.id)]);
+  expect(appliedSettings(lab)?.targets).toEqual([privateOf(lab, first.id)]);
 
   const second = await lab.droplet({ name: "second", tags: ["web"] });
-  expect(told(lab)?.targets).toEqual([privateOf(lab, first.id), privateOf(lab, second.id)]);
+  expect(appliedSettings(lab)?.targets).toEqual([privateOf(lab, first.id), privateOf(lab, second.id)]);
   await lab.delete(`/v2/droplets/${first.id}`);
   await lab.settled();
-  expect(told(lab)?.targets).toEqual([privateOf(lab, second.id)]);
+  expect(appliedSettings(lab)?.targets).toEqual([privateOf(lab, second.id)]);
   const calls = lab.hosts.called("balance").length;
   await lab.droplet({ name: "third" });
   expect(lab.hosts.called("balance")).toHaveLength(calls);
@@ -82,7 +83,7 @@ test("a load balancer terminates TLS with a certificate, which cannot be deleted
   expect((await lab.get("/v2/certificates?name=other")).body).toMatchObject({ certificates: [] });
 
   const balancer = await create(lab, { forwarding_rules: [{ ...ENDED, certificate_id: id }] });
-  expect(told(lab)?.forwarding).toEqual([
+  expect(appliedSettings(lab)?.forwarding).toEqual([
     { mode: "http", port: 443, targetPort: 80, tlsFor: wanted.dns_names },
   ]);
   expect((await lab.delete(`/v2/certificates/${id}`)).status).toBe(403);
@@ -153,7 +154,7 @@ test("a load balancer is changed in place; a droplet that is deleted leaves its 
   const changed = await lab.put(`/v2/load_balancers/${made.id}`, request(more));
   expect(changed.status).toBe(200);
   await lab.settled();
-  expect(told(lab)).toMatchObject({
+  expect(appliedSettings(lab)).toMatchObject({
     forwarding: [
       { mode: "http", port: 80, targetPort: 8080 },
       { mode: "tcp", port: 443, targetPort: 443 },
@@ -163,5 +164,5 @@ test("a load balancer is changed in place; a droplet that is deleted leaves its 
   await lab.delete(`/v2/droplets/${id}`);
   await lab.settled();
   expect((await find(lab, made)).droplet_ids).toEqual([]);
-  expect(told(lab)?.targets).toEqual([]);
+  expect(appliedSettings(lab)?.targets).toEqual([]);
 });

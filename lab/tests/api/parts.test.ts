@@ -1,4 +1,4 @@
-/** Tests rate limits and faults, without a server. */
+/** Tests rate limits and injected failures, without a server. */
 import { Faults } from "../../api/faults";
 import { RateLimit } from "../../api/rate-limit";
 

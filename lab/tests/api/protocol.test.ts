@@ -98,7 +98,7 @@ describe("rate limits", () => {
     const over = await lab.get<ErrorBody>("/v2/account");
     expect(over.status).toBe(429);
     expect(over.body.id).toBe("too_many_requests");
-    // The header says 0, although the limit per hour is far from reached.
+    // The header reports 0 remaining requests, although the hourly limit has not been reached.
     expect(over.headers["ratelimit-remaining"]).toBe("0");
     expect(Number(over.headers["retry-after"])).toBeGreaterThan(0);
     expect((await lab.get("/lab/status")).status).toBe(200);

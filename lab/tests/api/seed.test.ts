@@ -1,4 +1,4 @@
-/** Tests the seeded resources, which simulate another user's. */
+/** Tests the seeded resources, which simulate resources that another user of the account has created. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";

@@ -24,7 +24,7 @@ test("the first VPC of a region is its default, and can never be deleted", async
   const second = await lab.post<Vpc>("/v2/vpcs", vpcRequest({ name: "b", ip_range: "10.141.0.0/20" }));
   expect(second.body.vpc.default).toBe(false);
   expect((await lab.post<Vpc>("/v2/vpcs", { name: "far", region: "nyc3" })).body.vpc.default).toBe(true);
-  // Droplets that name no network go into it.
+  // A droplet that specifies no VPC is placed in the region's default VPC.
   expect((await lab.droplet()).vpc_uuid).toBe(body.vpc.id);
 });
 

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 
 import { awaitBoot } from "../../hosts/boot";
 
-/** Makes an engine with one container, whose commands have these results in turn. The last one is repeated. */
+/** Returns a fake Docker engine with one container. Its commands exit with `codes` in order, and the last code repeats. */
 function engine(codes: readonly number[], state: { Running: boolean; ExitCode: number }, said = "") {
   const looks: string[][] = [];
   let next = 0;

@@ -1,4 +1,4 @@
-/** Tests the cloud firewall with real packets between two network namespaces: one for a droplet, one for everybody else. */
+/** Tests the cloud firewall with real packets between two network namespaces: one for a droplet, one for all other hosts. */
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
@@ -24,7 +24,7 @@ const needs = missing.length === 0 ? "" : ` (this machine lacks ${missing.join("
 const script = path.join(__dirname, "packets.py");
 const droplet = `droplet-${process.pid}`;
 const others = `others-${process.pid}`;
-/** The addresses of everybody else, on the public network and in the VPC. The droplet's addresses end in 2. */
+/** The addresses of the other hosts, on the public network and in the VPC. The tested droplet's addresses end in 2. */
 const OUTSIDE = "198.18.0.9";
 const INSIDE = "10.114.0.9";
 const OUTSIDE6 = "2001:db8::9";

@@ -87,7 +87,7 @@ real(`a volume keeps one device, which ends when the volume is taken away${needs
   await volumes.attach(droplet("1"), [a, b]);
   const minor = (await loopOf("a"))?.minor;
   const end = await volumes.attach(droplet("1"), [a]);
-  // The device stays until the droplet has released it.
+  // The loop device remains until the droplet has released it.
   expect(await loopOf("b")).toBeDefined();
   await end();
   expect([(await loopOf("a"))?.minor, await loopOf("b")]).toEqual([minor, undefined]);
