@@ -46,7 +46,7 @@ export async function measureCompose(scratch: string): Promise<string> {
     rows.push([name, ...[0, 1].map(column => spread(runs.map(run => run[column] ?? NaN)))]);
     rmSync(folder, { recursive: true });
   }
-  return markdownTable(["`npm run bench -- compose`", "ms", "additional memory, MB"], rows);
+  return markdownTable(["`npm run bench -- compose`", "time, ms", "additional memory, MB"], rows);
 }
 
 if (require.main === module) {

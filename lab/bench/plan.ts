@@ -23,5 +23,5 @@ export async function measurePlan(): Promise<string> {
     const seconds = JSON.parse(stdout) as number[];
     rows.push([`${services} services on ${NODES} nodes`, spread(seconds.map(run => run * 1000))]);
   }
-  return markdownTable(["`npm run bench -- plan`", "ms"], rows);
+  return markdownTable(["`npm run bench -- plan`", "time, ms"], rows);
 }

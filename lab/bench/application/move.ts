@@ -42,7 +42,7 @@ export async function measureMove(site: Site, say: (line: string) => void): Prom
   const all = (key: keyof (typeof rounds)[number]): number[] => rounds.map(round => round[key]);
   const ratio = (median(all("move")) / median(all("pipe"))).toFixed(2);
   return markdownTable(
-    ["`volumes move`, s", "`ssh tar` into `ssh tar`, s", "ratio", "peak memory, MB"],
+    ["`volumes move`, s", "`tar` piped over SSH, s", "ratio", "peak memory, MB"],
     [[spread(all("move")), spread(all("pipe")), ratio, Math.max(...all("megabytes")).toFixed(0)]],
   );
 }

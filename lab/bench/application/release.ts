@@ -77,11 +77,11 @@ export async function measureRelease(
   return markdownTable(
     [
       "services",
-      "deployment steps, s",
+      "deployment, s",
       "`docker stack deploy`, s",
       "ratio",
-      "deployment with `depends_on`, s",
-      "Pulumi, s",
+      "deployment in stages, s",
+      "Pulumi's overhead, s",
     ],
     rows,
   );

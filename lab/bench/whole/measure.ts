@@ -40,16 +40,7 @@ export async function measureWhole(
       rows.push([nodes, all("up"), all("unchanged"), all("floor"), all("destroy")]);
     }
   });
-  return markdownTable(
-    [
-      "nodes",
-      "`up` from nothing, s",
-      "`up`, nothing changed, s",
-      "one unchanged resource, s",
-      "`destroy`, s",
-    ],
-    rows,
-  );
+  return markdownTable(["nodes", "first `up`, s", "unchanged `up`, s", "baseline, s", "`destroy`, s"], rows);
 }
 
 /** The durations of the Pulumi runs from a cluster's creation to its destruction, in seconds. */
