@@ -66,7 +66,7 @@ async function measureCluster(world: World, size: number): Promise<Column> {
     "an unchanged `up`, s": spread(unchanged),
     "`up` with one changed stack, s": spread(changed),
     "`status`, s": spread(status),
-    "the state, MB": ((await world.driver.storedState()).length / 1e6).toFixed(1),
+    "size of Pulumi's state, MB": ((await world.driver.storedState()).length / 1e6).toFixed(1),
     "peak memory of the first `up`, MB": firstMegabytes.toFixed(0),
     "peak memory of an unchanged `up`, MB": unchangedMegabytes.toFixed(0),
     ...(await idleLoad(world)),
@@ -124,8 +124,8 @@ async function idleLoad(world: World): Promise<Column> {
   const [traefik, engine] = await Promise.all([percent("traefik"), percent("dockerd")]);
   const megabytes = await onEach("traefik", "status", "/^RssAnon/ { print $2 / 1024 }");
   return {
-    "Traefik on a manager, % of a core": spread(traefik),
-    "Docker on a manager, % of a core": spread(engine),
-    "Traefik on a manager, MB": median(megabytes).toFixed(0),
+    "Traefik's CPU use on a manager, % of a core": spread(traefik),
+    "Docker's CPU use on a manager, % of a core": spread(engine),
+    "Traefik's memory on a manager, MB": median(megabytes).toFixed(0),
   };
 }

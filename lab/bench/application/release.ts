@@ -77,10 +77,10 @@ export async function measureRelease(
   return markdownTable(
     [
       "services",
-      "deployment, s",
+      "deployment steps, s",
       "`docker stack deploy`, s",
       "ratio",
-      "deployment in stages, s",
+      "deployment with `depends_on`, s",
       "Pulumi's overhead, s",
     ],
     rows,

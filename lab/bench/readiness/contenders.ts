@@ -64,7 +64,7 @@ const installSequentially: Contender["install"] = async (hosts, mirror) => {
 
 /** This project's Pulumi program, timed from the start of its first SSH operation to the end of its last. */
 const program: Contender = {
-  name: "this component",
+  name: "this program",
   async run({ dir }) {
     const state = path.join(dir, "stack");
     await rm(state, { recursive: true, force: true });
@@ -91,7 +91,7 @@ export async function contenders(scratch: string, say: (line: string) => void): 
   return [
     program,
     script("a parallel shell script", "parallel.sh", installInParallel),
-    script("tutorial commands, run in sequence", "tutorial.sh", installSequentially),
+    script("the tutorials' commands", "tutorial.sh", installSequentially),
     {
       name: "an Ansible playbook",
       install: (hosts, mirror) => play(hosts, "install.yml", `docker_mirror=${mirror}\n`),

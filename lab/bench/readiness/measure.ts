@@ -50,7 +50,7 @@ export async function measureReadiness(
       }
     const ours = (nodes: number) => trials.find(trial => trial.nodes === nodes)?.seconds ?? [];
     return markdownTable(
-      ["from ready hosts to a swarm", "nodes", "time, s", "relative speed"],
+      ["from ready hosts to a swarm", "nodes", "time, s", "speed relative to this program"],
       trials.map(({ nodes, contender, seconds }) => [
         contender.name,
         nodes,

@@ -39,7 +39,7 @@ interface Run {
 }
 
 /** The name of the trial that runs the program with an image that has Docker installed. */
-const WITH_IMAGE = "this component, with a prepared image";
+const WITH_IMAGE = "with a prepared image";
 
 /** One of the compared methods of creating droplets and forming a swarm from them. */
 interface Trial {
@@ -60,7 +60,7 @@ export async function measureStock(
   await mkdir(scratch, { recursive: true, mode: 0o700 });
   const installing = (await contenders(scratch, say)).filter(contender => "install" in contender);
   const own = [
-    program("this component", scratch, () => Promise.resolve(STOCK)),
+    program("this program", scratch, () => Promise.resolve(STOCK)),
     program(WITH_IMAGE, scratch, snapshotId),
   ];
   const sizes = Object.keys(runs).map(Number);
@@ -97,7 +97,7 @@ export async function measureStock(
       "nodes",
       "total time, s",
       "time until the hosts are ready, s",
-      "relative speed",
+      "speed relative to this program",
     ],
     all.map(({ nodes, trial, taken }) => {
       const totals = taken.map(run => run.total);
