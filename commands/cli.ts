@@ -9,7 +9,7 @@ import { Command, CommanderError, InvalidArgumentError } from "commander";
 import { DEFAULT_IMAGE } from "../components/nodes/args";
 import { DOCKER_MIRROR } from "../components/nodes/user-data";
 import { addAccess } from "./access";
-import { agree } from "./agree";
+import { confirm } from "./confirm";
 import { Api } from "./api";
 import { bundle } from "./bundle/bundle";
 import { type Cluster, nodeOf, readCluster } from "./cluster";
@@ -19,7 +19,7 @@ import { checksText } from "./doctor/check";
 import { doctor, type DoctorOptions } from "./doctor/doctor";
 import { wantedOf } from "./doctor/wanted";
 import { type ImageOptions, makeImage } from "./image/image";
-import { look, lookAtSwarm } from "./look/look";
+import { inspectCluster, inspectSwarm } from "./inspect/inspect";
 import { findOrphans, orphansText } from "./orphans";
 import { readOutputs, type Source } from "./outputs";
 import { CommandFailed, messageOf } from "./process";
@@ -28,7 +28,7 @@ import { Ssh } from "./ssh";
 import { CONTROL } from "./ssh-files";
 import { readState, type StateResource } from "./state";
 import { accountOf } from "./status/account";
-import { askPorts } from "./status/ports";
+import { checkPorts } from "./status/ports";
 import { reportOn, textOf } from "./status/report";
 import { checkUrls } from "./status/urls";
 import { takeBack } from "./take-back";
@@ -109,8 +109,8 @@ program
     const askAccount = accountOf(cluster, source());
     await Ssh.within(cluster, async ssh => {
       do {
-        const [seen, account] = await Promise.all([look(cluster, ssh), askAccount()]);
-        const [ports, urls] = await Promise.all([askPorts(cluster, seen), checkUrls(seen)]);
+        const [seen, account] = await Promise.all([inspectCluster(cluster, ssh), askAccount()]);
+        const [ports, urls] = await Promise.all([checkPorts(cluster, seen), checkUrls(seen)]);
         const report = reportOn(cluster, seen, new Date(), account, ports, urls);
         // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
         if (options.watch && !options.json) say("\u001b[2J\u001b[H");
@@ -190,7 +190,7 @@ program
   .option(...JSON_FLAG)
   .action(async (options: Json & { readonly svg?: boolean }) => {
     const cluster = await clusterOf();
-    const { swarm } = await Ssh.within(cluster, ssh => lookAtSwarm(cluster, ssh));
+    const { swarm } = await Ssh.within(cluster, ssh => inspectSwarm(cluster, ssh));
     if ("fault" in swarm)
       throw new CommandFailed(`no manager could report the swarm's state: ${swarm.fault}`);
     show(options, topologyOf(cluster, swarm.view), options.svg ? svg : mermaid);
@@ -237,7 +237,7 @@ program
         say(
           "Expect `pulumi up` to refuse to remove a node with data. This command then moves the data and runs `pulumi up` again.\n",
         );
-      if (!yes && !(await agree())) throw new CommandFailed("nothing was replaced");
+      if (!yes && !(await confirm())) throw new CommandFailed("nothing was replaced");
       await replace(plan, source(), parallel, async nodes => {
         const now = await clusterAndState();
         return moveToSuccessors(now.cluster, now.state, nodes);

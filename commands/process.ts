@@ -17,7 +17,7 @@ export function messageOf(error: unknown): string {
 }
 
 /** The signals that ask a process to terminate. */
-export const ENDINGS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+export const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
  * Runs `act`, and lets it clean up if this process is asked to terminate, for example by Ctrl-C.
@@ -26,11 +26,11 @@ export const ENDINGS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export async function interruptible<T>(act: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const end = () => controller.abort(new CommandFailed("interrupted"));
-  for (const name of ENDINGS) process.on(name, end);
+  for (const name of TERMINATION_SIGNALS) process.on(name, end);
   try {
     return await act(controller.signal);
   } finally {
-    for (const name of ENDINGS) process.off(name, end);
+    for (const name of TERMINATION_SIGNALS) process.off(name, end);
   }
 }
 
@@ -110,10 +110,10 @@ export function startPiped(program: string, args: readonly string[]): ChildProce
 }
 
 /** The exit status and stderr of a program. */
-export type Ending = Pick<Result, "code" | "stderr">;
+export type ExitStatus = Pick<Result, "code" | "stderr">;
 
 /** Waits for a program to exit. Returns its exit status and the first 4000 characters of its stderr. */
-export function ended(child: ChildProcessWithoutNullStreams): Promise<Ending> {
+export function waitForExit(child: ChildProcessWithoutNullStreams): Promise<ExitStatus> {
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(0, 4000)));
   return new Promise(resolve => {

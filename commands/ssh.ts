@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import { quote } from "../components/swarm/commands/script";
 import type { Cluster } from "./cluster";
-import { ENDINGS, type Result, run, runHere, type RunOptions, startPiped } from "./process";
+import { TERMINATION_SIGNALS, type Result, run, runHere, type RunOptions, startPiped } from "./process";
 import { writeSshFiles } from "./ssh-files";
 
 /** The exit status of ssh if it could not connect or lost the connection. */
@@ -30,7 +30,7 @@ export class Ssh {
   ): Promise<T> {
     const dir = mkdtempSync(path.join(tmpdir(), "swarm-ssh-"));
     const remove = () => rmSync(dir, { recursive: true, force: true });
-    const signals = (signal ? [] : ENDINGS).map(
+    const signals = (signal ? [] : TERMINATION_SIGNALS).map(
       name => [name, () => process.exit(128 + constants.signals[name])] as const,
     );
     process.once("exit", remove);

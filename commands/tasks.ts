@@ -2,8 +2,8 @@
 import { Command } from "commander";
 
 import type { Cluster } from "./cluster";
-import type { EngineService } from "./look/engine-objects";
-import { lookAtSwarm, type SwarmView } from "./look/look";
+import type { EngineService } from "./inspect/engine-objects";
+import { inspectSwarm, type SwarmView } from "./inspect/inspect";
 import { CommandFailed } from "./process";
 import { Ssh } from "./ssh";
 import { liveTasks, stackOf } from "./status/facts";
@@ -99,7 +99,7 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
   ): Promise<void> {
     const cluster = await clusterOf();
     process.exitCode = await Ssh.within(cluster, async ssh => {
-      const { swarm } = await lookAtSwarm(cluster, ssh);
+      const { swarm } = await inspectSwarm(cluster, ssh);
       if ("fault" in swarm)
         throw new CommandFailed(`no manager could report the swarm's state: ${swarm.fault}`);
       return act(ssh, swarm.view, cluster);

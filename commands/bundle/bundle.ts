@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { type Cluster, readCluster, secretsIn } from "../cluster";
 import type { Config } from "../config";
-import { look } from "../look/look";
+import { inspectCluster } from "../inspect/inspect";
 import { eachOf, messageOf } from "../process";
 import { REDACTED, redactor, textsIn } from "../redact";
 import { Ssh } from "../ssh";
@@ -35,7 +35,7 @@ export async function bundle(
 }
 
 async function sectionsOf(cluster: Cluster, ssh: Ssh, lines: number): Promise<string[][]> {
-  const report = reportOn(cluster, await look(cluster, ssh));
+  const report = reportOn(cluster, await inspectCluster(cluster, ssh));
   const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => [
     name,
     await collect(ssh, name, lines),

@@ -2,7 +2,7 @@ import type { Check } from "../../components/account/checks";
 import { Api } from "../api";
 import { type Cluster, readCluster } from "../cluster";
 import { readConfig } from "../config";
-import { look } from "../look/look";
+import { inspectCluster } from "../inspect/inspect";
 import { readOutputs, type Source } from "../outputs";
 import { CommandFailed } from "../process";
 import { Ssh } from "../ssh";
@@ -68,7 +68,7 @@ async function clusterThere(source: Source, isFile: boolean): Promise<Cluster | 
 async function checkCluster(cluster: Cluster, source: Source): Promise<Check[]> {
   const { findings } = await accountOf(cluster, source)();
   const found = await Ssh.within(cluster, async ssh =>
-    diagnose(cluster, await look(cluster, ssh), new Date(), findings),
+    diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), findings),
   );
   return found.length === 0
     ? [{ what: "nothing is wrong with the cluster" }]

@@ -13,7 +13,7 @@ import { readState, type StateResource } from "../state";
 import type { Finding } from "./finding";
 
 /** The problems found in the account, or the reason why the account was not checked. */
-export interface AccountLook {
+export interface AccountView {
   readonly findings: readonly Finding[];
   readonly unasked?: string;
 }
@@ -25,7 +25,7 @@ const NEW_ADDRESS =
 /**
  * Returns a function that checks the account. With `--outputs` there is no API token or state, so it returns no findings.
  */
-export function accountOf(cluster: Cluster, source: Source): () => Promise<AccountLook> {
+export function accountOf(cluster: Cluster, source: Source): () => Promise<AccountView> {
   let stack: Promise<[Wanted, readonly StateResource[]]> | undefined;
   return async () => {
     if (source.outputs !== undefined) return { findings: [] };
@@ -47,7 +47,7 @@ async function lookAtAccount(
   cluster: Cluster,
   resources: readonly StateResource[],
   api: Api,
-): Promise<AccountLook> {
+): Promise<AccountView> {
   const state = new LastState(byUrn(resources));
   const [name] =
     [...state.byName<Cluster>("SwarmCluster")].find(

@@ -2,7 +2,7 @@
 import { basename } from "node:path/posix";
 
 import type { Cluster } from "../cluster";
-import type { HostView, Look, SwarmView } from "../look/look";
+import type { HostView, ClusterView, SwarmView } from "../inspect/inspect";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../volumes/inventory";
 import { nodeName } from "../volumes/list";
 import type { Copy } from "../volumes/view";
@@ -18,7 +18,7 @@ export function copiesOf({ data }: SwarmView): readonly Copy[] {
 }
 
 /** Returns the volumes of the hosts that responded. */
-export function inventoriesOf({ nodes }: Cluster, { hosts }: Look): Inventories {
+export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inventories {
   return new Map(
     nodes.flatMap(({ name, hostname }) => {
       const host = hosts.get(name);
@@ -28,13 +28,13 @@ export function inventoriesOf({ nodes }: Cluster, { hosts }: Look): Inventories 
 }
 
 /** Returns the anonymous volumes that contain files, or an empty list if the manager could not report on the services. */
-export function anonymousOf(cluster: Cluster, look: Look): AnonymousVolume[] {
+export function anonymousOf(cluster: Cluster, look: ClusterView): AnonymousVolume[] {
   const data = "view" in look.swarm ? look.swarm.view.data : look.swarm;
   return "view" in data ? anonymousVolumes(data.view, inventoriesOf(cluster, look)) : [];
 }
 
 /** Makes a finding for each path at which a service has files in anonymous volumes. */
-export function ofAnonymous(cluster: Cluster, look: Look): Finding[] {
+export function ofAnonymous(cluster: Cluster, look: ClusterView): Finding[] {
   if (!("view" in look.swarm) || !("view" in look.swarm.view.data)) return [];
   const [{ services }, checked] = [look.swarm.view, look.swarm.view.data.view.services];
   const all = anonymousOf(cluster, look);
@@ -121,7 +121,7 @@ function ofCopy({ name, hostname, services, state, mayBeDeleted }: Copy): Findin
 }
 
 /** Returns the usage of the file system that holds a copy, such as `12 %`. Empty if the host does not respond. */
-export function fullnessOf({ name }: Copy, node: string | undefined, { hosts }: Look): string {
+export function diskUsageOf({ name }: Copy, node: string | undefined, { hosts }: ClusterView): string {
   const host = hosts.get(node ?? "");
   if (!host || "fault" in host) return "";
   const { mounts, disk, volumesDisk } = host.view;

@@ -1,7 +1,7 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { HostView, Look, Seen, SwarmView } from "../look/look";
+import type { HostView, ClusterView, Seen, SwarmView } from "../inspect/inspect";
 import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
 import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";
@@ -18,7 +18,7 @@ const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as con
  */
 export function diagnose(
   cluster: Cluster,
-  look: Look,
+  look: ClusterView,
   now = new Date(),
   ofAccount: readonly Finding[] = [],
 ): Finding[] {
@@ -68,7 +68,7 @@ export function diagnose(
 
 function ofSwarm(
   { clusterId, controlEndpoint, nodes }: Cluster,
-  { swarm, controlFault, hosts }: Look,
+  { swarm, controlFault, hosts }: ClusterView,
 ): Finding[] {
   const about = "swarm";
   if ("fault" in swarm)
@@ -249,7 +249,7 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   });
 }
 
-function ofRemovedVoters(cluster: Cluster, swarm: SwarmView, look: Look): Finding[] {
+function ofRemovedVoters(cluster: Cluster, swarm: SwarmView, look: ClusterView): Finding[] {
   return removedVoters(cluster, swarm, look).map(({ address, leader }) => ({
     about: "swarm",
     what: `a manager that was removed, at ${address}, still counts for the quorum`,

@@ -1,7 +1,7 @@
 /** Calculates figures about a swarm, and formats them. */
 import type { Cluster } from "../cluster";
-import type { EngineNode, EngineService, EngineTask } from "../look/engine-objects";
-import type { Look, Share, SwarmView } from "../look/look";
+import type { EngineNode, EngineService, EngineTask } from "../inspect/engine-objects";
+import type { ClusterView, Share, SwarmView } from "../inspect/inspect";
 
 /** The managers' Raft group. The swarm can only be changed while more than half of the voters are reachable. */
 export interface Raft {
@@ -25,7 +25,7 @@ export function raftOf({ nodes }: SwarmView, removed: number): Raft {
 export function removedVoters(
   { nodes }: Cluster,
   swarm: SwarmView,
-  { hosts }: Look,
+  { hosts }: ClusterView,
 ): { address: string; leader: string }[] {
   const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
   const leader = nodes.find(({ nodeId }) => nodeId === leaderId)?.name ?? "";

@@ -6,9 +6,9 @@ import { cutsConnections } from "../../components/network/mesh";
 import { accessTo } from "../../components/network/ports";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { EngineService } from "../look/engine-objects";
-import type { Listener } from "../look/listeners";
-import type { Look, SwarmView } from "../look/look";
+import type { EngineService } from "../inspect/engine-objects";
+import type { Listener } from "../inspect/listeners";
+import type { ClusterView, SwarmView } from "../inspect/inspect";
 import { eachOf } from "../process";
 import { liveTasks, taskCounts } from "./facts";
 import type { Finding } from "./finding";
@@ -20,7 +20,7 @@ const AT_A_TIME = 200;
 const MOST_PORTS = 10;
 
 /** Returns whether a TCP port accepts a connection. */
-export type Knock = (address: string, port: number) => Promise<boolean>;
+export type PortCheck = (address: string, port: number) => Promise<boolean>;
 
 /** The result of probing a published port from this machine. */
 export interface PortStatus {
@@ -50,7 +50,11 @@ interface Published {
 }
 
 /** Probes each published port on each node that has a public address. */
-export async function askPorts(cluster: Cluster, look: Look, knock: Knock = byTcp): Promise<PortStatus[]> {
+export async function checkPorts(
+  cluster: Cluster,
+  look: ClusterView,
+  knock: PortCheck = byTcp,
+): Promise<PortStatus[]> {
   if (!("view" in look.swarm)) return [];
   const swarm = look.swarm.view;
   const ports = publishedIn(swarm, cluster);
@@ -105,7 +109,7 @@ function causesOf(
   answersOn: readonly string[] | undefined,
   cluster: Cluster,
   swarm: SwarmView,
-  { hosts }: Look,
+  { hosts }: ClusterView,
 ): Cause[] {
   const { service, number, protocol, isOfHost, nodes } = published;
   const [name, port] = [service.Spec.Name, `${number}/${protocol}`];

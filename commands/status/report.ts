@@ -2,13 +2,13 @@
 import type { UrlStatus } from "../../components/network/url-check";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { Look, SwarmView } from "../look/look";
+import type { ClusterView, SwarmView } from "../inspect/inspect";
 import { table } from "../table";
 import { type AnonymousVolume, withRealNames } from "../volumes/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { Copy } from "../volumes/view";
-import type { AccountLook } from "./account";
-import { anonymousOf, copiesOf, fullnessOf, inventoriesOf } from "./data";
+import type { AccountView } from "./account";
+import { anonymousOf, copiesOf, diskUsageOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
 import { backupOf, percentUsed, type Raft, raftOf, removedVoters, span, stackOf, taskCounts } from "./facts";
 import type { Finding } from "./finding";
@@ -70,9 +70,9 @@ export interface StatusReport {
 
 export function reportOn(
   cluster: Cluster,
-  look: Look,
+  look: ClusterView,
   now = new Date(),
-  account?: AccountLook,
+  account?: AccountView,
   ports: readonly PortStatus[] = [],
   urls: readonly UrlStatus[] = [],
 ): StatusReport {
@@ -91,7 +91,7 @@ export function reportOn(
     urls,
     data: withRealNames(swarm ? copiesOf(swarm) : [], inventoriesOf(cluster, look)).map(copy => ({
       ...copy,
-      disk: fullnessOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, look),
+      disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, look),
     })),
     anonymous: anonymousOf(cluster, look),
     ...(swarm
@@ -119,7 +119,7 @@ function servicesOf(swarm: SwarmView): ServiceStatus[] {
 function statusOf(
   { name, role, pool, hostname, nodeId }: NodeOutput,
   swarm: SwarmView | undefined,
-  { hosts }: Look,
+  { hosts }: ClusterView,
 ): NodeStatus {
   const seen = swarm?.nodes.find(({ ID }) => ID === nodeId);
   const host = hosts.get(name);

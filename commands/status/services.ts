@@ -1,5 +1,5 @@
 /** Finds what is wrong with the services of a swarm. */
-import type { SwarmView } from "../look/look";
+import type { SwarmView } from "../inspect/inspect";
 import { stackOf } from "./facts";
 import type { Finding } from "./finding";
 

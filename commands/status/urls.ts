@@ -1,7 +1,7 @@
 /** Requests the URLs of all stacks from this machine. */
 import { ADDRESS_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL } from "../../components/network/ingress";
 import { checkUrl, type UrlStatus } from "../../components/network/url-check";
-import type { Look } from "../look/look";
+import type { ClusterView } from "../inspect/inspect";
 import { eachOf } from "../process";
 import { table } from "../table";
 import { span, taskCounts } from "./facts";
@@ -10,7 +10,7 @@ import type { Cause } from "./ports";
 const AT_A_TIME = 20;
 
 /** Checks the URLs of all services that have at least one desired task. */
-export async function checkUrls({ swarm }: Look, check = checkUrl): Promise<UrlStatus[]> {
+export async function checkUrls({ swarm }: ClusterView, check = checkUrl): Promise<UrlStatus[]> {
   if (!("view" in swarm)) return [];
   const { services } = swarm.view;
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);

@@ -3,8 +3,8 @@
  * there is no name.
  */
 import type { Cluster } from "../cluster";
-import type { EngineNode, EnginePort, EngineService, EngineTask } from "../look/engine-objects";
-import type { SwarmView } from "../look/look";
+import type { EngineNode, EnginePort, EngineService, EngineTask } from "../inspect/engine-objects";
+import type { SwarmView } from "../inspect/inspect";
 import { hostnameOf, stackOf, taskCounts } from "../status/facts";
 
 /** The content of a picture of a cluster. */

@@ -5,7 +5,7 @@ import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 
 import { type Cluster, nodeOf } from "../cluster";
-import { CommandFailed, ended } from "../process";
+import { CommandFailed, waitForExit } from "../process";
 import type { Ssh } from "../ssh";
 import { type Inventory, inventoryIn } from "./inventory";
 
@@ -63,7 +63,7 @@ export class Disk {
 
   public start(...args: readonly string[]): Running {
     const child = this.session.ssh.start(this.name, ["bash", "--norc", "-c", SCRIPT, "disk", ...args]);
-    const done = ended(child).then(({ code, stderr }) => {
+    const done = waitForExit(child).then(({ code, stderr }) => {
       if (code === CHANGED) throw new FilesChanged(`${this.name}: files have changed while they were read`);
       if (code !== 0) throw new CommandFailed(`${this.name}: ${stderr || "the connection was lost"}`);
     });

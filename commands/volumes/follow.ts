@@ -4,7 +4,7 @@ import { CommandFailed } from "../process";
 import type { Replacement } from "../replace";
 import { DROPLET, type StateResource } from "../state";
 import { inSession } from "./commands";
-import { lookAtData } from "./list";
+import { inspectData } from "./list";
 import { move } from "./move";
 import type { Copy } from "./view";
 
@@ -20,7 +20,7 @@ export async function loadsOf(
   state: readonly StateResource[],
   nodes: readonly Replacement[],
 ): Promise<Load[]> {
-  const { copies } = await inSession(cluster, lookAtData);
+  const { copies } = await inSession(cluster, inspectData);
   return nodes.flatMap(node => {
     const hostname = dropletOf(state, node.dropletId)?.outputs?.name;
     return copies.filter(copy => copy.holdsNode && copy.hostname === hostname).map(copy => ({ node, copy }));

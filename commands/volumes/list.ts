@@ -22,13 +22,13 @@ export interface DataList extends Pick<DataView, "missed"> {
 }
 
 /** Queries a manager for the swarm's records of data. The default is the manager behind the control endpoint. */
-export function lookAtData(session: Session, host?: string): Promise<DataView> {
+export function inspectData(session: Session, host?: string): Promise<DataView> {
   return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>(), host);
 }
 
 /** Lists the swarm's records of data, completed with the volumes and sizes that the hosts report. */
 export async function listData(session: Session): Promise<DataList> {
-  const [view, inventories] = await Promise.all([lookAtData(session), inventoriesOf(session)]);
+  const [view, inventories] = await Promise.all([inspectData(session), inventoriesOf(session)]);
   const [copies, anonymous] = [withRealNames(view.copies, inventories), anonymousVolumes(view, inventories)];
   const sizes = new Map<Copy | AnonymousVolume, number | string>();
   await eachOf([...inventories.keys()], AT_A_TIME, async hostname => {

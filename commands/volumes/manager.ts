@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { gzipSync } from "node:zlib";
 
 import { BYTES } from "../../components/swarm/commands/script-archive";
-import { CommandFailed, ended, type Ending } from "../process";
+import { CommandFailed, waitForExit, type ExitStatus } from "../process";
 import { CONTROL } from "../ssh-files";
 import { Disk, type Session } from "./disk";
 
@@ -67,13 +67,13 @@ export async function awaitStop(
 /** One run of the volumes script on a manager. */
 export class Manager {
   private readonly lines: AsyncIterator<string, undefined>;
-  private readonly ending: Promise<Ending>;
+  private readonly ending: Promise<ExitStatus>;
 
   private constructor(
     private readonly session: Session,
     private readonly child: ChildProcessWithoutNullStreams,
   ) {
-    this.ending = ended(child);
+    this.ending = waitForExit(child);
     this.lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   }
 

@@ -23,8 +23,8 @@ import {
   type UpOptions,
   type UpResult,
 } from "./driver";
-import { changesOf, type Seen, stepsOf } from "./events";
-import { childrenOf, end, processesIn } from "./processes";
+import { changesOf, type TimedEvent, stepsOf } from "./events";
+import { childrenOf, killProcess, processesIn } from "./processes";
 import { storedOutputs } from "./stored-outputs";
 
 /** A Pulumi project: its name, and the file of its program. */
@@ -127,7 +127,7 @@ export class CliDriver implements Driver {
   }
 
   public async cancel(): Promise<void> {
-    for (const pid of this.orphans.splice(0)) end(pid);
+    for (const pid of this.orphans.splice(0)) killProcess(pid);
     await this.repairState();
     await (await this.open()).cancel();
   }
@@ -181,7 +181,7 @@ export class CliDriver implements Driver {
     { onOutput, kill }: Pick<UpOptions, "onOutput" | "kill">,
     act: (common: Pick<AutomationOptions, "onOutput" | "onError" | "onEvent" | "color">) => Promise<Outcome>,
   ): Promise<RunResult & { readonly outcome: Outcome }> {
-    const seen: Seen[] = [];
+    const seen: TimedEvent[] = [];
     let log = "";
     const say = (text: string) => {
       log += text;
@@ -222,7 +222,7 @@ export class CliDriver implements Driver {
   private kill(): void {
     for (const pid of processesIn(realpathSync(this.dir), "pulumi")) {
       this.orphans.push(...childrenOf(pid));
-      end(pid);
+      killProcess(pid);
     }
   }
 

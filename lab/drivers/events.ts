@@ -4,13 +4,13 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 import type { Changes, Step } from "./driver";
 
 /** A Pulumi event with its arrival time, in ms since the epoch. Pulumi's own timestamps have only whole seconds. */
-export interface Seen {
+export interface TimedEvent {
   readonly event: EngineEvent;
   readonly at: number;
 }
 
 /** Returns what the run did to each resource, in the order in which the steps finished. Failed steps are omitted. */
-export function stepsOf(seen: readonly Seen[]): Step[] {
+export function stepsOf(seen: readonly TimedEvent[]): Step[] {
   const started = new Map<string, number>();
   const steps: Step[] = [];
   for (const { event, at } of seen) {
@@ -24,7 +24,7 @@ export function stepsOf(seen: readonly Seen[]): Step[] {
 }
 
 /** Returns the numbers of created, updated, replaced, deleted and unchanged resources from Pulumi's summary event. */
-export function changesOf(seen: readonly Seen[]): Changes {
+export function changesOf(seen: readonly TimedEvent[]): Changes {
   const counts = seen.findLast(({ event }) => event.summaryEvent)?.event.summaryEvent?.resourceChanges;
   const { create = 0, update = 0, replace = 0, delete: deleted = 0, same = 0 } = counts ?? {};
   return { create, update, replace, delete: deleted, same };

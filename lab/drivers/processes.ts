@@ -13,7 +13,7 @@ export function descendantsOf(pid: number): number[] {
   try {
     return [pid, ...childrenOf(pid).flatMap(descendantsOf)];
   } catch (error) {
-    return ended(error);
+    return ignoreIfExited(error);
   }
 }
 
@@ -28,21 +28,21 @@ export function processesIn(dir: string, name: string, pid = process.pid): numbe
     const here = named && readlinkSync(`/proc/${pid}/cwd`) === dir ? [pid] : [];
     return [...here, ...childrenOf(pid).flatMap(child => processesIn(dir, name, child))];
   } catch (error) {
-    return ended(error);
+    return ignoreIfExited(error);
   }
 }
 
 /** Kills a process with SIGKILL. Does nothing if the process has already exited. */
-export function end(pid: number): void {
+export function killProcess(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch (error) {
-    ended(error);
+    ignoreIfExited(error);
   }
 }
 
 /** Ignores the errors that mean that a process has already exited, and rethrows all others. */
-export function ended(error: unknown): [] {
+export function ignoreIfExited(error: unknown): [] {
   const { code = "" } = error as NodeJS.ErrnoException;
   if (!["ENOENT", "ESRCH"].includes(code)) throw error;
   return [];

@@ -1,7 +1,7 @@
 /** A cluster as a stack's outputs describe it, and as its engines report it. */
 import { readCluster } from "../../commands/cluster";
-import type { EngineNode, EngineService, EngineTask } from "../../commands/look/engine-objects";
-import type { HostView, Look, SwarmView } from "../../commands/look/look";
+import type { EngineNode, EngineService, EngineTask } from "../../commands/inspect/engine-objects";
+import type { HostView, ClusterView, SwarmView } from "../../commands/inspect/inspect";
 import type { DataView } from "../../commands/volumes/view";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");
@@ -97,7 +97,7 @@ export const HOST: HostView = {
 export function found(
   swarm: Partial<SwarmView> = {},
   hosts: Readonly<Record<string, HostView | string>> = {},
-): Look {
+): ClusterView {
   const names = CLUSTER.nodes.map(({ name }) => name);
   const nodes = names.map(name => engineNode(name));
   return {

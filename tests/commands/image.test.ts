@@ -40,11 +40,11 @@ test("Ctrl-C deletes what was made for the image", async () => {
   const said: string[] = [];
   const made = makeImage(api, OPTIONS, line => {
     said.push(line);
-    if (line.startsWith("making the droplet")) process.emit("SIGINT");
+    if (line.startsWith("creating the droplet")) process.emit("SIGINT");
   });
   await expect(made).rejects.toThrow("interrupted");
   expect(said).toEqual([
-    expect.stringMatching(/^making the droplet swarm-image-\d+: debian-12-x64, s-1vcpu-1gb in fra1$/),
+    expect.stringMatching(/^creating the droplet swarm-image-\d+: debian-12-x64, s-1vcpu-1gb in fra1$/),
     expect.stringMatching(/^deleting the droplet swarm-image-\d+$/),
   ]);
   expect(await left()).toEqual([]);

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 
-import type { EnginePort } from "../../commands/look/engine-objects";
-import { tasksIn } from "../../commands/look/listeners";
-import { askPorts } from "../../commands/status/ports";
+import type { EnginePort } from "../../commands/inspect/engine-objects";
+import { tasksIn } from "../../commands/inspect/listeners";
+import { checkPorts } from "../../commands/status/ports";
 import { reportOn, textOf } from "../../commands/status/report";
 import { CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
@@ -30,7 +30,7 @@ async function status(answers: boolean, port: Partial<EnginePort> = {}, more: Re
     look,
     NOW,
     undefined,
-    await askPorts(cluster, look, () => Promise.resolve(answers)),
+    await checkPorts(cluster, look, () => Promise.resolve(answers)),
   );
 }
 
@@ -85,7 +85,7 @@ test("a port is asked by a real connection", async () => {
   const Ports = [{ Protocol: "tcp", TargetPort: 80, PublishedPort: port }];
   const look = found({ services: [{ ...service("web", 1, 1), Endpoint: { Ports } }] });
   const cluster = { ...CLUSTER, nodes: CLUSTER.nodes.map(node => ({ ...node, publicAddress: "127.0.0.1" })) };
-  expect(await askPorts(cluster, look)).toMatchObject([{ answersOn: ALL }]);
+  expect(await checkPorts(cluster, look)).toMatchObject([{ answersOn: ALL }]);
   await once(server.close(), "close");
-  expect(await askPorts(cluster, look)).toMatchObject([{ answersOn: [] }]);
+  expect(await checkPorts(cluster, look)).toMatchObject([{ answersOn: [] }]);
 });

@@ -1,4 +1,4 @@
-import type { SwarmView } from "../../commands/look/look";
+import type { SwarmView } from "../../commands/inspect/inspect";
 import { containerOf, serviceIn, servicesIn, splitCommand } from "../../commands/tasks";
 import { CLUSTER, engineNode, found, service, task } from "./fixtures";
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 import execa from "execa";
 
-import { descendantsOf, end, ended } from "../../lab/drivers/processes";
+import { descendantsOf, killProcess, ignoreIfExited } from "../../lab/drivers/processes";
 
 const SAMPLE_MS = 100;
 /** The unit of the times in /proc/PID/stat. */
@@ -35,7 +35,8 @@ export async function measured(
     const all = child.pid === undefined ? [] : descendantsOf(child.pid).flatMap(usageOf);
     for (const { pid, cpuSeconds } of all) cpu.set(pid, cpuSeconds);
     megabytes = Math.max(megabytes, sum(all.map(usage => usage.megabytes)));
-    if (megabytes > limits.megabytes || elapsed() > limits.seconds) for (const { pid } of all) end(pid);
+    if (megabytes > limits.megabytes || elapsed() > limits.seconds)
+      for (const { pid } of all) killProcess(pid);
   }, SAMPLE_MS);
   const { exitCode, all: log = "" } = await child.finally(() => clearInterval(timer));
   return { exitCode, log, seconds: elapsed(), cpuSeconds: sum([...cpu.values()]), megabytes };
@@ -67,6 +68,6 @@ function usageOf(pid: number): { pid: number; cpuSeconds: number; megabytes: num
     const [, kilobytes = 0] = /^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
     return [{ pid, cpuSeconds, megabytes: Number(kilobytes) / 1024 }];
   } catch (error) {
-    return ended(error);
+    return ignoreIfExited(error);
   }
 }

@@ -1,8 +1,8 @@
 import type { EngineEvent, OpMap } from "@pulumi/pulumi/automation";
 
-import { changesOf, type Seen, stepsOf } from "../../lab/drivers/events";
+import { changesOf, type TimedEvent, stepsOf } from "../../lab/drivers/events";
 
-const event = (at: number, content: object): Seen => ({ event: content as EngineEvent, at });
+const event = (at: number, content: object): TimedEvent => ({ event: content as EngineEvent, at });
 const begin = (at: number, urn: string, op = "create") =>
   event(at, { resourcePreEvent: { metadata: { op, urn } } });
 const end = (at: number, urn: string, op = "create") =>

@@ -4,7 +4,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { childrenOf, end, processesIn } from "../../lab/drivers/processes";
+import { childrenOf, killProcess, processesIn } from "../../lab/drivers/processes";
 
 test("a process is found by its name and directory, even below a wrapper, and may be ended twice", async () => {
   const dir = realpathSync(mkdtempSync(path.join(tmpdir(), "processes-")));
@@ -19,14 +19,14 @@ test("a process is found by its name and directory, even below a wrapper, and ma
     const found = processesIn(dir, "sleep");
     expect(found).toEqual(childrenOf(here.shell.pid ?? 0));
     expect(processesIn(dir, "slee")).toEqual([]);
-    found.forEach(end);
+    found.forEach(killProcess);
     expect(await here.ended).toEqual([137, null]);
-    found.forEach(end);
+    found.forEach(killProcess);
     expect(processesIn(dir, "sleep")).toEqual([]);
     expect(elsewhere.shell.exitCode).toBeNull();
   } finally {
     for (const place of [dir, elsewhereDir]) {
-      processesIn(place, "sleep").forEach(end);
+      processesIn(place, "sleep").forEach(killProcess);
       rmSync(place, { recursive: true });
     }
   }

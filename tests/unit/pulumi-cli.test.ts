@@ -50,7 +50,7 @@ test("without any CLI, one is fetched and put on this process's PATH", async () 
     `/bin/mkdir -p ${root()}/bin; echo '#!/bin/sh' > ${root()}/bin/pulumi; /bin/chmod +x ${root()}/bin/pulumi`,
   );
   expect(await findPulumiCli({ home, say, command: [fetching] })).toBeUndefined();
-  expect(said).toEqual(["fetching the Pulumi CLI, for 20 s at most"]);
+  expect(said).toEqual(["downloading the Pulumi CLI (time limit: 20 s)"]);
   expect(process.env.PATH).toBe(`${root()}/bin:${home}/bin`);
 });
 
@@ -72,7 +72,9 @@ test("a download that takes too long is ended, with all that it has started", as
   const fetching = path.join(home, "fetch");
   const pids = path.join(home, "pids");
   await executable(fetching, `/bin/sleep 1000 & echo $! $$ > ${pids}; /bin/mkdir -p ${root()}; wait`);
-  expect(await findPulumiCli({ home, say, command: [fetching], seconds: 1 })).toBe("it took longer than 1 s");
+  expect(await findPulumiCli({ home, say, command: [fetching], seconds: 1 })).toBe(
+    "the download took longer than 1 s",
+  );
   expect(existsSync(root())).toBe(false);
   for (const pid of (await readFile(pids, "utf8")).trim().split(" "))
     await until(() => !isRunning(Number(pid)));

@@ -7,7 +7,7 @@ import * as path from "node:path";
 
 import { Command } from "commander";
 
-import { agree } from "../../commands/agree";
+import { confirm } from "../../commands/confirm";
 import { Api } from "../../commands/api";
 import { checkMachine, ownAddress } from "../../commands/doctor/machine";
 import { wantedOf } from "../../commands/doctor/wanted";
@@ -44,7 +44,7 @@ async function main(options: Options): Promise<boolean> {
     throw new CommandFailed("this machine's public IP address is not known: add `--address`");
   const before = await inventory(api, options.domain);
   say(await costOf(api, options));
-  if (!options.yes && !(await agree())) throw new CommandFailed("nothing was created");
+  if (!options.yes && !(await confirm())) throw new CommandFailed("nothing was created");
   const report = new Report(say);
   const project = Project.create(folder, { before, domain: options.domain });
   await interruptible(async signal => {

@@ -7,7 +7,7 @@ import { eachOf, messageOf } from "../process";
 import type { Ssh } from "../ssh";
 import { CONTROL } from "../ssh-files";
 import { type Inventory, inventoryIn } from "../volumes/inventory";
-import { lookAtData } from "../volumes/list";
+import { inspectData } from "../volumes/list";
 import type { DataView } from "../volumes/view";
 import type { EngineInfo, EngineNetwork, EngineNode, EngineService, EngineTask } from "./engine-objects";
 import { tasksIn, type TaskView } from "./listeners";
@@ -78,7 +78,7 @@ export interface Share {
 export type Seen<View> = { readonly view: View } | { readonly fault: string };
 
 /** The results of inspecting a cluster's swarm and hosts. */
-export interface Look {
+export interface ClusterView {
   readonly swarm: Seen<SwarmView>;
   /** Why the control endpoint did not respond. Missing if it responded. */
   readonly controlFault?: string;
@@ -87,16 +87,19 @@ export interface Look {
 }
 
 /** Inspects the swarm and the hosts in parallel. Each connection to a host times out after `SECONDS`. */
-export async function look(cluster: Cluster, ssh: Ssh): Promise<Look> {
+export async function inspectCluster(cluster: Cluster, ssh: Ssh): Promise<ClusterView> {
   const [swarm, hosts] = await Promise.all([
-    lookAtSwarm(cluster, ssh),
+    inspectSwarm(cluster, ssh),
     eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => [name, await seen(lookAtHost(ssh, name))] as const),
   ]);
   return { ...swarm, hosts: new Map(hosts) };
 }
 
 /** Queries the swarm's state through the control endpoint. If that fails, queries all managers directly. */
-export async function lookAtSwarm(cluster: Cluster, ssh: Ssh): Promise<Pick<Look, "swarm" | "controlFault">> {
+export async function inspectSwarm(
+  cluster: Cluster,
+  ssh: Ssh,
+): Promise<Pick<ClusterView, "swarm" | "controlFault">> {
   const first = await seen(askManager(cluster, ssh, CONTROL));
   if ("view" in first) return { swarm: first };
   const managers = cluster.nodes.filter(({ role }) => role === "manager");
@@ -126,7 +129,7 @@ async function askManager(cluster: Cluster, ssh: Ssh, from: string): Promise<Swa
     nodes: list("nodes") as readonly EngineNode[],
     services: list("services") as readonly EngineService[],
     tasks: list("tasks") as readonly EngineTask[],
-    data: await seen(lookAtData({ cluster, ssh, report: () => undefined }, from)),
+    data: await seen(inspectData({ cluster, ssh, report: () => undefined }, from)),
     ingress: ingress?.IPAM?.Config?.[0]?.Subnet,
     ...(due ? { backupDue: new Date(due) } : {}),
     ...(snapshotsDue ? { snapshotsDue: new Date(snapshotsDue) } : {}),

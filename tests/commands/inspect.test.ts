@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, utimesSync } from "node:fs";
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
 
 import type { Cluster } from "../../commands/cluster";
-import { look, lookAtSwarm } from "../../commands/look/look";
+import { inspectCluster, inspectSwarm } from "../../commands/inspect/inspect";
 import { Ssh } from "../../commands/ssh";
 import { reportOn, type StatusReport } from "../../commands/status/report";
 import { unlock } from "../../commands/unlock";
@@ -74,7 +74,7 @@ const SWARM = {
 };
 
 const status = (): Promise<StatusReport> =>
-  Ssh.within(CLUSTER, async ssh => reportOn(CLUSTER, await look(CLUSTER, ssh)));
+  Ssh.within(CLUSTER, async ssh => reportOn(CLUSTER, await inspectCluster(CLUSTER, ssh)));
 
 test("a host without a certificate answers like any other", async () => {
   cluster(SWARM);
@@ -102,7 +102,7 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
     const timer = "control-endpoint/digitalocean-swarm-backup.timer";
     fake.write(timer, "[Timer]\nOnCalendar=Mon..Fri *-*-* 03:30:00 UTC\nAccuracySec=1s\n");
     utimesSync(fake.at(timer), new Date(), new Date(schedule));
-    const { swarm } = await Ssh.within(CLUSTER, ssh => lookAtSwarm(CLUSTER, ssh));
+    const { swarm } = await Ssh.within(CLUSTER, ssh => inspectSwarm(CLUSTER, ssh));
     expect(swarm).toMatchObject({ view: { backupDue: new Date("2026-12-22T03:30:00Z") } });
     expect(fake.calls()).toContain(
       "systemd-analyze calendar --base-time=2026-12-18 09:00:00 UTC --iterations=2 Mon..Fri *-*-* 03:30:00 UTC",

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline/promises";
 import { CommandFailed } from "./process";
 
 /** Asks the user for confirmation. @throws CommandFailed if stdin is not a terminal. */
-export async function agree(): Promise<boolean> {
+export async function confirm(): Promise<boolean> {
   if (!process.stdin.isTTY)
     throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
