@@ -32,7 +32,7 @@ test("without the passphrase of the stack's secrets, no Docker context is made, 
   const { code, stderr } = await fake.start("context").end;
   expect([code, stderr]).toEqual([
     2,
-    expect.stringContaining("&& export PULUMI_CONFIG_PASSPHRASE`, type it"),
+    expect.stringContaining("&& export PULUMI_CONFIG_PASSPHRASE`, type the passphrase"),
   ]);
   expect(fake.calls()).toEqual([expect.stringMatching(/^pulumi stack output /)]);
 });
@@ -68,7 +68,7 @@ test("if no host answers, status blames the connection from this machine, not th
     {
       about: "swarm",
       what: expect.stringMatching(
-        /^this machine gets into no host \(manager-0: .*Connection refused\)$/,
+        /^this machine cannot connect to any node over SSH \(manager-0: .*Connection refused\)$/,
       ) as string,
       todo: expect.stringContaining("`firewall.sshFrom`") as string,
     },

@@ -68,7 +68,7 @@ test("everything that is missing is named, in one error", () => {
 test("outputs of two clusters, and outputs without their secrets, are refused", () => {
   const other = { managers: OUTPUTS.managers.map(node => ({ ...node, nodeId: `other-${node.nodeId}` })) };
   expect(() => readCluster({ fra1: OUTPUTS, nyc3: other })).toThrow(
-    /several clusters: .* two nodes "manager-0"/,
+    /several clusters: two nodes are named "manager-0"/,
   );
   expect(() => readCluster({ ...OUTPUTS, sshPrivateKey: "[secret]" })).toThrow(/--show-secrets/);
 });
@@ -77,7 +77,7 @@ test("a node is found by its name or its hostname", () => {
   const cluster = readCluster(OUTPUTS);
   expect(nodeOf(cluster, "web-1")).toBe(nodeOf(cluster, "swarm-web-1-0a1b2c3"));
   expect(() => nodeOf(cluster, "web-9")).toThrow(
-    /no node "web-9"; there are manager-0, manager-1, manager-2, web-0, web-1/,
+    /no node "web-9"; the nodes are manager-0, manager-1, manager-2, web-0, web-1/,
   );
 });
 

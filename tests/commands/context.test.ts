@@ -56,7 +56,7 @@ test("without Docker's client no key stays, and the error says what to install",
   rmSync(fake.at("docker"));
   process.env.PATH = fake.dir;
   const made = makeSshContext(CLUSTER, "dev", fake.dir);
-  await expect(made).rejects.toThrow("there is no `docker` on PATH: install it, then run this again");
+  await expect(made).rejects.toThrow("there is no `docker` on PATH: install it, then run this command again");
   expect(existsSync(fake.at(".ssh/digitalocean-swarm"))).toBe(false);
   expect(fake.read(".ssh/config")).toBe(MINE);
 });

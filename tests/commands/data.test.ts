@@ -54,7 +54,7 @@ test.each([
     found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
     /has data: shop_rows.*volumes move shop_rows/,
   ],
-  [found({ nodes: [...NODES, old] }), /a `pulumi up` has not ended/],
+  [found({ nodes: [...NODES, old] }), /a `pulumi up` has not finished/],
 ])("fault %# of data is the only finding, and comes with advice that loses none", (look, text) => {
   const findings = diagnose(CLUSTER, look, NOW).map(({ what, todo }) => `${what}. ${todo}`);
   expect(findings).toEqual([expect.stringMatching(text)]);
@@ -74,7 +74,7 @@ test("a task of a node that is down does not count, and that node is not to be r
   const { services, findings } = reportOn(CLUSTER, found(swarm, { "web-0": "timeout" }), NOW);
   expect([services[0]?.running, findings[0]?.todo]).toEqual([
     0,
-    "Switch its droplet on: it has data that no other node has",
+    "Power on its droplet: it has data that no other node has",
   ]);
 });
 

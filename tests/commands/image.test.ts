@@ -31,7 +31,7 @@ async function left(): Promise<string[]> {
 test("if DigitalOcean refuses the droplet, the error has its message, and no SSH key is left", async () => {
   const wrong = { ...OPTIONS, from: "debian-99-x64" };
   await expect(makeImage(api, wrong, () => undefined)).rejects.toThrow(
-    /^DigitalOcean refused to make droplets: 422 .*image/,
+    /^DigitalOcean refused to create droplets: 422 .*image/,
   );
   expect(await left()).toEqual([]);
 });

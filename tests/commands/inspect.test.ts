@@ -127,6 +127,6 @@ test("unlock gives the key to the locked managers, only on stdin, and names thos
     { name: "gone", fault: "ssh: connect to host gone port 22: No route to host" },
   ]);
   await expect(run({ ...CLUSTER, unlockKey: undefined })).rejects.toThrow(
-    /only a swarm with `swarm\.autolock`/,
+    /only locked if `swarm\.autolock` is on/,
   );
 });

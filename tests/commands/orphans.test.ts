@@ -35,7 +35,7 @@ test("a droplet with the cluster's tag is an orphan if it is not in the state, b
   const found = await findOrphans(api, resourcesOf(STATE));
   expect(found).toEqual([{ id: 13, name: "droplet-13", tag: "swarm-1" }]);
   expect(orphansText(found, api)).toMatch(
-    /^droplet-13 \(13\) .*\n {2}curl -X DELETE .*\/v2\/droplets\/13\nKeep a droplet .*\nWhile `pulumi up` runs/,
+    /^droplet-13 \(13\) .*\n {2}curl -X DELETE .*\/v2\/droplets\/13\nDo not remove a droplet .*\nA droplet that a running `pulumi up` is creating/,
   );
 });
 

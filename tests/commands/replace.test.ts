@@ -59,7 +59,7 @@ test("a replacement stops at the first node that fails, and continues there when
     /^the replacement of manager-1 failed.*run `replace manager` again/,
   );
   expect(ups()).toHaveLength(2);
-  await expect(run("web")).rejects.toThrow(/replacement of manager was begun/);
+  await expect(run("web")).rejects.toThrow(/replacement of manager is unfinished/);
 
   fake.write("broken", "");
   // The interrupted batch is finished first.
@@ -86,7 +86,7 @@ test("if the move fails, the replacement stops and says why", async () => {
 });
 
 test("an unknown node or pool is named before anything is replaced", async () => {
-  await expect(run("db")).rejects.toThrow(/no pool and no node "db"; there are manager, web, manager-0/);
+  await expect(run("db")).rejects.toThrow(/no pool and no node "db"; choose one of manager, web, manager-0/);
   fake.write("urn:pulumi:dev::web-0", "other");
   await expect(run("web-0")).rejects.toThrow(/no droplet of web-0: run `pulumi up --refresh`/);
   expect([ups(), existsSync(PLAN_FILE)]).toEqual([[], false]);
@@ -98,7 +98,7 @@ test("a replacement that began in one stack is not finished in another", async (
   for (const { name } of CLUSTER.nodes) rmSync(fake.at(`urn:pulumi:dev::${name}`));
   fake.write("urn:pulumi:prod::manager-0", "1");
   await expect(run("manager")).rejects.toThrow(
-    /begun in the stack dev.*run `--stack dev replace manager` first/,
+    /in the stack dev is unfinished.*run `--stack dev replace manager` first/,
   );
   expect(ups()).toHaveLength(1);
 });

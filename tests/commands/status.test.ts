@@ -46,7 +46,7 @@ test.each([
     "an engine that hangs",
     found(withNode("web-1", down), { "web-1": { ...HOST, engine: undefined } }),
     "web-1",
-    /engine that does not answer/,
+    /engine that does not respond/,
     /systemctl restart docker/,
   ],
   [
@@ -77,14 +77,14 @@ test.each([
     "a node that the managers do not reach",
     found(withNode("web-0", down)),
     "web-0",
-    /^web-0 is down in the swarm, and its host is up/,
+    /^web-0 is down in the swarm, but its host is up/,
     /journalctl/,
   ],
   [
     "a host that does not let anybody in",
     found({}, { "web-0": "Permission denied" }),
     "web-0",
-    /^web-0 does not answer SSH/,
+    /^web-0 does not respond to SSH/,
     /sshFrom/,
   ],
   [
@@ -105,14 +105,14 @@ test.each([
     "a manager that was demoted by hand",
     found(withNode("manager-2", { Spec: { Role: "worker", Availability: "active" }, ManagerStatus: null })),
     "manager-2",
-    /^manager-2 is a worker, and the program wants a manager/,
+    /^manager-2 is a worker, but the program wants a manager/,
     /swarm\.reconcile/,
   ],
   [
     "a manager that the others do not reach",
     found(withNode("manager-2", { ManagerStatus: { Reachability: "unreachable" } })),
     "manager-2",
-    /not reached/,
+    /unreachable for the other managers/,
     /2377/,
   ],
   [
@@ -140,7 +140,7 @@ test.each([
     "a certificate that was not renewed",
     found({}, { "web-0": { ...HOST, certificate: { from: new Date(0), to: new Date(NOW.getTime() - 1) } } }),
     "web-0",
-    /^the certificate of web-0 has ended/,
+    /^the certificate of web-0 has expired/,
     /restart docker/,
   ],
   [
@@ -165,7 +165,7 @@ test.each([
     "backups that are not taken any more",
     found({ ...withNode("manager-2", backedUp), backupDue: new Date(NOW.getTime() - 1) }),
     "swarm",
-    /^two turns of the backups' schedule went by without a backup: the last one is 3 hours old$/,
+    /^the last two scheduled backups were missed: the last success was 3 hours ago$/,
     /journalctl -u digitalocean-swarm-backup/,
   ],
   ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /raise `swarm.generation`/],
@@ -179,7 +179,7 @@ test("a backup counts as missed as soon as its due time has passed", () => {
   const missed = (ms: number) =>
     diagnose(CLUSTER, found({ backupDue: NOW }), new Date(NOW.getTime() + ms)).map(({ what }) => what);
   expect(missed(0)).toEqual([]);
-  expect(missed(1)).toEqual(["two turns of the backups' schedule went by without a backup: none is known"]);
+  expect(missed(1)).toEqual(["the last two scheduled backups were missed: no success is recorded"]);
 });
 
 test("the table and the picture count tasks as the checks do; without the checks nothing is done, and all is not well", () => {
@@ -241,7 +241,7 @@ test.each([
 
 test("a removed manager that still votes counts for the quorum in the report's first line", () => {
   expect(textOf(reportOn(CLUSTER, WITH_REMOVED_VOTER, NOW), NOW)).toMatch(
-    /^3 managers and 2 workers\. 3 of 4 managers reach each other, none may fail\./,
+    /^3 managers and 2 workers\. 3 of 4 managers are reachable; one more failure loses the quorum\./,
   );
 });
 
@@ -259,7 +259,7 @@ test("the report shows the quorum, the backup, a line for each node, and sentenc
     { "web-1": "No route to host" },
   );
   expect(textOf(reportOn(CLUSTER, look, NOW), NOW)).toBe(
-    `3 managers and 2 workers. 3 of 3 managers reach each other, 1 may fail. The swarm's state was backed up 3 hours ago.
+    `3 managers and 2 workers. 3 of 3 managers are reachable; the swarm tolerates the loss of 1. The swarm's state was backed up 3 hours ago.
 
 NODE       ROLE     STATE  AVAILABILITY  ENGINE  DISK  MEMORY  CERTIFICATE
 manager-0  manager  ready  active        28.5.2  40 %  25 %    58 days
@@ -272,8 +272,8 @@ The nodes run different engines: 27.0.1, 28.5.2.
 
 One thing is wrong:
 
-  web-1 is down: its host does not answer (No route to host).
-    Switch its droplet on, or replace it: \`digitalocean-swarm replace web-1\`.
+  web-1 is down: its host does not respond (No route to host).
+    Power on its droplet, or replace it: \`digitalocean-swarm replace web-1\`.
 `,
   );
 });
@@ -286,7 +286,7 @@ test("the report says if nodes with the same engine version have different build
   const text = (first: string, second: string) =>
     textOf(reportOn(CLUSTER, found({}, { "web-0": built(first), "web-1": built(second) }), NOW), NOW);
   expect(text("05044ec", "ed07455")).toMatch(
-    /different builds of containerd\. Another value of `maintenance`/,
+    /different builds of containerd\. To update all nodes to the newest build, change the value of `maintenance`/,
   );
   expect(text("05044ec", "05044ec")).not.toContain("containerd");
 });

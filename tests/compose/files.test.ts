@@ -185,7 +185,7 @@ test.each<[string, Contents, string]>([
   [
     "an env file that never ends",
     lines("    env_file: /dev/zero"),
-    "compose.yaml: services.web.env_file: /dev/zero is no file",
+    "compose.yaml: services.web.env_file: /dev/zero is not a regular file",
   ],
   [
     "a large env file",
@@ -200,7 +200,7 @@ test.each<[string, Contents, string]>([
   [
     "defaults without an end",
     lines(`    user: "${"${B:-".repeat(9000)}${"}".repeat(9000)}"`),
-    "compose.yaml: services.web.user: has more than 50 variables",
+    "compose.yaml: services.web.user: has variables nested more than 50 levels deep",
   ],
   [
     "anchors that double",
@@ -240,7 +240,7 @@ test("a preview says what is left out", () => {
   expect(notes).toEqual([
     expect.stringMatching(/^services.web.oom_score_adj: is ignored/),
     expect.stringMatching(
-      /^services.web.ports: .* not published. Other services reach it as web:10000 and 101 more/,
+      /^services.web.ports: .* not published. Other services reach this service as web:10000 and 101 more/,
     ),
   ]);
 });

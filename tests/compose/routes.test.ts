@@ -48,7 +48,7 @@ test("two paths with one router name are refused", () => {
     { "x-ports": ["a.org/v1.0:80"] },
     { api: { image: "i", "x-ports": ["a.org/v1_0:80"] } },
   );
-  expect(faults[0]?.reason).toMatch(/too much like that of a.org\/v1.0, which services.web has/);
+  expect(faults[0]?.reason).toMatch(/too similar to a.org\/v1.0, which services.web already uses/);
 });
 
 test("Traefik labels under `labels` apply if they are about the routes, and get a warning otherwise", () => {
@@ -93,7 +93,7 @@ test.each([
   [["a.org"], "must be a host name and the container's port"],
   [["https://a.org:80"], "must be a host name and the container's port"],
   [["a.org:80/tcp"], "the ingress serves only `/https`"],
-  [["a.org:80", "A.org:81"], "has a name that services.web has already"],
+  [["a.org:80", "A.org:81"], "has a host name that services.web already uses"],
 ])("the `x-ports` %j are refused", (routes, reason) => {
   expect(read({ "x-ports": routes }).faults.map(fault => fault.reason)).toEqual([
     expect.stringContaining(String(reason)),

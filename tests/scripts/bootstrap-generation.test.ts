@@ -95,7 +95,7 @@ describe("a later generation, on a manager", () => {
     expect(code).toBe(0);
     expect(clusterIn(stdout)).toBe("the-cluster");
     expect(stderr).toBe(
-      "manager-0: already in a swarm\nmanager-0: waited 1 s for the swarm to have a leader\nmanager-0: goes on as the swarm's only manager\n",
+      "manager-0: already in a swarm\nmanager-0: waited 1 s for the swarm to have a leader\nmanager-0: is now the swarm's only manager\n",
     );
     expect(host.engine.changes).toEqual([FORCED]);
     expect(host.read("membership")).toBe("2\n");

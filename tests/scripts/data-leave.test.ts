@@ -104,7 +104,7 @@ test("deleteData gives up what it names, and its service begins anew elsewhere",
   const host = swarmWith({ "web-0": both }, ["shop_rows", "files"]);
   host.engine.specs.add("db", { mounts: ["shop_rows"], constraints: [PIN] });
   expect((await leave(host)).stderr).toMatch(
-    /these go with its droplet: files, shop_rows[^]*begins empty on web-1/,
+    /these go with its droplet: files, shop_rows[^]*starts empty on web-1/,
   );
   expect(host.engine.specs.placesOf("db")).toEqual(["web-1"]);
 });
@@ -145,6 +145,6 @@ test.each<[string, Record<string, NodeState>, string, object, number]>([
   const outcome = await leave(host, more);
   expect([
     outcome.code,
-    outcome.stderr.includes(`web (${constraint}) fits web-0 (host-web-0) alone`),
+    outcome.stderr.includes(`web (${constraint}) can run only on web-0 (host-web-0)`),
   ]).toEqual([code, code === 1]);
 });

@@ -96,7 +96,7 @@ test("deleteData lets a service begin anew whose data is gone, and a name that m
   const host = swarmWith({}, ["shop_rows", "shop_rose"]);
   host.engine.specs.add("shop_db", { ...DB, constraints: [PIN] });
   const { stderr } = await record(host, { UNMATCHED: ["shop_rows", "shop_rose"] });
-  expect(stderr.match(/deleteData names \w+/g)).toEqual(["deleteData names shop_rose"]);
+  expect(stderr.match(/warning: deleteData names \w+/g)).toEqual(["warning: deleteData names shop_rose"]);
   expect(host.engine.specs.placesOf("shop_db")).toEqual(["web-0"]);
 });
 

@@ -87,7 +87,7 @@ test.each(["node ls --filter", "node inspect", "info --format {{.Swarm.NodeID"])
     const { code, stderr } = await serve(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: is not restarted: .* these do not: \(the swarm does not list its managers\)/,
+      /error: is not restarted: .* These managers do not respond: \(the swarm does not list its managers\)/,
     );
     expect(restarts(host)).toBe(0);
   },
@@ -99,7 +99,7 @@ test("the quorum is checked before the API is turned off, too", async () => {
   host.node("b", { Role: "manager", Hostname: "host-of-b", Reachability: "unreachable" });
   const { code, stderr } = await serve(host, { WANTED: "off" });
   expect(code).toBe(1);
-  expect(stderr).toMatch(/error: is not restarted: .* these do not: host-of-b \(b\)/);
+  expect(stderr).toMatch(/error: is not restarted: .* These managers do not respond: host-of-b \(b\)/);
   expect(restarts(host)).toBe(1);
   expect([dropIn(host) !== "", host.read("api/key.pem")]).toEqual([true, "the key\n"]);
 });

@@ -103,7 +103,7 @@ describe("a host whose engine looks for its swarm", () => {
       const { code, stderr } = await join(host, { KNOWN, JOIN_SECONDS: 15 }, 1);
       expect(code).toBe(0);
       expect(stderr).toMatch(
-        /^web-0: waited 1 s for the engine to find its swarm again\nweb-0: takes itself for/,
+        /^web-0: waited 1 s for the engine to find its swarm again\nweb-0: the managers do not list this host as node/,
       );
       expect(left(host)).toBe(1);
     }

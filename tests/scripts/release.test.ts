@@ -330,7 +330,7 @@ describe("an image", () => {
     host.engine.objects.registry.image = answer;
     const { stderr } = await deploy(host, file(own), "shop", more);
     expect(imageOf(host)).toBe(`image@${digest}`);
-    expect(/nothing was changed:\n.*has not given image \(too many requests\)/.test(stderr)).toBe(
+    expect(/nothing was changed:\n.*has not returned image \(too many requests\)/.test(stderr)).toBe(
       answer instanceof Error,
     );
   });

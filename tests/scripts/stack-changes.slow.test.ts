@@ -9,7 +9,7 @@ test("the table of changes has each key of a service that reaches the swarm", ()
     if (key === "build") return false;
     const reasons: string[] = [];
     const value = shape(SERVICE_VALUES[key]?.[0] ?? "other", key, (_, reason) => reasons.push(reason));
-    return reasons.every(one => one.includes("takes")) && (value !== undefined || key in SERVICE_VALUES);
+    return reasons.every(one => one.includes("must be")) && (value !== undefined || key in SERVICE_VALUES);
   });
   expect(reaching.map(([key]) => key).sort()).toEqual(Object.keys(SERVICE_VALUES).sort());
 });

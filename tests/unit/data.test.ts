@@ -173,5 +173,5 @@ test.each<[unknown, string | undefined]>([
     listen: 2377,
     dataPath: 4789,
   });
-  expect(faults.map(({ reason }) => /need (.*?), and/.exec(reason)?.[1])).toEqual(taken ? [taken] : []);
+  expect(faults.map(({ reason }) => /need (.*?), so/.exec(reason)?.[1])).toEqual(taken ? [taken] : []);
 });

@@ -196,6 +196,6 @@ test("a reserved IP takes one of the 50 rules, as nodes connect to it", () => {
   const publish = Array.from({ length: 40 }, (_, i) => String(8000 + i));
   const outbound = [{ ports: "443/tcp", addresses: ["0.0.0.0/0"] }];
   const args = { ...CLUSTER, firewall: { sshFrom: SSH, publish, outbound } };
-  expect(faultsOf("demo", args)[0]?.reason).toMatch(/^makes 51 rules/);
+  expect(faultsOf("demo", args)[0]?.reason).toMatch(/^results in 51 rules/);
   expect(faultsOf("demo", { ...args, controlEndpoint: "firstManager" })).toEqual([]);
 });

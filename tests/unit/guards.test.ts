@@ -56,7 +56,7 @@ describe("fixed settings", () => {
       "a public address is left",
       { swarm: { advertise: "public" } },
       {},
-      /one fault.*\n.*advertise: is private, .* has public/,
+      /: 1 error.*\n.*advertise: is private, .* has public/,
     ],
     ["the former port is wrong", {}, { ssh: { port: 2222, formerPort: 23 } }, /set `ssh.formerPort` to 22/],
   ])("%s", async (_, before, edited, error) => {

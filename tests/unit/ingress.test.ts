@@ -66,7 +66,7 @@ test("a URL is refused in the preview if the ingress cannot serve it", async () 
   new SwarmIngress("ingress", { cluster: cluster.access, domain: "example.org" });
   for (const url of ["example.org", "a.example.org/b.c", "*.example.org"])
     expect(await reasons("shop", url)).toBe("");
-  expect(await reasons("stage", "example.org")).toMatch(/the stack shop has example.org too/);
+  expect(await reasons("stage", "example.org")).toMatch(/the stack shop also uses example.org/);
   expect(await reasons("shop", "*.eu.example.org")).toMatch(/add eu.example.org to the `domains`/);
   expect(await reasons("shop", "example.net")).toMatch(/add example.net to the `domains`/);
   await quiet();
@@ -108,7 +108,7 @@ test.each<[Partial<SwarmIngressArgs>, RegExp]>([
 
 test.each([
   ["example.com", /is not in DigitalOcean's DNS/],
-  ["www.example.org", /www.example.org has a record already/],
+  ["www.example.org", /www.example.org already has a DNS record/],
 ])("a record for %s is refused", async (domain, error) => {
   await startRecording();
   const parent = new pulumi.ComponentResource("test:index:Parent", "parent");

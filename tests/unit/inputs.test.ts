@@ -76,7 +76,7 @@ test.each<[string, object]>([
     {
       path: at,
       reason: expect.stringMatching(
-        /^is the output of another resource: .* must be a plain value$/,
+        /^is the output of another resource, but .* must be a plain value$/,
       ) as string,
     },
   ]);

@@ -47,7 +47,7 @@ test.each([
   [
     "a misspelt argument, together with other faults",
     { optoins: {}, ssh: { privateKey: "KEY", port: 0 } },
-    /2 faults[^]* optoins: is not an argument; did you mean options\?/,
+    /2 errors[^]* optoins: is not an argument; did you mean options\?/,
   ],
   ["a misspelt option", { options: { autolok: true } }, / options\.autolok: .* did you mean autolock\?/],
   [

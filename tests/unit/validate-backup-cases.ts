@@ -37,7 +37,7 @@ export const BACKUP_CASES: Record<string, Case[]> = {
     ),
     one("a storage with a path", "endpoint", "https://s3.example.com/x", /is not the https URL/),
     one("no bucket", "bucket", "", `"" is not a bucket's name`),
-    one("a prefix that ends in a slash", "prefix", "prod/", /^"prod\/" is not words/),
+    one("a prefix that ends in a slash", "prefix", "prod/", /^"prod\/" is not a path made of letters/),
     one("no key", "secretAccessKey", "", "is empty, or contains spaces"),
     one(
       "a schedule of two lines",
