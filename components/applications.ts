@@ -36,9 +36,9 @@ export function applicationsOn(
 }
 
 /**
- * Returns a function that marks a config value under `stacks` as secret, unless Pulumi.STACK.yaml has that value in
- * plain text. The file must be read because Pulumi does not tell a program which parts of a structured config value are
- * secret.
+ * Returns a function that marks config values under `stacks` as secret. A value that appears unencrypted in
+ * Pulumi.STACK.yaml is not marked. The file must be read because Pulumi does not tell a program which parts of a
+ * structured config value are secret.
  */
 function secrecy(): (value: string, ...keys: string[]) => pulumi.Input<string> {
   const saved = savedValues();

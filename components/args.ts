@@ -80,7 +80,7 @@ export interface SwarmClusterArgs {
    */
   readonly vpc?: VpcOptions;
   /**
-   * Which kind of address leads to the swarm's control plane. With `reservedIp`, a reserved IP points to the first
+   * The kind of address at which the swarm's managers are reached. With `reservedIp`, a reserved IP points to the first
    * manager and moves to its successor, so every manager can be replaced. With `firstManager`, the first manager's own
    * address is used: no reserved IP is needed, but that manager cannot be replaced. @default "reservedIp"
    * @change refused
@@ -105,10 +105,10 @@ export interface SwarmClusterArgs {
   /** Snapshots of all `volumes` on a schedule. @default none */
   readonly volumeSnapshots?: VolumeSnapshotOptions;
   /**
-   * Names of data that you allow an edit to delete: Docker volumes (`shop_rows`), paths on nodes (`/srv/files`) and
-   * block volumes (`db-0-data`). `pulumi up` refuses an edit that would lose any other data, and its error shows the
-   * name to add here. Listing a name deletes nothing; it only permits the deletion. Remove the name afterwards, or it
-   * will also permit deleting future data with the same name. @default []
+   * The names of data that `pulumi up` is allowed to delete: Docker volumes (`shop_rows`), paths on nodes
+   * (`/srv/files`) and block volumes (`db-0-data`). `pulumi up` refuses an edit that would lose any other data, and its
+   * error shows the name to add here. Listing a name deletes nothing; it only permits the deletion. Remove the name
+   * afterwards, or it will also permit deleting future data with the same name. @default []
    *
    * @example
    * deleteData: ["shop_rows", "db-0-data"]
@@ -163,8 +163,8 @@ export interface SwarmClusterArgs {
    */
   readonly daemon?: DaemonOptions;
   /**
-   * Your own steps for the first boot of new nodes: either cloud-config (the first line is `#cloud-config`) or a script
-   * (starting with `#!`).
+   * Custom setup that runs at the first boot of each new node: either cloud-config (the first line is `#cloud-config`)
+   * or a script (starting with `#!`).
    *
    * Your `bootcmd` and `write_files` entries are appended to this package's entries. Your `runcmd` or script runs as
    * root before the Docker engine is installed and the node joins the swarm. If one of your commands fails, `pulumi up`

@@ -60,8 +60,8 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
 }
 
 /**
- * Builds `access` from the referenced stack's outputs. Earlier templates exported no SSH user or port, so `dockerHost`
- * is the fallback.
+ * Builds `access` from the referenced stack's outputs. Stacks deployed by earlier releases do not export `sshUser` and
+ * `sshPort`, so for those stacks the user and port are parsed from the `dockerHost` URL.
  */
 function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
   return pulumi.secret({ stack: reference.name, outputs: reference.outputs }).apply(({ stack, outputs }) => {

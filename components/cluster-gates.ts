@@ -18,7 +18,7 @@ import type { LastCluster } from "./last-state/cluster";
 export class ClusterGates {
   /** Resolves when the preflight checks have passed. Rejects if a check refuses the update. */
   public readonly preflight: Promise<PreflightResult>;
-  /** What the preflight checks found in the DigitalOcean account. */
+  /** The last Pulumi state and the account's droplets, as read by the preflight checks. */
   public readonly found: Promise<Findings>;
   /** The cluster as the last Pulumi state records it. Resolves with {@link preflight}. */
   public readonly last: Promise<LastCluster>;
@@ -42,7 +42,7 @@ export class ClusterGates {
     return pulumi.mergeOptions(opts, { dependsOn: this.preflight.then<never[]>(() => []) });
   }
 
-  /** Starts the preflight checks, whose outcome settles {@link preflight}. */
+  /** Starts the preflight checks. The promise {@link preflight} resolves if they pass, and rejects if they fail. */
   public startPreflight(name: string, wanted: Wanted, cluster: pulumi.Resource): void {
     this.resolvePreflight(runPreflightChecks(name, wanted, { parent: cluster }));
   }

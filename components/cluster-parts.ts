@@ -13,7 +13,7 @@ import type { ClusterSettings } from "./resolve";
 import type { LoginKey } from "./ssh/login-key";
 import { Swarm } from "./swarm/swarm";
 
-/** What every step needs to know about the cluster that it is part of. */
+/** The cluster's name, settings and resource options, which are passed to each function in this file. */
 export interface ClusterContext {
   readonly name: string;
   readonly settings: ClusterSettings;
@@ -63,7 +63,8 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     missing: gates.preflight.then(({ missing }) => missing),
     deletionPermitted: gates.deleteDataRecorded,
   };
-  // `resolve` refuses a cluster without managers, and lists their pool first.
+  // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
+  // managers.
   const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
     const nodes = settings.nodes.filter(node => node.pool === pool);
     return new NodePool(`${name}-${pool}`, { ...shared, nodes, software }, child);

@@ -27,7 +27,7 @@ const KEYS: Table = {
   },
 };
 
-/** The cluster's name and arguments, as the stack's configuration has them. */
+/** The cluster's name and arguments, read from the stack's configuration. */
 export interface ClusterConfig {
   readonly name: string;
   readonly args: SwarmClusterArgs;

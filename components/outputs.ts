@@ -32,7 +32,7 @@ export function outputsOf(
   cluster: Readonly<Partial<Record<keyof typeof OUTPUTS, unknown>>>,
 ): Readonly<Record<string, unknown>> {
   const names = Object.keys(OUTPUTS) as (keyof typeof OUTPUTS)[];
-  // Pulumi warns about outputs that are `undefined`.
+  // Omit outputs that are `undefined`, because Pulumi would warn about them.
   return Object.fromEntries(
     names.filter(name => cluster[name] !== undefined).map(name => [name, cluster[name]]),
   );

@@ -1,7 +1,7 @@
 /**
- * Makes the plugin print a `UserError` only once. Pulumi's SDK has three listeners for uncaught errors: two log the
- * error, one of them with a stack trace, and the third fails the engine's pending gRPC calls with the error, which the
- * CLI prints as well.
+ * Makes the plugin print a `UserError` only once. By default it would appear three times, because Pulumi's SDK has
+ * three listeners for uncaught errors. Two of them log the error. The third fails the engine's pending gRPC calls with
+ * the error, which the CLI then prints as well.
  */
 import * as pulumi from "@pulumi/pulumi";
 

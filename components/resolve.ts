@@ -32,7 +32,7 @@ export interface ClusterSettings extends Wanted {
   /** The software of each pool's hosts, by the pool's name. The managers come first. */
   readonly software: Readonly<Record<string, HostSoftware>>;
   readonly imageCleanup: CleanupSettings;
-  /** `undefined` if volume snapshots are not configured. */
+  /** The settings for volume snapshots, or `undefined` if they are not configured. */
   readonly snapshots?: SnapshotSettings;
   /** The software settings that are also rolled out to running nodes. */
   readonly rollout: RolloutSettings;
@@ -40,7 +40,7 @@ export interface ClusterSettings extends Wanted {
   readonly tags: pulumi.Input<readonly string[]>;
   /** ID of the DigitalOcean project; `undefined` if none is configured. */
   readonly project?: pulumi.Input<string>;
-  /** `undefined` without backups. */
+  /** The backup settings, or `undefined` if backups are not configured. */
   readonly backup?: BackupSettings;
   /** `undefined` if the Docker API is off. */
   readonly dockerApi?: { readonly renewal: number };
@@ -133,7 +133,7 @@ function resolveRollout(
   };
 }
 
-/** Reports settings that a pool without public addresses cannot have. */
+/** Reports a validation error for each setting that conflicts with a pool's `publicAddress: false`. */
 function checkPrivatePools(reader: Reader, { workers = {}, ssh, swarm = {} }: SwarmClusterArgs): void {
   for (const [name, pool] of Object.entries(workers)) {
     if (pool.publicAddress !== false) continue;

@@ -1,4 +1,7 @@
-/** Reads Pulumi.STACK.yaml for what Pulumi does not tell a program: how a value is spelled, and whether it is a secret. */
+/**
+ * Reads Pulumi.STACK.yaml to find out two things that Pulumi does not tell a program: the exact text of a config value
+ * before YAML parsed it, and whether the value is a secret.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 

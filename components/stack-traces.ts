@@ -5,7 +5,10 @@
  * program and its plugin import this file.
  */
 
-/** Index of the stack frame that creates a resource. The frames before it belong to the SDK and to the constructors. */
+/**
+ * The position, in a stack trace, of the call that creates a resource. The frames before that position belong to the
+ * SDK and to constructors.
+ */
 const CREATOR = 5;
 const { prepareStackTrace: mapped } = Error as {
   readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;

@@ -91,7 +91,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const gates = new ClusterGates();
     super("digitalocean-swarm:index:SwarmCluster", name, {}, gates.afterPreflight(opts));
     gates.startPreflight(name, settings, this);
-    // Warn only once the cluster is registered: a warning about a refused cluster would block all later messages.
+    // Log the warnings only after the cluster is registered. If a preflight check refuses the cluster, it never gets a
+    // URN, and a warning that waits for that URN would block all later log messages.
     this.urn.apply(() => warnOfArguments(settings, this));
 
     const context = { name, settings, gates, child: { parent: this } };
@@ -131,7 +132,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
   /** Builds `access`. It is secret as a whole, because Pulumi YAML loses a secret that is nested in a plain output. */
   private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
     return pulumi.secret({
-      // URNs and the reserved IP are known in a preview, so adding or removing nodes shows no change to a `SwarmStack`.
+      // Wait for the Commands' URNs rather than their results. URNs and the reserved IP are known in a preview, so
+      // `host` stays known when nodes are added or removed, and the preview shows no change to a `SwarmStack`.
       host: pulumi
         .all([...swarm.settled, swarm.recorded].map(({ urn }) => urn))
         .apply(() => pulumi.output(swarm.context.controlAddress)),

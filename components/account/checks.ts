@@ -5,7 +5,7 @@
 
 /** The result of one check. */
 export interface Check {
-  /** What the check found, as a clause without a full stop. */
+  /** The result of the check, worded as a clause without a full stop. */
   readonly what: string;
   /** How to fix the problem, as a sentence. Absent if the check passed. */
   readonly todo?: string;
@@ -136,7 +136,8 @@ export function checkStatus(status: string, message: string): Check[] {
 }
 
 /**
- * For a cluster without droplets, warns if the account has droplets of another cluster with the same name.
+ * Before a cluster's first droplets are created, warns if the account already has droplets of another cluster with the
+ * same name.
  *
  * @param ownTag - The cluster's tag, if an interrupted `pulumi up` has already created it.
  */

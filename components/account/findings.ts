@@ -2,7 +2,10 @@ import type { LastCluster } from "../last-state/cluster";
 import type { Account } from "./account";
 import type { AccountDroplet } from "./checks";
 
-/** A cluster's last Pulumi state and its account's droplets, both read before the cluster registers any resource. */
+/**
+ * Holds a cluster's last Pulumi state and the list of droplets in its DigitalOcean account. Both are read before the
+ * cluster registers any resource.
+ */
 export class Findings {
   /** @param all - All droplets of the account; `undefined` if they could not be listed. */
   public constructor(

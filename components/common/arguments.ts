@@ -1,4 +1,7 @@
-/** Reads arguments in the forms in which people write them, from any language that Pulumi supports. */
+/**
+ * Normalizes and type-checks a component's arguments, which may come from a program in any language that Pulumi
+ * supports.
+ */
 import * as pulumi from "@pulumi/pulumi";
 
 import { type Argument, required, type Table } from "./kinds";
@@ -181,7 +184,7 @@ class Reading {
         path,
         `is written as ${spelling}, which YAML reads as ${trimmed}. Put it in quotes: "${spelling}" for what you wrote, or "${trimmed}" to keep what earlier deployments have used`,
       );
-    // YAML may have rounded a large number, and turned 1.10 into 1.1.
+    // An unquoted number may have lost digits: YAML rounds very large numbers, and reads version 1.10 as 1.1.
     else if (typeof given === "number" && !Number.isSafeInteger(given) && spelling !== written)
       this.addError(
         path,
@@ -197,8 +200,9 @@ class Reading {
 }
 
 /**
- * Returns whether YAML's type conversion changed a value from its spelling in the file, as in `012` to 10. A spelling
- * that YAML preserves, such as `12`, can differ from the value only if the value came from elsewhere (`--config-file`).
+ * Returns whether YAML changed a value while parsing it, for example by reading `012` as 10. Always returns false for
+ * text such as `12` or `true`, which YAML never changes: if the file says `12` but the value is 13, the value came from
+ * another file (`--config-file`), and is not an error.
  */
 function isChangedByYaml(spelling: string, given: unknown, read: string): boolean {
   const isKept = String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";

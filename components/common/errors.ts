@@ -15,7 +15,8 @@ export class UserError extends pulumi.RunError {
     // Make the message read-only. An error thrown in an `apply` passes through every resource that waits for the value,
     // and Pulumi would prefix the message with the name of each resource.
     Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
-    // Once the program's own code has returned, Pulumi's runner prints `stack` in place of the message.
+    // For an error thrown after the program's main function has returned, Pulumi prints `stack` instead of `message`.
+    // Overwrite `stack`, so that the user sees no stack trace then either.
     this.stack = message;
   }
 }
@@ -26,7 +27,7 @@ export class UserError extends pulumi.RunError {
  */
 export class InvalidArgsError extends UserError {
   public constructor(
-    /** The owner of the arguments, for the error message: a named component, or the stack's configuration. */
+    /** Names the source of the arguments in the error message: either a component, or the stack's configuration. */
     subject: string,
     public readonly faults: readonly Fault[],
   ) {

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 /**
- * The type suffixes of the URNs that release 6a7ebbe gave these resources. In that release, each resource was a sibling
- * of the component that is now its parent.
+ * The last part of the type in the URNs that release 6a7ebbe gave these resources. The URNs differ today because each
+ * resource has since moved into a child component.
  */
 const FORMER_TYPES = {
   reservedIp: "ControlEndpoint$digitalocean:index/reservedIp:ReservedIp",

@@ -20,7 +20,7 @@ export interface Argument {
   /** The advice to show when the value has the wrong type. @default "expected ..." */
   readonly hint?: string;
 }
-/** Arguments by their names. */
+/** Maps each argument's name to its declaration. */
 export type Table = Readonly<Record<string, Argument>>;
 /** A table of arguments with one entry for every property of the interface `Args`, which the compiler enforces. */
 export type Keys<Args> = Readonly<Record<keyof Args, Argument>>;

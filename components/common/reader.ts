@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "./errors";
 
-/** Reports a validation error. `below` is appended to the path of the argument being read: `[2]` or `.key`. */
+/** Reports a validation error. `below` is an optional suffix for the argument's path, such as `[2]` or `.key`. */
 export type Report = (reason: string, below?: string) => void;
 
 /**
@@ -13,7 +13,7 @@ export type Report = (reason: string, below?: string) => void;
 export class Reader {
   public readonly errors: Fault[] = [];
 
-  /** @param subject - The owner of the arguments, for the error message: `SwarmCluster "prod"`. */
+  /** @param subject - Names the component in error messages, such as `SwarmCluster "prod"`. */
   public constructor(public readonly subject: string) {}
 
   /** Records a validation error in a plain value. */
@@ -22,8 +22,8 @@ export class Reader {
   }
 
   /**
-   * Returns the source text of the argument at `path` in the config file, if YAML may have converted it to a number,
-   * boolean or date.
+   * Returns the argument at `path` exactly as it is written in the config file, such as `012`. Only returns a value if
+   * YAML may have converted that text to a number, boolean or date.
    */
   public spellingOf?(path: string): string | undefined;
 

@@ -31,12 +31,13 @@ export function oncePerRun<Value>(make: () => Value): () => Value {
 }
 
 /**
- * Awaits an input. If the value is unknown during a preview, returns `undefined`, whereas an `apply` callback would
- * never run.
+ * Awaits a Pulumi input and returns its value, or `undefined` if the value is unknown during a preview. A plain `apply`
+ * cannot do this, because Pulumi skips the callback for an unknown value.
  */
 export async function known<T>(input: pulumi.Input<T>): Promise<pulumi.Unwrap<T> | undefined> {
   let value: pulumi.Unwrap<T> | undefined;
-  // `isSecret` serves as a completion signal: it resolves after the `apply` callback has run or has been skipped.
+  // The result of `isSecret` is not needed. It is awaited because it resolves even if Pulumi skips the `apply`
+  // callback.
   await pulumi.isSecret(pulumi.output(input).apply(it => void (value = it)));
   return value;
 }

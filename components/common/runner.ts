@@ -1,7 +1,7 @@
 /**
  * Makes sure that a failing program prints its error and exits. Three bugs in Node.js and in Pulumi's runner (the SDK
- * module that starts the program) can prevent that for any error. The workarounds therefore apply to the whole process,
- * but only if the Pulumi CLI started the process.
+ * module that starts the program) can hide an error or make the program hang. The bugs affect every kind of error, so
+ * the workarounds apply to the whole process. They are installed only if the Pulumi CLI started the process.
  */
 import { writeSync } from "node:fs";
 import type { Session } from "node:inspector";
@@ -55,9 +55,9 @@ function keepTracesInPackages(): void {
 }
 
 /**
- * Prints, when the process exits, any error that the SDK could not send to the engine. The SDK sends log messages in
- * order, and a message about a resource waits for that resource's URN. If an error prevents the resource from being
- * registered, the error is stuck in the queue behind that message.
+ * On process exit, prints any error that the SDK could not send to the engine. The SDK sends log messages in order, and
+ * a message about a resource waits for that resource's URN. If an error prevents the resource from being registered,
+ * the error is stuck in the queue behind that message.
  */
 function printUndeliveredErrors(): void {
   const undelivered = new Set<unknown>();

@@ -9,8 +9,8 @@ export function isTypoOf(key: string, known: string): boolean {
 }
 
 /**
- * Returns whether two words differ by at most `most` missing, added or wrong letters. Swapping adjacent letters is
- * free.
+ * Returns whether two words differ by at most `most` missing, added or wrong letters. Two swapped adjacent letters do
+ * not count as a difference.
  */
 function differsBy(most: number, word: string, other: string): boolean {
   if (word === other) return true;

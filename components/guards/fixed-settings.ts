@@ -1,4 +1,4 @@
-/** Refuses edits of the settings that a running cluster cannot change. */
+/** Rejects changes to settings that are fixed once a cluster exists, such as its region. */
 import type { Findings } from "../account/findings";
 import { type Fault, raise, UserError } from "../common/errors";
 import { known } from "../common/run";
@@ -22,7 +22,10 @@ export async function refuseOtherName(name: string): Promise<void> {
     ]);
 }
 
-/** @throws InvalidArgsError that lists every edit of a setting that cannot change, with the running cluster's value. */
+/**
+ * @throws InvalidArgsError if fixed settings were changed. The error lists each such setting with its value in the
+ * running cluster.
+ */
 export async function refuseFixedSettings(wanted: Wanted, found: Findings): Promise<void> {
   const { swarm, ssh, network, args } = wanted;
   const { last } = found;
@@ -54,8 +57,8 @@ export async function refuseFixedSettings(wanted: Wanted, found: Findings): Prom
     ...compare("controlEndpoint", network.controlEndpoint),
     ...compare("swarm.advertise", swarm.advertise),
     ...compare("swarm.listen", swarm.listen),
-    // `dataPath` defaults to `advertise`. If it is omitted, a changed `advertise` is reported above and needs no second
-    // error.
+    // If `dataPath` is omitted, it defaults to `advertise`. Use the running cluster's `advertise` here, so that a
+    // change of `advertise` causes only the error above, and not a second error for `dataPath`.
     ...compare("swarm.dataPath", swarm.dataPath ?? last.settings["swarm.advertise"]?.[0]),
     ...compare("swarm.listenPort", swarm.ports.listen),
     ...compare("swarm.dataPathPort", swarm.ports.dataPath),

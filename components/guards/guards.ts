@@ -16,7 +16,7 @@ import { checkNewDroplets } from "./new-droplets";
 import { refuseNewerState } from "./state-format";
 import type { Wanted } from "./wanted";
 
-/** What the preflight checks found, for an update that passed them. */
+/** The data that the preflight checks collected. It is available only if all checks passed. */
 export interface PreflightResult extends CheckedVolumes {
   readonly found: Findings;
   readonly missing: readonly MissingVolume[];

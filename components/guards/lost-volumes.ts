@@ -17,8 +17,8 @@ export interface CheckedVolumes {
   /** The names in `deleteData` that match no block volume in the last state. */
   readonly unmatched: string[];
   /**
-   * Volumes that the cluster created, and that the arguments now reference through `existing` under another pool or
-   * volume name.
+   * Volumes that the cluster created, but that are now configured as `existing` volumes of another pool or under
+   * another name. Pulumi must stop managing them without deleting them.
    */
   readonly released: { readonly name: string; readonly id: string }[];
 }
@@ -36,13 +36,14 @@ export async function checkVolumes(
   for (const node of wanted.nodes)
     for (const [key, volume] of Object.entries(node.volumes ?? {})) {
       refuseAttached(node, key, await known(volume.existing), found);
-      // Pulumi uses the first of a volume's current and former names that is in the state. It ignores the aliases of a
-      // resource that it only reads, so an `existing` volume has just its current name.
+      // Find the volume in the state as Pulumi does: by its current name first, then by its former names (aliases).
+      // Pulumi ignores aliases for an `existing` volume, which it only reads, so only the current name is tried in that
+      // case.
       const names = volumeNames(cluster, node, key).slice(0, volume.existing === undefined ? undefined : 1);
       const name = names.find(candidate => last.volumes.has(candidate));
       kept.add(name);
-      // `snapshot` may be set to restore one deleted volume. That replaces no volume on the pool's other nodes, so
-      // allow it.
+      // To restore a deleted volume, the user sets `snapshot` for the whole pool. The volumes of the pool's other nodes
+      // are not replaced by that edit, so skip the replacement check.
       const isRestored = missing.some(
         gone => gone.isDeleted && gone.node.pool === node.pool && gone.key === key,
       );
@@ -61,8 +62,8 @@ export async function checkVolumes(
     });
   const dropped = own.filter(({ name }) => !kept.has(name));
   const lost = dropped.filter(({ id, mayGo }) => !existing.includes(id) && mayGo.length === 0);
-  // During a preview, an unknown `existing` ID may turn out to be a dropped volume, so only a real update can refuse
-  // the edit.
+  // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
+  // preview does not fail. The real update repeats the check with the known ID.
   const isUndecided = pulumi.runtime.isDryRun() && existing.includes(undefined);
   if (lost.length > 0 && !isUndecided) refuseLoss(lost.map(({ short }) => short));
   return {
@@ -72,7 +73,7 @@ export async function checkVolumes(
 }
 
 /**
- * A conservative replacement for the data-loss checks, used when the last Pulumi state cannot be read.
+ * A stricter fallback for the data-loss checks, used when the last Pulumi state cannot be read.
  *
  * @throws UserError if the cluster has a block volume, or a droplet that this update would delete.
  */
@@ -92,7 +93,8 @@ export function refuseUncheckedDataLoss({ nodes }: Wanted, found: Findings, tag:
  * Makes Pulumi stop managing volumes that the cluster created and now references through `existing`. Reading each
  * volume under its old resource name turns it into an external resource, which Pulumi does not delete.
  *
- * @param pool - Any of the cluster's pools. A URN contains only the parent's type, not its name.
+ * @param pool - Any of the cluster's pools. It does not matter which, because a URN contains only the parent's type,
+ * not its name.
  */
 export function releaseVolumes(checked: Promise<CheckedVolumes>, pool: pulumi.Resource): void {
   pulumi.output(checked.then(({ released }) => released)).apply(released => {
@@ -117,8 +119,8 @@ async function refuseReplacement(node: WantedNode, key: string, had?: Partial<Vo
 }
 
 /**
- * Refuses an `existing` volume that is attached to another node. The new droplet would be created while the old droplet
- * still holds the volume.
+ * Refuses an `existing` volume that is attached to another node. Attaching the volume to the new droplet would fail,
+ * because the old droplet would still hold it.
  */
 function refuseAttached(
   node: WantedNode,

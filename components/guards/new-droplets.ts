@@ -50,9 +50,9 @@ export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise
 }
 
 /**
- * Returns the droplet that this update may create for a node, or an empty list. A program cannot see the targets of
- * `pulumi up --replace`, so any edit to a node with volumes, whose old droplet is deleted first, is treated as a
- * replacement.
+ * Returns the droplet that this update may create for a node, or an empty list. A node with volumes counts as replaced
+ * whenever its size, image or `revision` has changed. The user may be running `pulumi up --replace`, which a program
+ * cannot detect, and which would delete the old droplet before creating the new one.
  */
 async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promise<NewDroplet[]> {
   const had = ofNode(last.droplets, cluster, node);

@@ -8,7 +8,7 @@ import type { SwarmSettings } from "../swarm/resolve";
 
 /** The desired settings of a cluster, which the preflight checks compare with the running cluster. */
 export interface Wanted {
-  /** The owner of the arguments, for error messages: `SwarmCluster "prod"`. */
+  /** Names the component in error messages, such as `SwarmCluster "prod"`. */
   readonly subject: string;
   readonly args: { readonly ssh?: SshOptions; readonly deleteData?: readonly string[] };
   readonly region: pulumi.Input<string>;

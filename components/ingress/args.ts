@@ -39,7 +39,8 @@ export interface SwarmIngressArgs {
    */
   readonly loadBalancer?: boolean;
   /**
-   * Where the domain's DNS is hosted. With `elsewhere`, you create the records yourself, and `pulumi up` prints which ones.
+   * Where the domain's DNS is hosted. With `elsewhere`, you create the records yourself, and `pulumi up` prints the
+   * records that you need.
    * @default "digitalocean"
    */
   readonly dns?: Dns;
@@ -92,7 +93,8 @@ export interface LetsEncryptOptions {
   /** The URL of the ACME directory. @default the directory of Let's Encrypt */
   readonly server?: pulumi.Input<string>;
   /**
-   * A PEM certificate for verifying the ACME server, needed if no public certificate authority signed the server's own.
+   * A PEM certificate for verifying the ACME server. Needed only if the server's TLS certificate is not signed by a
+   * public certificate authority.
    * @default none
    */
   readonly serverCertificate?: pulumi.Input<string>;

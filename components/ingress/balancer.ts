@@ -29,11 +29,11 @@ export function makeBalancer(
         { entryProtocol: "https", entryPort: 443, certificateName, ...target },
       ],
       redirectHttpToHttps: true,
-      // A client can forge `X-Forwarded-For`, but not the PROXY protocol header.
+      // Pass the client's address with the PROXY protocol, because a client could forge an `X-Forwarded-For` header.
       enableProxyProtocol: true,
       httpIdleTimeoutSeconds: timeoutSeconds,
-      // A new node gets requests after 10 s, and a stopping node keeps getting them for 15 s, so there is always a node in
-      // rotation.
+      // With these settings, the load balancer starts using a new node after 10 s, and stops using a failing node after
+      // 15 s. So while one node replaces another, at least one of them receives requests.
       healthcheck: {
         protocol: "http",
         port: BEHIND_BALANCER,

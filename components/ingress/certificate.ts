@@ -42,8 +42,8 @@ export function makeCertificate(
 }
 
 /**
- * Returns the certificate's name, or `undefined` to let Pulumi choose it. A failed certificate gets a new name, which forces
- * a replacement.
+ * Returns the certificate's name, or `undefined` to let Pulumi choose it. If DigitalOcean failed to renew the
+ * certificate, returns a new name, which makes Pulumi replace the certificate.
  */
 async function nameOf(
   ingress: string,

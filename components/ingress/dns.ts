@@ -30,8 +30,8 @@ export interface Owner {
 
 /**
  * Returns the DNS zone in the DigitalOcean account that contains the domain.
- * @throws InvalidArgsError if there is no such zone, or if a name already has a record. A second record would receive only
- * half of the name's requests.
+ * @throws InvalidArgsError if there is no such zone, or if a name already has a record. With two records for one name,
+ * only half of the requests would reach the ingress.
  */
 export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecords): Promise<string> {
   const { subject, ingress, parent } = owner;

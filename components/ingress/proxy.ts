@@ -8,13 +8,19 @@ import type { LetsEncryptOptions, ProxyImages } from "./args";
 export const BEHIND_BALANCER = 8480;
 /** The path of the load balancer's health check. */
 export const CHECK_PATH = "/.well-known/ingress-ping";
-/** How long a stopping proxy keeps serving while it fails the health check. The load balancer needs 15 s to notice. */
+/**
+ * How long a proxy keeps serving requests after it is told to stop. It fails its health check during this time, and the
+ * load balancer needs 15 s to notice that.
+ */
 const DRAIN_SECONDS = 25;
 const LAST_REQUESTS_SECONDS = 10;
 /** The delay between proxy updates, so that the load balancer detects one new proxy before the next proxy stops. */
 const UPDATE_DELAY_SECONDS = 10;
 
-/** The Docker API query filter for services with Traefik's label. Percent signs are doubled for HAProxy's configuration. */
+/**
+ * A Docker API filter that selects the services with Traefik's label. Percent signs are doubled to escape them in
+ * HAProxy's configuration.
+ */
 const LABELED = encodeURIComponent('{"label":["traefik.enable"]}').replaceAll("%", "%%");
 
 interface BehindBalancer {
@@ -53,8 +59,8 @@ export interface ProxySettings {
  * waits, and serves the routes that it already knows.
  *
  * Every second, Traefik requests the tasks of every service that it sees, and the node of each task. To limit the load,
- * HAProxy lists only services with Traefik's label, and caches the nodes, of which Traefik needs only the address. HAProxy
- * also caches `/version`, because the engine starts other programs to answer it.
+ * HAProxy lists only services with Traefik's label, and caches the responses about nodes, from which Traefik reads only
+ * the address. HAProxy also caches `/version`, because the engine starts other programs to answer it.
  */
 const filter = (graceSeconds: number): string => `global
   grace ${graceSeconds}s
@@ -87,11 +93,13 @@ const FLAGS = [
   "--providers.swarm.endpoint=unix:///questions/filter",
   "--providers.swarm.exposedByDefault=false",
   `--providers.swarm.network=${INGRESS_NETWORK}`,
-  // Docker stops a task 2 s after the shutdown request, and Traefik must have removed the task from its routes by then.
+  // Poll every second, because Traefik must drop a stopping task from its routes before Docker stops the task, which
+  // happens 2 s after the shutdown request.
   "--providers.swarm.refreshSeconds=1",
   "--providers.providersThrottleDuration=100ms",
   "--providers.file.directory=/dynamic",
-  // Connections to a task on a node that lost power hang. After this timeout, Traefik retries the request on another task.
+  // If a node loses power, connections to its tasks hang. After this timeout, Traefik retries the request on another
+  // task.
   "--serversTransport.forwardingTimeouts.dialTimeout=2s",
   "--global.checkNewVersion=false",
 ];
@@ -99,10 +107,11 @@ const MIDDLEWARES = {
   retry: { retry: { attempts: 3 } },
   via: {
     headers: {
-      // Traefik overwrites a client's `X-Forwarded-*` headers, but not `Forwarded`. The protocol and port are set
-      // explicitly, because Traefik sees only HTTP behind a load balancer.
+      // Clear `Forwarded`, because a client could forge it: Traefik overwrites only the `X-Forwarded-*` headers. Set
+      // the protocol and port to HTTPS explicitly, because Traefik sees only HTTP behind a load balancer.
       customRequestHeaders: { Forwarded: "", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "443" },
-      // The URL checks after a deployment use this header to detect that a route matched.
+      // After a deployment, `pulumi up` requests each URL, and uses this header to confirm that a Traefik route
+      // matched.
       customResponseHeaders: { Via: "1.1 traefik" },
     },
   },
@@ -129,8 +138,8 @@ function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSe
     flags: [
       ...serving("http", BEHIND_BALANCER, timeoutSeconds),
       `--entryPoints.http.proxyProtocol.trustedIPs=${trusted}`,
-      // A load balancer created by an older version of this package sends `X-Forwarded-For` until it is switched to the
-      // PROXY protocol.
+      // Also trust the load balancer's `X-Forwarded-For` header. A load balancer created by an older version of this
+      // package sends that header until it is switched to the PROXY protocol.
       `--entryPoints.http.forwardedHeaders.trustedIPs=${trusted}`,
       `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`,
       "--ping.manualRouting=true",
@@ -139,8 +148,8 @@ function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSe
     labels: {
       [INGRESS_LABEL]: "loadBalancer",
       ...(certificateNames && { [`${INGRESS_LABEL}.names`]: certificateNames.join(" ") }),
-      // The health check is routed through labels like any service, so it passes only once Traefik has loaded the services'
-      // routes.
+      // The route for the load balancer's health check is defined in labels, like the routes of all other services. The
+      // check therefore passes only after Traefik has loaded the services' routes.
       "traefik.enable": "true",
       "traefik.http.routers.ping.rule": `Path(\`${CHECK_PATH}\`)`,
       "traefik.http.routers.ping.priority": "1000000",
@@ -162,8 +171,8 @@ function direct(
     email,
     caServer: server,
   });
-  // Traefik retries a failed certificate request only when its configuration changes, so this loop rewrites a dummy
-  // middleware.
+  // Traefik retries a failed certificate request only when its configuration changes, so this loop triggers retries by
+  // regularly rewriting a dummy middleware.
   const retry = `while sleep ${retrySeconds}; do echo "http: {middlewares: {at-$(date +%s): {compress: {}}}}" >/dynamic/retry.yaml; done`;
   return {
     flags: [
@@ -190,7 +199,8 @@ export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySett
   const authority = "node" in form && form.serverCertificate;
   const where =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";
-  // Global mode also means that the proxy's volumes are not treated as data, so they never block the removal of a node.
+  // The data-loss check ignores the volumes of global services, so the proxy's volumes never block the removal of a
+  // node.
   const deploy = { mode: "global", placement: { constraints: [where] } };
   const stop_grace_period = `${graceSeconds + 5}s`;
   const file = {

@@ -5,7 +5,7 @@ import { Dns, type SwarmIngressArgs } from "./args";
 import { certificateNames } from "./certificate";
 import type { WantedRecords } from "./dns";
 
-/** The range of a load balancer's `http_idle_timeout_seconds`. */
+/** The lowest and highest value that DigitalOcean accepts for a load balancer's `http_idle_timeout_seconds`. */
 const [SHORTEST_TIMEOUT, LONGEST_TIMEOUT] = [30, 600];
 const DAY = 86_400;
 /** The maximum number of names in one certificate: https://letsencrypt.org/docs/rate-limits/ */

@@ -18,8 +18,8 @@ const FACTS = [
 ] as const satisfies readonly (keyof ClusterSite)[];
 
 /**
- * Each property is a separate Output, so that a preview knows as many as possible, and a resource depends only on those that
- * it uses.
+ * Each property is a separate Output. One unknown value therefore does not make the others unknown in a preview, and
+ * each resource depends only on the properties that it uses.
  */
 export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.Unwrap<ClusterSite[Key]>> };
 

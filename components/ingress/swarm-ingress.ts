@@ -107,8 +107,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
     }
     const sourceAddresses = ["0.0.0.0/0", "::/0"];
     const inboundRules = ["80", "443"].map(portRange => ({ protocol: "tcp", portRange, sourceAddresses }));
-    // Replace the firewall instead of updating it when the first manager changes, because the old manager serves until it is
-    // deleted.
+    // When the first manager changes, replace the firewall instead of updating it. An update would close the ports on
+    // the old manager, which still serves requests until it is deleted.
     return new digitalocean.Firewall(
       name,
       { dropletIds: [site.firstManagerId], inboundRules },

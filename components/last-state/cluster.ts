@@ -1,4 +1,4 @@
-/** Extracts facts about a stack's clusters from the Pulumi state that the last update left. */
+/** Extracts facts about a stack's clusters from the Pulumi state saved by the last update. */
 import { type LastResource, type LastState, lastState } from "./read";
 import { type RunningSettings, runningSettings } from "./settings";
 
@@ -27,8 +27,8 @@ export interface VolumeOutputs {
 }
 
 /**
- * The record that a pool stores in its outputs for each node with volumes. The record survives `pulumi refresh`, which
- * removes deleted droplets and volumes from the state.
+ * Information about one node with volumes, which the node's pool stores in its outputs. `pulumi refresh` removes
+ * deleted droplets and volumes from the state, but leaves this record in place.
  */
 export interface NodeRecord {
   readonly dropletId: string;
@@ -47,11 +47,11 @@ export interface LastAddress {
   readonly assignmentId?: string;
 }
 
-/** A cluster as the last `pulumi up` left it. The maps are keyed by Pulumi resource name, such as `swarm-db-0`. */
+/** The state of a cluster after the last `pulumi up`. The maps are keyed by Pulumi resource name, such as `swarm-db-0`. */
 export interface LastCluster {
   /** Whether the state could be read. If not, all other properties are empty. */
   readonly isKnown: boolean;
-  /** The region of the cluster's resources that cannot move: its droplets, its volumes or its nodes' reserved IPs. */
+  /** The cluster's region, taken from resources that cannot change region: its droplets, volumes or nodes' reserved IPs. */
   readonly region?: string;
   readonly tag?: string;
   readonly firewallId?: string;
@@ -104,13 +104,13 @@ export async function lastFormat(): Promise<number> {
   return Math.max(0, ...all.map(({ stateFormat }) => (typeof stateFormat === "number" ? stateFormat : 0)));
 }
 
-/** Returns the names of the clusters in the last state that were created completely. */
+/** Returns the names of all fully created clusters in the last state. */
 export async function lastClusterNames(): Promise<string[]> {
   const clusters = (await lastState()).all<ClusterOutputs>("SwarmCluster");
   return clusters.filter(({ outputs }) => outputs.clusterId).map(({ name }) => name);
 }
 
-/** Returns what the last state records about the named cluster. */
+/** Returns the named cluster's resources and settings from the last state. */
 export async function lastCluster(name: string): Promise<LastCluster> {
   return clusterIn(await lastState(), name);
 }
@@ -175,8 +175,8 @@ function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastClust
 }
 
 /**
- * Returns the pools' records of their nodes with volumes. Earlier releases wrote no records, so a missing record is
- * derived from the droplet's `volumeIds` in the state.
+ * Returns the record of each node with volumes, as stored in its pool's outputs. Earlier releases stored no such
+ * records, so a missing record is derived from the droplet's `volumeIds` in the state.
  */
 function nodeRecordsOf(
   state: LastState,

@@ -1,4 +1,4 @@
-/** Extracts facts about an ingress from the Pulumi state that the last update left. */
+/** Extracts facts about an ingress from the Pulumi state saved by the last update. */
 import { lastState } from "./read";
 
 /** Returns the zone of each DNS record, keyed by Pulumi resource name; `undefined` if the state cannot be read. */

@@ -1,6 +1,6 @@
 /**
- * Reads the Pulumi state that the last update left. Only this folder handles the raw state; its other files turn the
- * state into typed facts for the rest of the package.
+ * Reads the Pulumi state saved by the last update. The other files in this folder convert the raw state to typed
+ * objects, so that the rest of the package never handles the raw state.
  */
 import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -55,7 +55,8 @@ export class LastState {
   /**
    * Returns the resources of a type that this package has registered.
    *
-   * @param type - The last word of the type: `Droplet`. A Command that runs on this machine is a `local Command`.
+   * @param type - The last part of the type name, such as `Droplet`. Pass `local Command` for Commands that run on this
+   * machine.
    */
   public all<Outputs>(type: string): readonly LastResource<Outputs>[] {
     return (this.byType.get(type) ?? []).filter(({ urn }) => urn.includes("digitalocean-swarm:index:"));
@@ -100,7 +101,7 @@ const STATE_ADVICE =
 
 /**
  * Returns the error for a preflight check that needs the last state when the state cannot be read.
- * @param risk - What the check cannot determine, such as "whether it would delete data".
+ * @param risk - The question that the check cannot answer, such as "whether it would delete data".
  */
 export function withoutState(risk: string): UserError {
   return new UserError(
@@ -124,8 +125,8 @@ async function read(from: (stack: string) => Promise<OutputsByUrn>): Promise<Out
 }
 
 /**
- * Reads the state through a built-in function of Pulumi's engine. Pulumi's SDKs no longer use it, so a future engine
- * may drop it.
+ * Reads the state through a built-in function of Pulumi's engine. Pulumi's SDKs no longer call that function, so a
+ * future engine may remove it.
  */
 async function fromEngine(stackName: string): Promise<OutputsByUrn> {
   const response: unknown = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
@@ -133,7 +134,8 @@ async function fromEngine(stackName: string): Promise<OutputsByUrn> {
   });
   const resources =
     (response as { outputs?: Record<string, { outputs?: Record<string, unknown> }> }).outputs ?? {};
-  // The SDK leaves a secret wrapped if it contains another secret, such as the private key in a `connection`.
+  // Unwrap secrets in a loop, because the SDK leaves a secret wrapped if it contains another secret, such as the
+  // private key in a `connection`.
   for (const { outputs = {} } of Object.values(resources))
     for (const key of Object.keys(outputs))
       while (pulumi.runtime.isRpcSecret(outputs[key]))

@@ -6,12 +6,12 @@ import type { LastState } from "./read";
 import { type CommandOutputs, valuesIn } from "./swarm";
 
 /**
- * The running cluster's values, keyed by argument path. An argument has several values if an earlier version of the
- * package applied an edit of it, partly or completely.
+ * The settings of the running cluster, keyed by argument path, such as `ssh.port`. A setting can have several values,
+ * because earlier versions of this package allowed it to be changed, and the change may have reached only some nodes.
  */
 export type RunningSettings = Readonly<Record<string, readonly string[] | undefined>>;
 
-/** The cluster outputs from which the kind of control endpoint is determined. */
+/** The cluster outputs that show whether the control endpoint is a reserved IP or the first manager's address. */
 interface Endpoint {
   readonly controlEndpoint?: string;
   readonly managers?: readonly { readonly name: string; readonly publicAddress: string }[];
@@ -58,8 +58,8 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
   const kindOf = (address?: string | number) =>
     address === bootstrap?.connection?.host ? "public" : "private";
   const [listening] = String(began.listen).split(":");
-  // A restored swarm uses the ports from its backup, not those passed to the bootstrap. The reconcile Command checks
-  // the real ports against the configured ones, so its values take precedence.
+  // A restored swarm uses the ports from its backup, so ignore the ports that were passed to the bootstrap Command.
+  // Prefer the ports in the input of the reconcile Command, which has verified them against the running swarm.
   const own = began.restore ? {} : { listenPort, dataPathPort: began.data_path_port };
   const compared = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
   return {
@@ -75,8 +75,9 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
 }
 
 /**
- * Returns the kind of control endpoint (`reservedIp` or `firstManager`) twice: now, and when the first manager joined.
- * The endpoint at that time is the last peer address in the input of the manager's join Command.
+ * Returns two values, each `reservedIp` or `firstManager`: the current kind of control endpoint, and the kind in use
+ * when the first manager joined. The earlier endpoint is read from the manager's join Command, where it is the last
+ * peer address.
  */
 function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
   const [first] = managers ?? [];

@@ -1,24 +1,27 @@
-/** Extracts facts about `SwarmStack`s from the Pulumi state that the last update left. */
+/** Extracts facts about `SwarmStack`s from the Pulumi state saved by the last update. */
 import { oncePerRun } from "../common/run";
 import { lastState } from "./read";
 import type { CommandOutputs } from "./swarm";
 
-/** A stack of the last state. */
+/** A Docker stack that is recorded in the last Pulumi state. */
 interface LastStack {
   /** The Docker stack's name in the swarm. */
   readonly name: string;
   readonly removesVolumes: boolean;
 }
 
-/** What the last state records about one Docker stack, and about the stacks that were removed from the program. */
+/**
+ * The deployment history of one Docker stack, and the list of stacks that were removed from the program. Both come from
+ * the last Pulumi state.
+ */
 export interface StackHistory {
   /** Whether the state could be read. */
   readonly isKnown: boolean;
   /** Whether the last state has no Docker stack with this name. */
   readonly isNew: boolean;
   /**
-   * The Docker stacks that are in the last state but no longer in the program. A "new" stack may be one of them,
-   * renamed.
+   * The Docker stacks that are in the last state but no longer in the program. A stack that looks new may really be one
+   * of these stacks under a new name.
    */
   readonly removed: readonly LastStack[];
   /** The number of the next deployment attempt. It increases if the last attempt uploaded the scripts and then failed. */
@@ -32,8 +35,8 @@ export interface StackHistory {
 const namesInProgram = oncePerRun(() => new Set<string>());
 
 /**
- * Records that the program declares a Docker stack, and returns the stack's history. All stacks that the program
- * creates synchronously have been recorded by the time the state has been read.
+ * Records that the program declares a Docker stack, and returns the stack's history. Reading the state is asynchronous,
+ * so by the time it finishes, every stack that the program creates synchronously has been recorded.
  *
  * @param stem - The Pulumi name of the `SwarmStack`.
  * @param name - The Docker stack's name in the swarm.
@@ -51,7 +54,7 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   const [copiedFor = "#0"] =
     state.byName<CommandOutputs>("CopyToRemote").get(`${stem}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${stem}-stack-deploy`)?.triggers;
-  // The order of the triggers is defined in stack/deploy.ts.
+  // The settings are the second trigger of the deploy Command: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   return {
     isKnown: state.readError === undefined,

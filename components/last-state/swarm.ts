@@ -1,4 +1,4 @@
-/** Extracts facts about a swarm's Command resources from the Pulumi state that the last update left. */
+/** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
 import { type LastState, lastState } from "./read";
 
 /** The outputs of a `Command` or `CopyToRemote` resource. */
@@ -12,14 +12,14 @@ export interface CommandOutputs {
   readonly remotePath: string;
 }
 
-/** What the last state records about the Commands that ran on one node. */
+/** The Commands that ran on one node, as recorded in the last Pulumi state. */
 export interface LastNode {
   /**
    * The node's join Command. `asked` holds the values of `generation` and `reconcile`. Earlier releases recorded no
    * `imageDays`.
    */
   readonly join?: { readonly identity?: string; readonly asked: string; readonly imageDays?: number };
-  /** The Command that applied the last change of `imageCleanup` after the node joined. */
+  /** The Command that most recently changed the node's `imageCleanup` setting, if it was changed after the node joined. */
   readonly cleanup?: { readonly identity?: string; readonly imageDays?: number };
   /** The path on the node to which the scripts were uploaded. */
   readonly copiedTo?: string;
@@ -37,7 +37,7 @@ export interface LastLeave {
    * for data loss.
    */
   readonly isUnguarded: boolean;
-  /** Whether the Command belongs to an earlier swarm that was abandoned, and whose records of data locations are lost. */
+  /** Whether the Command belongs to an earlier, abandoned swarm. That swarm's records of which nodes hold data are lost. */
   readonly isOfAnotherSwarm: boolean;
 }
 
@@ -63,7 +63,8 @@ export class LastSwarm {
       imageDays: valuesIn(stdin).image_days as number | undefined,
     });
     return {
-      // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults.
+      // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
+      // means generation 0 and an empty `reconcile`.
       join: joined && { ...ranWith(joined), asked: joined.triggers?.[1] ?? "0 " },
       cleanup: cleaned && ranWith(cleaned),
       copiedTo: this.copies.get(`${this.stem}-${name}-scripts`)?.remotePath,
@@ -92,8 +93,8 @@ export class LastSwarm {
   }
 
   /**
-   * The names of the rotation Commands that release 6a7ebbe created. Unlike those of later versions, they have no
-   * `update`.
+   * The names of the rotation Commands that release 6a7ebbe created. They are recognized by their missing `update`
+   * property, which later releases always set.
    */
   public get formerRotations(): string[] {
     return ["ca-rotation", "worker-token-rotated", "manager-token-rotated"].filter(name => {
@@ -120,7 +121,8 @@ export class LastSwarm {
         const name = fullName.slice(this.stem.length + 1, -"-leave".length);
         const [identity = "", nodeId = ""] = leave.triggers ?? [];
         const isOfAnotherSwarm = !leave.stdin?.includes(clusterId);
-        // Skip the Commands of another cluster in the program whose name starts with this cluster's name.
+        // Skip the Commands of another cluster whose name has the same prefix, such as `prod-eu` when this cluster is
+        // `prod`.
         if (isOfAnotherSwarm && !leave.delete?.endsWith(`leave.py ${name}`)) return [];
         return [{ name, identity, nodeId, isUnguarded: this.isUnguarded(name), isOfAnotherSwarm }];
       });
@@ -131,14 +133,14 @@ export class LastSwarm {
   }
 }
 
-/** Returns what the last state records about the named swarm. */
+/** Returns the named swarm's Commands from the last Pulumi state. */
 export async function lastSwarm(name: string): Promise<LastSwarm> {
   return new LastSwarm(await lastState(), name);
 }
 
 /**
- * Parses the values that a script received on stdin. They are JSON, or, in releases 6a7ebbe and 05cfbd2, `KEY='value'`
- * lines before the script.
+ * Parses the values that a script received on stdin. The current format is JSON. Releases 6a7ebbe and 05cfbd2 sent
+ * `KEY='value'` lines followed by the script.
  */
 export function valuesIn(stdin: unknown): Readonly<Record<string, string | number | undefined>> {
   // The CLI commands read the state without decrypting its secrets, so `stdin` may be an encrypted object.

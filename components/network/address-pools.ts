@@ -7,7 +7,10 @@ import { isNetworkAddress, overlap, parseCidr } from "./cidr";
  */
 export const DEFAULT_POOLS: readonly string[] = ["10.192.0.0/11"];
 
-/** Validates address pools: the ranges from which overlay networks get their addresses. Each network is a /`poolSize`. */
+/**
+ * Validates address pools: the ranges from which overlay networks get their addresses. `poolSize` is the prefix length
+ * of each network, such as 24.
+ */
 export function parsePools(pools: readonly string[], poolSize: number, report: Report): readonly string[] {
   if (pools.length === 0) report("is empty; omit it to use the default");
   const parsed = pools.map(text => ({ text, range: parseCidr(text) }));
@@ -27,7 +30,7 @@ export function parsePools(pools: readonly string[], poolSize: number, report: R
   return pools;
 }
 
-/** Reports address pools that overlap the VPC. It reports nothing if the VPC's range is not known. */
+/** Reports an error for each address pool that overlaps the VPC. Does nothing if the VPC's range is not known. */
 export function keepOutOfVpc(pools: readonly string[], vpcRange: string | undefined, report: Report): void {
   const vpc = parseCidr(vpcRange ?? "");
   pools.forEach((text, i) => {

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** The kind of address that leads to the swarm's control plane: a reserved IP, or the first manager's own address. */
+/** The kind of address at which the swarm's managers are reached: a reserved IP, or the first manager's own address. */
 export const ControlEndpoint = { ReservedIp: "reservedIp", FirstManager: "firstManager" } as const;
 export type ControlEndpoint = (typeof ControlEndpoint)[keyof typeof ControlEndpoint];
 
@@ -22,8 +22,7 @@ export interface VpcOptions {
 }
 
 /**
- * Rules for who may reach the nodes from outside, and what the nodes may reach. The swarm's own traffic between nodes is
- * always allowed.
+ * Rules for the nodes' inbound and outbound traffic. The swarm's own traffic between nodes is always allowed.
  *
  * @example
  * const firewall: FirewallOptions = {
@@ -60,8 +59,8 @@ export interface FirewallOptions {
    */
   readonly inbound?: FirewallRule[];
   /**
-   * Rules for what nodes may reach outside of the cluster; all other outbound traffic is dropped. Nodes need DNS
-   * (53/tcp and 53/udp), NTP (123/udp), the package repositories (80/tcp and 443/tcp) and the image registries.
+   * The destinations outside the cluster that nodes may connect to; all other outbound traffic is dropped. Nodes need
+   * DNS (53/tcp and 53/udp), NTP (123/udp), the package repositories (80/tcp and 443/tcp) and the image registries.
    * @default everything
    */
   readonly outbound?: FirewallRule[];

@@ -26,7 +26,7 @@ export function isNetworkAddress(cidr: Cidr): boolean {
   return network.toString() === cidr.address.toString();
 }
 
-/** Returns whether `outer` holds all of `inner`. */
+/** Returns whether the range `outer` contains every address of the range `inner`. */
 export function contains(outer: Cidr, inner: Cidr): boolean {
   return (
     outer.address.kind() === inner.address.kind() &&
@@ -49,7 +49,7 @@ export function overlap(a: Cidr, b: Cidr): boolean {
   return contains(a, b) || contains(b, a);
 }
 
-/** Returns whether a range has every address: `0.0.0.0/0` or `::/0`. */
+/** Returns whether a range covers the whole internet: `0.0.0.0/0` or `::/0`. */
 export function isWorld(text: string): boolean {
   return parseCidr(text)?.prefix === 0;
 }

@@ -25,14 +25,14 @@ export interface Peers {
 /** A rule of a DigitalOcean firewall. */
 export interface Rule {
   readonly protocol: pulumi.Input<"tcp" | "udp" | "icmp">;
-  /** A port or range; none for icmp. */
+  /** A port or a port range. Omitted for ICMP. */
   readonly portRange?: pulumi.Input<string | undefined>;
   readonly peers: Peers | "members";
 }
 
 /** A rule of `firewall.inbound` or `firewall.outbound`, parsed. */
 export interface ConfiguredRule {
-  /** `undefined` for ICMP. */
+  /** The rule's ports, or `undefined` for ICMP. */
   readonly ports?: pulumi.Input<PortRange | undefined>;
   readonly peers: Peers;
 }
@@ -66,7 +66,7 @@ const tcp = (port: number): PortRange => ({ first: port, last: port, protocol: "
 const DOCKER_API = tcp(DOCKER_API_PORT);
 
 /**
- * Returns the ports that only members of the swarm reach:
+ * Returns the swarm's internal ports, which only its own nodes may connect to:
  * https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-between-the-hosts
  */
 function memberPorts({ listen, dataPath }: SwarmPorts): GuardedPort[] {

@@ -1,6 +1,6 @@
 /**
  * The network name and service labels shared by the ingress, the stacks and `status`. scripts/deploy/model/traefik.py
- * repeats them.
+ * defines the same constants.
  */
 
 /**
@@ -12,9 +12,12 @@ export const INGRESS_NETWORK = "zz-ingress";
 export const INGRESS_LABEL = "digitalocean-swarm.ingress";
 /** Label on the proxy's service that holds the public address of the ingress. */
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
-/** Label on a service that lists its URLs, without the scheme and separated by spaces. */
+/** The service label that holds the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
-/** Label on a service that lists the route IDs of the services that may respond to its URLs, separated by spaces. */
+/**
+ * The service label that holds a space-separated list of route IDs. They identify the services that are allowed to
+ * respond to this service's URLs.
+ */
 export const ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids";
 
 /**

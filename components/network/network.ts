@@ -13,7 +13,7 @@ import { type FoundVpc, keepOwnVpc, vpcFor } from "./vpc";
 
 /** Arguments of {@link Network}. */
 export interface NetworkArgs extends NetworkSettings {
-  /** The owner of the arguments, for error messages: `SwarmCluster "prod"`. */
+  /** Names the component in error messages, such as `SwarmCluster "prod"`. */
   readonly subject: string;
   readonly region: pulumi.Input<string>;
   readonly ports: SwarmPorts;
@@ -56,8 +56,8 @@ export class Network extends pulumi.ComponentResource {
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
     const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepOwnVpc(all, this));
     const currentVpc = this.vpc?.id ?? first.apply(droplet => droplet?.vpcId);
-    // A droplet treats an Output of `undefined` as an omitted property. Pulumi's types do not allow that, hence the
-    // cast.
+    // The ID may resolve to `undefined`, which a droplet treats as an omitted property. The cast is needed because
+    // Pulumi's types do not allow `undefined` here.
     this.vpcId = pulumi
       .all([currentVpc, pulumi.output(kept).apply(all => all[0]?.id)])
       .apply(([id]) => id) as pulumi.Output<string>;

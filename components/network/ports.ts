@@ -1,4 +1,4 @@
-/** Ports of one protocol, from the first to the last. */
+/** An inclusive range of TCP or UDP ports. */
 export interface PortRange {
   readonly first: number;
   readonly last: number;
@@ -7,11 +7,11 @@ export interface PortRange {
 
 /** The configurable ports of a node. */
 export interface SwarmPorts {
-  /** For SSH, TCP. */
+  /** The TCP port for SSH. */
   readonly ssh: number;
-  /** The managers' API, TCP. */
+  /** The TCP port of the managers' swarm API. */
   readonly listen: number;
-  /** The traffic of containers, UDP. */
+  /** The UDP port for traffic between containers. */
   readonly dataPath: number;
 }
 

@@ -9,8 +9,8 @@ import { lookUp } from "./name-lookup";
 const TIMEOUT_MS = 15_000;
 const DAY_MS = 86_400_000;
 /**
- * DigitalOcean and Traefik renew a certificate 30 days before it expires, so fewer days than this mean that renewal is
- * failing.
+ * A certificate that expires in fewer days than this is reported as a problem. DigitalOcean and Traefik renew
+ * certificates 30 days before expiry, so its renewal must be failing.
  */
 const RENEWED_DAYS = 14;
 
@@ -33,7 +33,7 @@ export interface UrlProblem {
    * visitors. `expiry`: the certificate was not renewed in time.
    */
   readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry";
-  /** The problem and the fix, each a sentence without its full stop. */
+  /** `what` describes the problem, and `todo` the fix. Each is a sentence without a full stop. */
   readonly what: string;
   readonly todo: string;
 }

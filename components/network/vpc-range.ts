@@ -6,7 +6,7 @@ const RFC1918 = ranges("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16");
 /** Ranges that DigitalOcean reserves: https://docs.digitalocean.com/products/networking/vpc/details/limits/ */
 const RESERVED = ["10.244.0.0/16", "10.245.0.0/16", "10.246.0.0/24", "10.229.0.0/16"];
 
-/** Validates the range of a new VPC, except for overlaps with other VPCs of the account. */
+/** Validates the CIDR range of a new VPC. Overlaps with the account's other VPCs are not checked here. */
 export function parseVpcRange(text: string, report: Report): string {
   const range = parseCidr(text);
   if (range?.address.kind() !== "ipv4") {

@@ -16,7 +16,7 @@ export interface FoundVpc {
 
 /** Arguments of {@link vpcFor}. */
 export interface WantedVpc extends VpcOptions {
-  /** The owner of the arguments, for error messages: `SwarmCluster "prod"`. */
+  /** Names the component in error messages, such as `SwarmCluster "prod"`. */
   readonly subject: string;
   readonly region: pulumi.Input<string>;
   /** Ranges from which overlay networks get their addresses. They must not overlap the VPC. */
@@ -52,8 +52,8 @@ export function vpcOf(
 }
 
 /**
- * Keeps a VPC that the cluster created earlier but no longer configures, as long as one of the cluster's droplets is in
- * that VPC. Release 6a7ebbe created a VPC for every cluster.
+ * Prevents the deletion of a VPC that the cluster created, if the `vpc` argument no longer asks for it but the cluster
+ * still has a droplet in it. This applies to clusters from release 6a7ebbe, which always created a VPC.
  *
  * @returns A list with the VPC, or an empty list.
  */

@@ -120,9 +120,9 @@ export interface PoolOptions extends NodeOptions {
    */
   readonly daemon?: DaemonOptions;
   /**
-   * Steps for the first boot of this pool's nodes, run after the cluster's `cloudInit`. The pool's lists are appended
-   * to the cluster's lists, and its other keys replace the cluster's keys. To apply a change to existing nodes, replace
-   * them by changing `revision`. @default none
+   * Custom setup for the first boot of this pool's nodes. It runs after the cluster's `cloudInit`. The pool's lists are
+   * appended to the cluster's lists, and its other keys replace the cluster's keys. To apply a change to existing
+   * nodes, replace them by changing `revision`. @default none
    * @change for new nodes
    */
   readonly cloudInit?: pulumi.Input<string>;
@@ -228,14 +228,14 @@ export interface DaemonOptions {
   /**
    * The default log driver for containers: `json-file`, `local`, `journald`, `syslog` ...
    * (https://docs.docker.com/engine/logging/configure/). If you set `logDriver` or `logOptions`, both settings in the
-   * droplet image's daemon.json are replaced. @default what the image's daemon.json has, else "json-file"
+   * droplet image's daemon.json are replaced. @default the value in the image's daemon.json, or else "json-file"
    */
   readonly logDriver?: pulumi.Input<string>;
   /**
    * Options of the log driver. With `json-file` and `local`, logs are rotated unless you override the rotation options:
    * each container keeps three files of 10 MB. With Docker's own default for `json-file`, logs would grow until the
    * disk is full.
-   * @default what the image's daemon.json has, else { "max-size": "10m", "max-file": "3" }
+   * @default the value in the image's daemon.json, or else { "max-size": "10m", "max-file": "3" }
    */
   readonly logOptions?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**

@@ -19,7 +19,10 @@ const YAML = {
   customTags: (tags: Yaml.Tags) => tags.filter(tag => typeof tag !== "object" || !OTHER.test(tag.tag)),
 } as const;
 const OTHER = /:(binary|omap|pairs|set|timestamp)$/;
-/** DigitalOcean accepts 64 KiB of user data, of which this package's own part uses less than 16 KiB. */
+/**
+ * The size limit for `cloudInit`. DigitalOcean accepts 64 KiB of user data, and this package needs up to 16 KiB of
+ * that.
+ */
 const MAX_BYTES = 40 * 1024;
 const HOST_KEY = "is not allowed: it affects the SSH host key, which this program uses to verify its hosts";
 const LOGIN = "is not allowed: it affects the SSH login, which this program needs";

@@ -5,7 +5,7 @@ import type { DaemonOptions } from "./args";
 
 /** The keys for a host's daemon.json, in the format that the script `daemon.py` expects. */
 export interface Daemon {
-  /** Keys that are set only if the daemon.json of the droplet's image has none of these keys. */
+  /** Default settings. They are all skipped if the daemon.json in the droplet's image already sets any of them. */
   readonly defaults: Readonly<Record<string, unknown>>;
   /** Keys that are always set. */
   readonly wanted: Readonly<Record<string, unknown>>;
@@ -101,8 +101,8 @@ export function mergeDaemons(common: Daemon, own: Daemon): Daemon {
 }
 
 /**
- * Returns a warning about settings that break only some Docker versions. They are not refused, because the droplet's
- * image may decide the version, which is then unknown here.
+ * Returns a warning about settings that break only some Docker versions. Such settings are not an error, because the
+ * Docker version may come from the droplet's image, and is then unknown to the program.
  */
 export function warningOf({ wanted }: Daemon): string | undefined {
   // https://github.com/moby/moby/blob/v28.5.2/libnetwork/service_linux.go (initIngressConfiguration)
@@ -117,8 +117,8 @@ function throwError(reason: string): never {
 }
 
 /**
- * Returns the daemon.json keys for a log driver and its options. Both are always set together, because a driver rejects
- * another driver's options.
+ * Returns the daemon.json keys for a log driver and its options. The driver and its options are always set together,
+ * because a driver rejects another driver's options.
  */
 function logKeys(driver = DRIVER, options: Readonly<Record<string, string>> = {}): Daemon["defaults"] {
   return { "log-driver": driver, "log-opts": { ...(ROTATES.includes(driver) ? ROTATION : {}), ...options } };

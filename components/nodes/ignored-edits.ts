@@ -6,8 +6,8 @@ import type { WantedNode } from "./node";
 import { DROPLET } from "./table";
 
 /**
- * Settings whose edits are ignored for a running droplet, because they would replace or reboot it. `backups` can change
- * in place.
+ * The settings that a running droplet keeps even if they are edited, because applying the edit would replace or reboot
+ * the droplet. `backups` is excluded, because it can change in place.
  */
 export const KEPT = (Object.keys(DROPLET) as (keyof typeof DROPLET)[]).filter(key => key !== "backups");
 
@@ -48,8 +48,8 @@ export function warnOfIgnoredEdits(
 }
 
 /**
- * Describes the edits that are not applied to a running droplet, as text that follows the node's name. Returns
- * `undefined` if there are none. A node is only replaced when the user changes its `revision`.
+ * Returns a warning, without the node's name at its start, that lists the edits that are not applied to a running
+ * droplet. Returns `undefined` if there are none. The edits take effect when the user changes the node's `revision`.
  */
 export function ignoredEdits(running: Settings, wanted: Settings): string | undefined {
   const edits = [...KEPT, "publicAddress", "volumes"]

@@ -7,7 +7,10 @@ export interface MissingVolume {
   /** The volume's key in the pool's `volumes`. */
   readonly key: string;
   readonly id: string;
-  /** The names that `deleteData` accepts for this volume. The first is the usual one: `db-0-data`. */
+  /**
+   * The names that `deleteData` accepts for this volume. The first is the short name that messages show, such as
+   * `db-0-data`.
+   */
   readonly names: readonly [string, ...string[]];
   /** The droplet that the volume was attached to. */
   readonly dropletId: string;

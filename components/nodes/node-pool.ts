@@ -25,11 +25,11 @@ export interface NodePoolArgs extends VolumeSite {
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
   readonly tags: pulumi.Input<pulumi.Input<string>[]>;
-  /** Ids or fingerprints of the keys that may log in. */
+  /** IDs or fingerprints of the SSH keys that are authorized on the droplets. */
   readonly sshKeys: pulumi.Input<pulumi.Input<string>[]>;
   readonly software: HostSoftware;
   readonly ports: SwarmPorts;
-  /** User who logs in. */
+  /** The SSH user. */
   readonly user: pulumi.Input<string>;
   /**
    * The cluster's firewall. It is created before the droplets and deleted after them, so no droplet ever runs
@@ -61,8 +61,9 @@ export class NodePool extends pulumi.ComponentResource {
   public constructor(name: string, args: NodePoolArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
     const { volumes: wanted, formerPool } = args.nodes[0] ?? {};
-    // Give each child resource its own alias for a renamed pool. Children would not inherit an alias from this
-    // component if an interrupted `pulumi up` has already added the component to the state.
+    // If the pool was renamed, give each child resource an explicit alias. An alias on the pool alone is not enough:
+    // its children would not inherit that alias if an interrupted `pulumi up` has already saved the renamed pool in the
+    // state.
     const formerly = (end: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${end}` }] : []);
     const child = { parent: this };
     const key = new tls.PrivateKey(
@@ -183,8 +184,8 @@ export class NodePool extends pulumi.ComponentResource {
         aliases: node.formerName ? [{ name: `${args.cluster}-${node.formerName}` }] : [],
         ignoreChanges: IGNORED,
         customTimeouts: SLOW_DELETES,
-        // Needed for nodes with volumes. Other nodes have the revision in their resource name, so a change replaces
-        // them anyway.
+        // Replace the droplet when `revision` changes. Only nodes with volumes need this trigger: the other nodes have
+        // the revision in their resource name, so Pulumi replaces them anyway.
         replacementTrigger: node.revision,
         ...(hasVolumes ? { deleteBeforeReplace: true } : {}),
       },
@@ -201,7 +202,7 @@ export class NodePool extends pulumi.ComponentResource {
 
 /**
  * Returns the dependencies of a droplet with volumes. For an existing node, first waits until `deleteData` is recorded
- * in the swarm, because replacing the droplet makes the node leave.
+ * in the swarm, because the data-loss check reads that record when the old droplet leaves the swarm.
  */
 async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Promise<pulumi.Resource[]> {
   const { isKnown, droplets } = await args.last;
@@ -210,8 +211,8 @@ async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Pr
 }
 
 /**
- * Returns the record that the pool stores for a node with volumes. The Output fails if the droplet is still running
- * without a volume that was detached or deleted.
+ * Returns the record of a node's droplet and volumes, which the pool stores in its outputs. The Output fails if a
+ * volume was detached or deleted and the droplet is still running without it.
  */
 function recordOf(
   node: WantedNode,

@@ -4,8 +4,8 @@ import type { Availability, NodeOptions, VolumeOptions } from "./args";
 import type { DROPLET } from "./table";
 
 /**
- * The environment variable through which the `replace` command passes the IDs of the droplets being replaced to the
- * program.
+ * The `replace` command uses this environment variable to tell the Pulumi program the IDs of the droplets that it
+ * replaces.
  */
 export const REPLACED_DROPLETS = "DIGITALOCEAN_SWARM_REPLACES";
 
@@ -68,7 +68,7 @@ export interface NodeOutput extends HostFacts {
   readonly pool: string;
   /** The node's ID in the swarm. */
   readonly nodeId: string;
-  /** OpenSSH public key that the host is verified by, if one is known. */
+  /** The host's SSH public key in OpenSSH format, if it is known. It is used to verify the host. */
   readonly sshHostKey?: string;
 }
 
@@ -87,8 +87,8 @@ export interface SwarmNode extends NodeSpec {
    */
   readonly hostKey?: pulumi.Input<string>;
   /**
-   * Folders on persistent storage that moves to the node's replacement host. Data in these folders does not block the
-   * node's removal.
+   * Folders whose data survives the replacement of the host, such as the mount points of block volumes. Data in these
+   * folders does not block the node's removal.
    * @default ["/mnt"] with `leavesFirst`, else none
    */
   readonly lastingPaths?: pulumi.Input<string[]>;
@@ -101,7 +101,7 @@ export type Volumes = Readonly<Record<string, VolumeOptions>>;
 export type DropletSettings = Pick<NodeOptions, keyof typeof DROPLET> &
   Required<Pick<NodeOptions, "size" | "image">> & { readonly publicNetworking?: false };
 
-/** A node of a cluster, with the pool's and its own settings merged. */
+/** A node of a cluster. Its settings are those of its pool, merged with the node's own overrides. */
 export interface WantedNode extends NodeSpec {
   /** The node's number in its pool. */
   readonly index: number;

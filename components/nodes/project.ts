@@ -7,8 +7,9 @@ import type { NodePool } from "./node-pool";
  * Assigns the pools' droplets and volumes to a DigitalOcean project. Reserved IPs are not listed: a reserved IP is
  * always in the project of its droplet, and cannot be moved separately.
  *
- * The resource is retained on deletion, so nothing moves back to the default project. That is not needed: deleted
- * droplets leave their project, and after a change of `project` the droplets are already in the new project.
+ * The assignment is retained on deletion, because deleting it would move the droplets back to the default project. No
+ * cleanup is needed: a deleted droplet leaves its project automatically, and after a change of `project` the droplets
+ * are already in the new project.
  */
 export function assignToProject(
   name: string,

@@ -3,7 +3,10 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "./node";
 
-/** A node's reserved IP. It belongs to the node's number in the pool, so it survives the node's replacement. */
+/**
+ * A node's reserved IP. The IP is tied to the node's number in the pool rather than to its droplet, so it stays the
+ * same when the droplet is replaced.
+ */
 export interface ReservedAddress {
   readonly ip: pulumi.Output<string>;
   /** Assigns the IP to the node's current droplet, after the given resources have been created or updated. */
@@ -32,15 +35,15 @@ export function reserveAddress(
       return new digitalocean.ReservedIpAssignment(
         name,
         { ipAddress, dropletId: droplet.id.apply(Number) },
-        // An assignment needs no deletion: the next assignment overrides it, or it disappears with its IP. Deleting it
-        // would fail if the droplet no longer exists.
+        // Never delete the assignment, because that would fail if the droplet no longer exists. It ends anyway when the
+        // IP is reassigned or released.
         { ...opts, dependsOn: [...after], retainOnDelete: true },
       );
     },
   };
 }
 
-/** Returns the node with the given IP added to its host's `reservedIp`, or the unchanged node if there is no IP. */
+/** Returns a copy of the node with `host.reservedIp` set to the given IP. Without an IP, returns the node unchanged. */
 export function withAddress(node: SwarmNode, address?: ReservedAddress): SwarmNode {
   if (!address) return node;
   return {

@@ -15,19 +15,22 @@ import { checkFormerName, checkLengths, resolveVolumes } from "./volumes";
 
 /** Name of the managers' pool. */
 export const MANAGERS = "manager";
-/** Swarmkit's own recommendation: https://docs.docker.com/engine/swarm/admin_guide/#add-manager-nodes-for-fault-tolerance */
+/**
+ * Docker recommends at most seven managers:
+ * https://docs.docker.com/engine/swarm/admin_guide/#add-manager-nodes-for-fault-tolerance
+ */
 const MAX_MANAGERS = 7;
 /** A `count` of this size or more is assumed to be a typo. */
 const MAX_NODES = 10_000;
-/** Limit for a label of a hostname: https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4 */
+/** The maximum length of a hostname without dots (one DNS label): https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4 */
 const LONGEST_HOSTNAME = 63;
-/** Length of what Pulumi adds to a droplet's name: "-1a2b3c4". */
+/** The length of the random suffix that Pulumi appends to a droplet's name, such as "-1a2b3c4". */
 const SUFFIX = 8;
 const HOSTNAME_LABEL = /^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/;
 const HOSTNAME_RULE = "use at most 20 lower case letters, digits and hyphens, starting with a letter";
 const REVISION = /^[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?$/;
 
-/** Reports a name that cannot be part of a hostname. */
+/** Reports a validation error if the name cannot be used in a hostname. */
 export function checkName(name: string, what: string, report: Report): void {
   if (!HOSTNAME_LABEL.test(name)) report(`"${name}" cannot ${what} a hostname: ${HOSTNAME_RULE}`);
 }
@@ -67,7 +70,7 @@ export function resolveNodes(
   return nodes;
 }
 
-/** Reports a pool with a hostname that is too long. */
+/** Reports a validation error if a hostname in the pool would be too long. */
 function checkHostnames(reader: Reader, path: string, cluster: string, nodes: readonly WantedNode[]): void {
   const longest = Math.max(0, ...nodes.map(({ name }) => `${cluster}-${name}`.length + SUFFIX));
   if (longest > LONGEST_HOSTNAME)
@@ -179,7 +182,7 @@ function resolveNode(reader: Reader, path: string, args: NodeOptions): OwnSettin
   };
 }
 
-/** Reports labels that are not valid. */
+/** Reports a validation error for each invalid label. */
 export function checkLabels(
   labels: Readonly<Record<string, string>>,
   report: Report,

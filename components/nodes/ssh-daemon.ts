@@ -20,8 +20,8 @@ export const END_UNUSED_CONNECTIONS =
   "echo UnusedConnectionTimeout 10m >/etc/ssh/sshd_config.d/90-digitalocean-swarm.conf";
 
 /**
- * Returns a drop-in config file for sshd. sshd reads it before the main file and uses the first value of each setting,
- * so it wins.
+ * Returns a drop-in config file for sshd. Its settings override those in the main sshd_config, because sshd reads the
+ * drop-in first and keeps the first value of each setting.
  */
 export function sshdConfig({ user }: HostLogin): string {
   return [
@@ -46,7 +46,7 @@ export function loginSetup({ port, user }: HostLogin): LoginSetup {
     config: own
       ? {
           disable_root: true,
-          // Replaces the image's default user, and gets the keys that the droplet was created with.
+          // This user replaces the image's default user, and gets the SSH keys that the droplet was created with.
           user: {
             name: user,
             groups: ["docker"],

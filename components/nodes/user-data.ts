@@ -18,8 +18,8 @@ export interface HostSoftware {
   readonly daemon: pulumi.Input<Daemon>;
   readonly cloudInit: pulumi.Input<Extra>;
   /**
-   * The current value of `maintenance`. A new host records the value, so that it is not drained for that maintenance
-   * run. @default none
+   * The current value of `maintenance`. A new host stores the value to mark that maintenance as done, so that the host
+   * is not drained and updated for it. @default none
    */
   readonly maintenance?: string;
 }
@@ -28,9 +28,9 @@ export interface HostSoftware {
 export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "cloudInit"> {
   readonly daemon: Daemon;
   readonly cloudInit: Extra;
-  /** The SSH port, and the swarm's ports, which the host blocks for containers. */
+  /** The node's SSH port and swarm ports. The host blocks its containers from connecting to the swarm ports. */
   readonly ports: SwarmPorts;
-  /** User who logs in. */
+  /** The SSH user. */
   readonly user: string;
   /** The droplet's volumes, each as `FOLDER=VOLUME`. @default none */
   readonly volumes?: readonly string[];
@@ -88,7 +88,7 @@ const RERUN_MODULES =
 const UNIT = "digitalocean-swarm-prepare.service";
 /**
  * Excludes this package's systemd units from Ubuntu's needrestart, which restarts every unit whose libraries apt has
- * replaced. A restart would interrupt the host's preparation or a backup, and run it again:
+ * replaced. A restart would abort prepare-host.sh or a running backup, and start it from the beginning:
  * https://github.com/canonical/cloud-init/issues/5109
  */
 const NO_NEEDRESTART = "$nrconf{override_rc}{qr(^digitalocean-swarm-)} = 0;\n";
@@ -96,8 +96,8 @@ const NO_NEEDRESTART = "$nrconf{override_rc}{qr(^digitalocean-swarm-)} = 0;\n";
 /**
  * Returns the user data for cloud-init. The result is secret, because it contains the host's private SSH key.
  *
- * cloud-init writes keys and files before sshd starts. The user's files and commands follow this package's own. When
- * cloud-init has finished, prepare-host.sh runs, which also runs the user's script.
+ * cloud-init writes keys and files before sshd starts. The user's files and commands follow this package's own. After
+ * cloud-init has finished, prepare-host.sh starts and runs the user's script.
  */
 export function userData(args: UserData): string {
   const login = { port: args.ports.ssh, user: args.user };

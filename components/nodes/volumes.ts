@@ -48,7 +48,7 @@ export function resolveVolumes(
   );
 }
 
-/** Reports a `formerName` that is still in use as the name or former name of another pool or volume. */
+/** Reports a validation error if `formerName` is also the name or former name of another pool or volume. */
 export function checkFormerName(
   reader: Reader,
   path: string,
@@ -107,7 +107,10 @@ function idFrom(command: string): (id: string, report: Report) => string {
   };
 }
 
-/** Reports volumes whose names at DigitalOcean would be too long. The last node has the longest names. */
+/**
+ * Reports a validation error if a volume's name in DigitalOcean would be too long. Only the pool's last node is
+ * checked, because its number makes its volume names the longest.
+ */
 export function checkLengths(
   reader: Reader,
   path: string,
@@ -153,7 +156,7 @@ export interface Disk {
   readonly isOwn: boolean;
 }
 
-/** The parts of a node that say which volumes it has. */
+/** The properties of a node that determine its volumes and their names. */
 export type VolumesOfNode = Pick<
   WantedNode,
   "name" | "formerName" | "pool" | "formerPool" | "index" | "volumes"
@@ -174,7 +177,8 @@ export function volumeNames(cluster: string, node: VolumesOfNode, name: string):
 }
 
 /**
- * Returns the names that `deleteData` accepts for a volume. The first is the usual one: `db-0-data`.
+ * Returns the names that `deleteData` accepts for a volume. The first is the short name that messages show, such as
+ * `db-0-data`.
  *
  * @param resource - The volume's Pulumi resource name.
  */
@@ -200,7 +204,8 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
     const id = pulumi.all([volume.id, volume.region, site.region]).apply(async ([id, region, wanted]) => {
       if (existing !== undefined && region && region !== wanted)
         throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${wanted}`);
-      // Without a refresh, the state still has the volume that was deleted.
+      // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as
+      // valid.
       const gone = (await site.missing).find(lost => lost.isDeleted && lost.id === id);
       if (gone) throw new UserError(deletedVolume(gone));
       return id;

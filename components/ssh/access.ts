@@ -12,9 +12,9 @@ export interface AccessOutput {
   readonly host: string;
   /** SSH port of the control endpoint. */
   readonly port: number;
-  /** User who logs in. */
+  /** The SSH user. */
   readonly user: string;
-  /** Private SSH key of the user who logs in. */
+  /** The SSH user's private key. */
   readonly privateKey: string;
   /** The host's SSH public key, in OpenSSH format, used to verify the host. */
   readonly hostKey: string;
@@ -28,7 +28,7 @@ export interface BastionOutput {
   readonly host: string;
   /** SSH port of the bastion. */
   readonly port: number;
-  /** User who logs in to the bastion. */
+  /** The SSH user on the bastion. */
   readonly user: string;
   /** Private SSH key for the bastion. */
   readonly privateKey: string;
@@ -36,7 +36,7 @@ export interface BastionOutput {
   readonly hostKey?: string;
 }
 
-/** What an ingress needs to know of its cluster. */
+/** The properties of a cluster that its ingress needs. */
 export interface ClusterSite {
   readonly region: pulumi.Input<string>;
   readonly tag: pulumi.Input<string>;
@@ -62,8 +62,8 @@ export interface OwnCluster {
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
   readonly site: ClusterSite;
   /**
-   * The ingress, if the cluster was looked up by the ingress's `access`. Stacks use its network, so they must be
-   * deleted first.
+   * The cluster's ingress. Set only if the cluster was looked up through `ingress.access`. Stacks use the ingress's
+   * network, so Pulumi must delete the stacks before the ingress.
    */
   readonly ingress?: pulumi.Resource;
   /** The value of `swarm.generation`. A change creates a new swarm, which has no services or only those from a backup. */
@@ -74,8 +74,8 @@ export interface OwnCluster {
 const clusters = oncePerRun(() => new Map<unknown, OwnCluster>());
 
 /**
- * The open ports of clusters in other Pulumi stacks, keyed by `access`. Stacks deployed by earlier versions do not
- * export them.
+ * The open firewall ports of clusters in other Pulumi stacks, keyed by `access`. The value resolves to `undefined` if
+ * an earlier version of this package deployed the cluster, because it did not export the ports.
  */
 export const openPortsElsewhere = new WeakMap<object, pulumi.Output<OpenPortsOutput | undefined>>();
 
@@ -95,9 +95,9 @@ export function recordIngress(ingress: pulumi.Resource, access: object, original
 }
 
 /**
- * Calls `make` with the cluster that `access` refers to, if this program creates that cluster. YAML and Python programs
- * pass only the value of `access`, not the same object, so for them the cluster is identified by its host key once that
- * resolves.
+ * Calls `make` with the cluster that `access` refers to, if this program creates that cluster. In TypeScript, the
+ * cluster is found by the identity of the `access` object. YAML and Python programs pass a copy of that object, so
+ * their cluster is found by its SSH host key instead.
  */
 export function withOwnCluster<Made>(
   access: pulumi.Input<{ readonly hostKey?: pulumi.Input<string> }>,

@@ -87,7 +87,7 @@ export interface SshProxyOutput {
   readonly host: pulumi.Output<string>;
   /** SSH port of the bastion. */
   readonly port: pulumi.Output<number>;
-  /** User who logs in. */
+  /** The SSH user on the bastion. */
   readonly user: pulumi.Output<string>;
   /** Private key for the login. Secret. */
   readonly privateKey: pulumi.Output<string>;

@@ -10,11 +10,11 @@ import type { SshOptions } from "./args";
 export interface KnownKeys {
   readonly publicKey?: string;
   readonly privateKey?: string;
-  /** Id or fingerprint of a key of the account. */
+  /** The ID or fingerprint of an SSH key in the DigitalOcean account. */
   readonly existingKey?: string | number;
 }
 
-/** A key's fingerprint as DigitalOcean shows it: MD5. */
+/** Matches an MD5 fingerprint, the format in which DigitalOcean shows SSH keys. */
 const FINGERPRINT = /^([0-9a-f]{2}:){15}[0-9a-f]{2}$/i;
 /** The supported key types. sshd no longer accepts DSA, and the command provider cannot parse any other type. */
 const TYPES = ["rsa", "ecdsa", "ed25519"];
@@ -64,7 +64,7 @@ export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): Fa
   return errors;
 }
 
-/** Validates the combination of key arguments, and the keys that are plain values. */
+/** Checks that the SSH key arguments are set in a valid combination, and validates each key that is not an Output. */
 export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
   const { publicKey, privateKey, existingKey } = ssh;
   const others = [publicKey, existingKey].filter(key => key !== undefined).length;
@@ -107,7 +107,7 @@ export function publicKeyError(text: string): string | undefined {
   return typeof key === "string" ? key : undefined;
 }
 
-/** Parses a private key. Returns the reason if it cannot be used. */
+/** Parses a private key. Returns an error message instead if the key is unusable. */
 function readPrivate(text: string, path = "ssh.privateKey"): Sshpk.PrivateKey | string {
   if (text.trim() === "") return "is empty";
   if (/^PuTTY-User-Key-File-/m.test(text))
@@ -129,7 +129,7 @@ function readPrivate(text: string, path = "ssh.privateKey"): Sshpk.PrivateKey | 
   }
 }
 
-/** Parses a public key. Returns the reason if it cannot be used. */
+/** Parses a public key. Returns an error message instead if the key is unusable. */
 function readPublic(text: string): Sshpk.Key | string {
   if (text.includes("PRIVATE KEY")) return "is a private key, but a public key is required";
   const form = "expected one line such as `ssh-ed25519 AAAA... comment`";

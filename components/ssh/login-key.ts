@@ -50,7 +50,7 @@ function upload(
   return { privateKey, fingerprint: key.fingerprint };
 }
 
-/** Returns the fingerprint of a key of the account. */
+/** Looks up `existingKey` in the DigitalOcean account, and returns the key's fingerprint. */
 async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions): Promise<string> {
   const wanted = String(keys.existingKey);
   const filter = isFingerprint(wanted)

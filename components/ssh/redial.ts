@@ -1,7 +1,7 @@
 /**
  * Retries SSH logins through a bastion. If a booting node drops a login, `@pulumi/command` spends all its retries on
- * that dead connection. The provider is therefore limited to one minute per round, after which an error hook makes
- * Pulumi's engine start the operation again with a new connection.
+ * that dead connection. So the provider gets only one minute (a "round") to log in. If it fails, an error hook makes
+ * Pulumi's engine restart the operation with a new connection.
  */
 import * as pulumi from "@pulumi/pulumi";
 import * as sdkState from "@pulumi/pulumi/runtime/state";
@@ -10,11 +10,11 @@ const ROUND_SECONDS = 60;
 /** The Pulumi CLI versions that pass every provider error to an error hook. */
 const CLI = ">=3.244.0";
 
-/** Options and time limits for resources whose logins are repeated. */
+/** The resource options and time limits that make Pulumi retry a failed SSH login. */
 export interface Redial {
   /**
-   * Resource options with the retry hook. They do not help deletions: `pulumi destroy` does not run the program, so no
-   * hook runs.
+   * Resource options that add the retry hook. Logins during `pulumi destroy` are not retried, because it does not run
+   * the program, and so has no hooks.
    */
   readonly options: pulumi.CustomResourceOptions;
   /** Given the total time limit, returns how many seconds the provider may try to connect in one round. */
@@ -22,13 +22,14 @@ export interface Redial {
 }
 
 /**
- * Sets up login retries for about `seconds` in total. With a Pulumi CLI before 3.244, there is a single round of that
- * length.
+ * Sets up SSH login retries for about `seconds` in total. Pulumi CLIs before 3.244 cannot restart a failed login, so
+ * there the provider gets the whole time in a single attempt.
  */
 export function redial(name: string, seconds: number): Redial | undefined {
   // Unit tests run with mocks instead of a Pulumi engine, so they cannot register hooks.
   if (!pulumi.runtime.getEngine()) return undefined;
-  // The SDK has no public API to detect support for error hooks, and fails the program if the CLI lacks that support.
+  // Read the SDK's internal state to detect whether the CLI supports error hooks. There is no public API for that, and
+  // registering a hook without that support would fail the program.
   const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
   if (!getStore?.().supportsErrorHooks) return undefined;
   const works = pulumi.output(
@@ -45,8 +46,8 @@ export function redial(name: string, seconds: number): Redial | undefined {
 }
 
 /**
- * Returns whether to retry: only if the login failed, rather than the script, and time remains. `errors` has the newest
- * error first.
+ * Returns whether to retry a failed Command. It is retried only if the SSH login failed (not the script) and the time
+ * limit has not been reached. `errors` lists the newest error first.
  */
 export function isToBeRepeated(errors: readonly string[], seconds: number): boolean {
   const [beforeScript = ""] = (errors[0] ?? "").split(': running "');

@@ -14,7 +14,7 @@ const PATIENCE = 45_000;
  */
 const CONNECT_TIMEOUT_MS = 10_000;
 
-/** An SSH server that the program waits for, and who may reach it. */
+/** The address of an SSH server that the program waits for, and the IP ranges that its firewall allows. */
 export interface SshAddress {
   readonly host: string;
   readonly port: number;

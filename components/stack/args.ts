@@ -58,8 +58,8 @@ export interface SwarmStackArgs {
    */
   readonly build?: BuildOptions;
   /**
-   * Change this string to resolve all image tags, such as `latest`, again. Services restart if their image has changed.
-   * Changing it also rebuilds the stack's images, and reverts manual changes to its services. @default none
+   * Change this string to look up the current image for each tag, such as `latest`. Services restart if their image has
+   * changed. Changing it also rebuilds the stack's images, and reverts manual changes to its services. @default none
    */
   readonly redeploy?: pulumi.Input<string>;
   /**

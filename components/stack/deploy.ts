@@ -15,7 +15,7 @@ import { loginsIn } from "./logins";
 import type { Plan } from "./plan";
 
 /**
- * The upper limit of the time that waits such as `stop_grace_period` add to `timeoutSeconds`. See
+ * The maximum number of seconds that is added to `timeoutSeconds` for waits such as `stop_grace_period`. See
  * scripts/deploy/plan/order.py.
  */
 const MAX_EXTRA_SECONDS = 3600;
@@ -26,8 +26,9 @@ const MAX_EXTRA_SECONDS = 3600;
 type VersionOf = (value: unknown) => string;
 
 /**
- * Creates the Command that deploys the stack. Every change replaces the Command, and Pulumi deletes the old one first. After
- * a failed deployment, the next `pulumi up` therefore deploys again, even if the change was reverted.
+ * Creates the Command that deploys the stack. Every change replaces the Command, and Pulumi deletes the old one first.
+ * A failed deployment therefore leaves no Command in the state, so the next `pulumi up` deploys again, even if the user
+ * has reverted the change.
  *
  * @param removal - The Command that removes the stack. It must be in Pulumi's state before anything is deployed.
  */
@@ -59,8 +60,8 @@ export function deploy(
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose))])
     .apply(([values, folders]) => pulumi.jsonStringify({ ...values, ...folders, release, plain, built }));
-  // Prefer the cluster's own key output: `access` depends on the pools, so using it in the triggers would redeploy the stack
-  // whenever a pool changes.
+  // If the cluster is in this program, take the SSH key from the cluster and not from `access`. The key is used to
+  // compute the triggers, and `access` depends on the node pools, so every change to a pool would redeploy the stack.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
     pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(known => {
@@ -86,7 +87,8 @@ export function deploy(
         return `cd ${folderOf(name)} &&\ntar -xmf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
-      // Pulumi masks all of stdin because it contains secrets, so these triggers are what `pulumi preview --diff` shows.
+      // These triggers make the changes visible in `pulumi preview --diff`. Pulumi masks all of stdin, because it
+      // contains secrets.
       triggers: [shown.file, { versions: versions.parts, ...settings }, attempt],
       logging: remote.Logging.Stderr,
       addPreviousOutputInEnv: false,
@@ -96,8 +98,8 @@ export function deploy(
       protect: false,
       dependsOn: [removal, copied],
       deleteBeforeReplace: true,
-      // Only the triggers cause a redeployment. `create` lists removed stacks, and a change of that list must not redeploy
-      // this stack.
+      // Redeploy only when the triggers change. In particular, `create` contains the names of other stacks that were
+      // removed, and removing another stack must not redeploy this one.
       ignoreChanges: ["create", "stdin"],
       replaceOnChanges: onMove(context.cluster),
     },
@@ -110,8 +112,8 @@ export function deploy(
 }
 
 /**
- * Returns two more values whose change redeploys a stack: a custom name in the swarm, and the swarm's `generation`. The
- * result is empty if both have their defaults.
+ * Returns a string that is added to the deployment's hash, so that the stack is redeployed if its name in the swarm or
+ * the swarm's `generation` changes. The string is empty if both have their default values.
  */
 function targetOf({ resourceName, name, cluster }: StackContext): string {
   return `${name === resourceName ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
@@ -138,18 +140,22 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
 }
 
 /**
- * Returns the inputs whose change means that the stack has moved to another swarm. For a cluster in the same program, the
- * SSH key in the triggers detects a move instead, because Pulumi treats the connection as changed whenever a pool changes.
+ * Returns the value for `replaceOnChanges`, so that a stack is redeployed when it moves to another swarm. For a cluster
+ * in another program, a changed `connection` signals the move. For a cluster in this program, `connection` also changes
+ * whenever a pool changes, so the move is detected by the hash of the SSH key in the triggers instead.
  */
 const onMove = (cluster?: OwnCluster): string[] => (cluster ? [] : ["connection"]);
 
 /**
- * Each stack has its own script folder on the manager, because one stack may upload its scripts while another is running
- * them.
+ * Returns the folder on the manager that holds a stack's scripts. Each stack has its own folder, because one stack may
+ * upload its scripts while another stack's scripts are running.
  */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
 
-/** Uploads the scripts before each deployment attempt, because the address may point to a different manager by now. */
+/**
+ * Uploads the scripts before each deployment attempt, because the cluster's address may have moved to another manager
+ * since the last upload.
+ */
 function copyScripts(
   { resourceName, name, parent, cluster, connection }: StackContext,
   attempt: pulumi.Output<string>,

@@ -7,7 +7,7 @@ import type { Compose } from "./compose/compose";
 
 /**
  * Returns the preview's messages about local folders that become volumes.
- * @param former - The keys of the volumes that replaced local folders in the last deployment.
+ * @param former - The keys of the volumes that the last deployment mounted in place of local folders.
  */
 export function describeFolders(
   stack: string,

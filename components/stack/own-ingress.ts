@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { oncePerRun } from "../common/run";
 
-/** What stacks need to know about a `SwarmIngress` that is defined in the same program. */
+/** The properties of a `SwarmIngress` that the `SwarmStack`s in the same program need. */
 export interface OwnIngress {
   readonly address: pulumi.Output<string>;
   readonly hasBalancer: boolean;

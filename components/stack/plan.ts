@@ -54,7 +54,7 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const folders = describeFolders(name, real, last.folders);
     for (const note of [...real.notes, ...folders.notes]) void pulumi.log.info(note, parent);
     for (const warning of [...real.warnings, ...folders.warnings]) void pulumi.log.warn(warning, parent);
-    // A third version of the stack, which masks the secret variables but not the values from env files.
+    // Read the stack a third time, with the secret variables masked but the values from env files visible.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const passwords = real.passwords.map(([, value]) => value);
     const building = {
@@ -82,8 +82,8 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
   pulumi.all([both.shown, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);
   });
-  // Check the SSH port of a cluster in another project separately. It may be unknown in a preview, which must still report
-  // all other errors.
+  // If the cluster is in another project, check for a conflict with its SSH port in a separate step. That port may be
+  // unknown in a preview, and waiting for it would keep the preview from reporting the other errors.
   const real = cluster
     ? both.real
     : pulumi.all([both.real, args.cluster]).apply(([compose, { port = 22 }]) => {

@@ -20,7 +20,7 @@ interface Port {
 
 const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];
 
-/** Returns a warning for each service that publishes ports that the firewall blocks completely. */
+/** Returns a warning for each service with a published port that the firewall does not open to anyone. */
 export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] {
   return Object.entries(file.services).flatMap(([name, service]) => {
     const closed = portsOf(service)
@@ -36,8 +36,8 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
 }
 
 /**
- * Returns a validation error for each published port that the nodes need themselves. The routing mesh would take over that
- * port on every node.
+ * Returns a validation error for each published port that the nodes use themselves, such as the SSH port. The routing
+ * mesh would take over that port on every node.
  *
  * @param ports - The cluster's ports that this program knows. The manager checks the rest, in
  * scripts/deploy/plan/conflicts.py.

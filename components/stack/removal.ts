@@ -15,8 +15,8 @@ const fail = () => { console.error(ADVICE); process.exit(1); };
 net.connect(PORT, HOST, () => process.exit(0)).on("error", fail).setTimeout(15000, fail);`;
 
 /**
- * Creates the Command whose deletion removes the stack from the swarm. The script is passed on stdin, because the manager
- * that holds a copy of the scripts may have been replaced by then.
+ * Creates the Command whose deletion removes the stack from the swarm. The script is passed on stdin, because the
+ * manager that holds a copy of the scripts may have been replaced by the time the stack is removed.
  *
  * The Command's name contains the stack's name in the swarm. Changing that name therefore creates a new Command, even if the
  * `SwarmStack` has an alias, and Pulumi removes the old stack.
@@ -43,7 +43,8 @@ export function removal(context: StackContext): pulumi.Resource {
         ...(name === resourceName ? [formerAlias(context)] : []),
         ...(args.formerCommand ? [pulumi.createUrn(args.formerCommand, "command:remote:Command")] : []),
       ],
-      // Replacing this Command would remove the stack, so ignore any triggers of a Command adopted through `formerCommand`.
+      // Ignore changes to `triggers`, which a Command adopted through `formerCommand` may have. Such a change would
+      // replace this Command, and deleting the old Command would remove the stack.
       ignoreChanges: ["triggers"],
     },
   );
@@ -52,8 +53,8 @@ export function removal(context: StackContext): pulumi.Resource {
 }
 
 /**
- * Returns an alias for the name that the removal Command has in states written by commit 730d06d. For a renamed stack, the
- * alias must not match the old Command, because that Command has to remove the old stack.
+ * Returns an alias for the name that release 730d06d gave the removal Command. If the stack was renamed, returns an
+ * alias that matches nothing, so that Pulumi deletes the old Command and thereby removes the old stack.
  */
 async function formerAlias({ resourceName, name, history }: StackContext): Promise<pulumi.Alias> {
   const { isNew, removed } = await history;

@@ -10,7 +10,7 @@ import { hadIngress } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
 import { ingressOf, type OwnIngress } from "./own-ingress";
 
-/** For each cluster, maps each URL to the stack that has claimed it. */
+/** Records which stack serves each URL. There is one map for each cluster. */
 const owners = oncePerRun(() => new Map<pulumi.Resource, Map<string, string>>());
 
 /**

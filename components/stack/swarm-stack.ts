@@ -74,7 +74,7 @@ export class SwarmStack extends pulumi.ComponentResource {
       connection: connectionTo(read.cluster),
       seconds: read.timeoutSeconds ?? 600,
     };
-    // Load the compose parser lazily: that takes 0.1 s, which programs without a stack should not pay.
+    // Load the compose parser lazily, so that programs without a stack save the 0.1 s that it takes to load.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
     this.services = withOwnCluster(args.cluster, cluster => {

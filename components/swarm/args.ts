@@ -34,8 +34,8 @@ export interface SwarmHosts {
    */
   readonly reservedIp?: digitalocean.ReservedIp;
   /**
-   * A resource that is deleted only when all hosts are deleted. While this resource exists, a node that you remove is
-   * drained and leaves the swarm cleanly. When the resource itself is deleted, Pulumi skips that step and contacts no host.
+   * A resource that is deleted only together with all hosts. Normally, a node that you remove is drained and leaves the
+   * swarm cleanly. If this resource is being deleted too, Pulumi skips those steps and contacts no host.
    */
   readonly deletedWith: pulumi.Resource;
   /**

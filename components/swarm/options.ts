@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 export const NodeAddress = { Private: "private", Public: "public" } as const;
 export type NodeAddress = (typeof NodeAddress)[keyof typeof NodeAddress];
 
-/** The addresses of a node that managers listen on. `any`: all of them. */
+/** Which of a manager's addresses it listens on. `any` means all of its addresses. */
 export const ListenAddress = { Any: "any", Private: "private", Public: "public" } as const;
 export type ListenAddress = (typeof ListenAddress)[keyof typeof ListenAddress];
 

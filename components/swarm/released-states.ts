@@ -29,7 +29,8 @@ export function joinsAgainFor(
  * Returns whether running nodes already have the desired `daemon` settings. Nodes created by commit 05cfbd2 got them at
  * their first boot, so upgrading this package must not update those nodes.
  *
- * @param first - The name of the first manager. Commit 05cfbd2 is recognized by having uploaded no scripts to it.
+ * @param first - The name of the first manager. If no scripts were ever uploaded to that manager, commit 05cfbd2
+ * created the cluster.
  * @param others - The other software settings that the program requests now.
  */
 export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
@@ -42,13 +43,13 @@ export function cameWithDaemon(last: LastSwarm, first: string, others: string): 
 }
 
 /**
- * Returns the stdin with which commit 05cfbd2 reconciled a pool, if the program still requests the same settings, and
- * otherwise `undefined`. Reusing that stdin keeps the Command from running, so an upgrade of this package works even while a
+ * Returns the stdin that commit 05cfbd2 gave a pool's reconcile Command, or `undefined` if the pool's settings have
+ * changed since. Reusing that stdin keeps the Command from running, so an upgrade of this package works even while a
  * node is down.
  *
  * @param sent - The old Command's stdin: a script with its parameters in the second-to-last line.
- * @param noted - The record of the last requested settings. If that change failed, the nodes may have only some of them. The
- * first successful `pulumi up` deletes the record.
+ * @param noted - The settings that the last update requested. If that update failed, the nodes may have only some of
+ * these settings. The first successful `pulumi up` deletes this record from the state.
  */
 export function sentBefore(
   sent: string | undefined,
@@ -68,8 +69,8 @@ export function sentBefore(
 }
 
 /**
- * Keeps the Commands with which commit 6a7ebbe rotated the tokens and the root CA, as Commands that do nothing. Their stored
- * delete scripts refuse to run, because a rotation cannot be undone.
+ * Commit 6a7ebbe created Commands to rotate the tokens and the root CA. Deleting those Commands would fail, because
+ * their delete scripts refuse to undo a rotation. So this function keeps them in the state as Commands that do nothing.
  */
 export function retireRotations({ stem, toControl, last, parent }: SwarmContext): void {
   pulumi.output(last.then(({ formerRotations }) => formerRotations)).apply(names => {

@@ -16,7 +16,7 @@ export interface RolloutSettings {
   readonly dockerVersion: pulumi.Input<string>;
   readonly dockerMirror: pulumi.Input<string>;
   readonly daemon: pulumi.Input<Daemon>;
-  /** The settings of pools that override the cluster's settings, indexed by pool name. */
+  /** Per-pool overrides of the cluster's settings, indexed by pool name. */
   readonly pools: Readonly<Record<string, Pick<RolloutSettings, "dockerVersion" | "daemon">>>;
   /** The value of the `maintenance` argument. An empty string means that no maintenance is requested. */
   readonly maintenance: string;
@@ -43,8 +43,8 @@ interface ClusterFacts {
   /** The names of the nodes that are configured to store Docker's volumes on a block volume. */
   readonly withPersistentVolumes: readonly string[];
   /**
-   * Called with the Command that stores `deleteData`. A node that leaves before its replacement is created must wait for
-   * that Command.
+   * A callback that receives the Command that stores `deleteData` in the swarm. The cluster must wait for that Command
+   * before it replaces a node with volumes, because such a node leaves the swarm first.
    */
   readonly onPermitted: (command: pulumi.Resource) => void;
   /** Called with the resource that assigns the reserved IP to the first manager. */

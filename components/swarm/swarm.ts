@@ -108,7 +108,8 @@ export class Swarm extends pulumi.ComponentResource {
     if (resolved.settings.autolock && pools[0])
       this.unlockKey = unlockKey(context, clusterId, pools[0].reconciled);
 
-    // Changes to the Docker API restart engines, so they wait until all nodes have joined and been reconciled.
+    // Changing the Docker API's settings restarts the engines, so such changes are applied only after all nodes have
+    // joined and have their roles and labels.
     const change = recordSettings(`${name}-managers`, settingsOfManagers(resolved), this);
     const served = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
     const cleaned = changeImageCleanup(context, members, cleanups);
@@ -141,7 +142,10 @@ export class Swarm extends pulumi.ComponentResource {
   }
 }
 
-/** Returns the settings that, when changed, rerun the managers' Commands for the Docker API and for backups. */
+/**
+ * Returns the Docker API and backup settings. A change in any of them reruns the Commands that apply them on the
+ * managers.
+ */
 function settingsOfManagers({ backup, snapshots, dockerApi }: ResolvedSwarmArgs): unknown[] {
   return [
     dockerApi?.renewal ?? "off",
@@ -164,8 +168,8 @@ function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): Resolve
 }
 
 /**
- * Returns the Docker API's address and credentials as Outputs that resolve once all managers serve the API. They wait only
- * for the URNs of the managers' Commands, which are known in a preview.
+ * Returns the Docker API's address and credentials as Outputs that resolve once all managers serve the API. The Outputs
+ * wait for the URNs of the managers' Commands rather than their results, so that the values stay known in a preview.
  */
 function whenServed(api: DockerApiOutput, served: readonly pulumi.Resource[]): DockerApiOutput {
   const isServed = pulumi.all(served.map(({ urn }) => urn));

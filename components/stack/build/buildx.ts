@@ -64,8 +64,8 @@ export async function whyNoBuildx(): Promise<string | undefined> {
 }
 
 /**
- * Returns whether an image exists in its registry. An unreachable registry counts as no, and the push then reports the
- * cause.
+ * Returns whether an image exists in its registry. Returns false if the registry is unreachable; the push that follows
+ * then fails and reports the cause.
  */
 export async function isPushed(image: string): Promise<boolean> {
   return (await docker(["buildx", "imagetools", "inspect", "--raw", image], QUERY_SECONDS)).succeeded;
@@ -98,7 +98,8 @@ export async function buildAndPush(
       "buildx",
       "build",
       "--push",
-      // Provenance attestations would give every build of the same content a different digest.
+      // Disable provenance attestations, because they would give each build a different digest even if nothing has
+      // changed.
       "--provenance=false",
       "--progress=plain",
       `--tag=${image}`,

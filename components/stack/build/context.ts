@@ -33,8 +33,8 @@ export function entriesOf(build: Build): Entry[] {
   const entries: Entry[] = [];
 
   /**
-   * Returns whether the folder has any entry that is not ignored, counting Git and Pulumi files even though they are not
-   * listed.
+   * Returns whether the folder contains anything that `.dockerignore` does not exclude. Git and Pulumi files count
+   * here, although they are left out of the returned list of entries.
    */
   const walk = (folder: string, parent?: Match): boolean => {
     let hasEntries = false;
@@ -54,7 +54,10 @@ export function entriesOf(build: Build): Entry[] {
   return entries;
 }
 
-/** Lists a folder. Like BuildKit, skips an ignored folder without read permission, such as the data of a local database. */
+/**
+ * Lists a folder's entries. If the folder is in `.dockerignore` and cannot be read, it is skipped without an error, as
+ * in BuildKit. A typical case is the data folder of a local database.
+ */
 function list(folder: string, isIgnored: boolean): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -1,7 +1,8 @@
 /**
  * Matches `.dockerignore` as BuildKit does, with its quirks:
- * https://github.com/moby/patternmatcher/blob/v0.6.0/patternmatcher.go. The Node.js libraries behave differently, so editing
- * a file that only BuildKit includes would not trigger a rebuild.
+ * https://github.com/moby/patternmatcher/blob/v0.6.0/patternmatcher.go. The existing Node.js libraries match
+ * differently. With them, a file that BuildKit includes could be missing from the image's hash, and editing that file
+ * would not trigger a rebuild.
  */
 import * as path from "node:path";
 
@@ -48,8 +49,9 @@ export class Dockerignore {
   public match(name: string, parent?: Match): Match {
     let isIgnored = false;
     const matched = this.patterns.map(({ isException, matches }, i) => {
-      // BuildKit skips a pattern that cannot change the result. For the files in this folder, a skipped pattern counts as
-      // not matched.
+      // Like BuildKit, skip a pattern that cannot change the result: an ordinary pattern if the path is already
+      // ignored, and a "!" pattern if it is not. A skipped pattern is recorded as not matched, and the files in a
+      // folder inherit that record.
       const isMatch = parent?.matched[i] === true || (isException === isIgnored && matches(name));
       if (isMatch) isIgnored = !isException;
       return isMatch;

@@ -10,8 +10,9 @@ import { entriesOf, type Entry, ignoreFileOf } from "./context";
 const permissionsOf = (mode: number): number => mode & 0o7757;
 
 /**
- * Hashes builds. Builds that share a context and a `.dockerignore` read the files only once. A different hash reruns
- * database migrations, so the way that files and folders with modes 644 and 755 are hashed must never change.
+ * Computes the content hashes of image builds. Files are read only once for builds that share a context and a
+ * `.dockerignore`. Never change how files and folders with the usual modes (644 and 755) are hashed: users' images
+ * would get new tags, which would rerun their database migrations.
  */
 export class Hasher {
   private readonly contexts = new Map<string, { entries: readonly Entry[]; hash: string }>();
@@ -62,7 +63,7 @@ export class Hasher {
     try {
       const { mode, size } = fstatSync(handle);
       const permissions = permissionsOf(mode);
-      // Windows has no file modes, and Node.js reports 666 for files there.
+      // Treat every mode as normal on Windows, which has no file modes: Node.js reports 666 for files there.
       const isUsual = permissions === 0o644 || permissions === 0o755 || process.platform === "win32";
       hash.update(`\0${isUsual ? mode & 0o100 : `mode ${permissions}`}\0${size}\0`);
       for (let left = size, read = 1; left > 0 && read > 0; left -= read)

@@ -25,7 +25,7 @@ export interface BuildSettings {
   readonly redeploy: string;
   /** Values that must be masked in the build output. */
   readonly secrets: readonly string[];
-  /** The builds with `HIDDEN` in place of each secret variable. */
+  /** A copy of the build settings in which each secret variable is replaced by the placeholder `HIDDEN`. */
   readonly masked: Compose["builds"];
   /** The last deployed compose file, as JSON. Images that it names are known to be in the registry. */
   readonly deployed: string;
@@ -33,8 +33,8 @@ export interface BuildSettings {
 }
 
 /**
- * Sets the names of the built images in both the real and the masked stack, and returns the names. Except in a preview, also
- * builds and pushes the images that the registry lacks.
+ * Writes the names of the built images into both copies of the stack (with real and with masked secrets), and returns
+ * the names. Except in a preview, also builds and pushes the images that the registry lacks.
  * @throws InvalidArgsError if an image cannot be built or pushed.
  */
 export async function provideImages(
@@ -115,7 +115,10 @@ function whyUnreadable(error: unknown, build: Build): string {
     : `${file} cannot be read (${code}); add it to .dockerignore`;
 }
 
-/** Sets the built images on their services, and on other services and `pre_start` steps that refer to the same `image`. */
+/**
+ * Sets `image` to the built image's name for each service that has a `build`. Other services and `pre_start` steps that
+ * referred to the same `image` get the new name too.
+ */
 function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, string>): void {
   const built = new Map([...images].map(([name, image]) => [services[name]?.image, image]));
   built.delete(undefined);

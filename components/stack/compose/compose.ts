@@ -38,7 +38,7 @@ export interface Sources {
   readonly builds?: boolean;
   /** Whether to mask the values from `.env` and each `env_file`. @default false */
   readonly hides?: boolean;
-  /** The keys of the volumes that replaced local folders in the last deployment. @default none */
+  /** The keys of the volumes that the last deployment mounted in place of local folders. @default none */
   readonly folders?: readonly string[];
   /** The last deployed compose file as JSON, with secrets masked. @default "" */
   readonly deployed?: string;
@@ -61,7 +61,10 @@ export interface Compose {
   readonly builds: Record<string, Build>;
   /** The local folders that become volumes, indexed by volume key. */
   readonly folders: Record<string, Folder>;
-  /** The mounts of folders that are uploaded unless the swarm already has a volume for them. */
+  /**
+   * The mounts of local folders whose files are uploaded. If the swarm already has a volume for such a folder, that
+   * volume is mounted instead.
+   */
   readonly uploaded: UploadedMount[];
   /** Messages for the preview, one for each key that had to be translated or dropped for Swarm. */
   readonly notes: string[];
@@ -125,7 +128,8 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     note(beside, "is not read unless you list it in `overrides`");
 
   const tree = files.load(sources.files, project, lookUp);
-  // Parse all services here with errors ignored: services in an inactive profile are not validated.
+  // Parse the services of all profiles, and ignore errors for now. Only the services in active profiles are validated
+  // later.
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
   if (isTree(tree.services))
     tree.services = errors.services = inProfiles(tree.services, sources.profiles, translation);
@@ -207,7 +211,8 @@ function inProfiles(
 ): Tree {
   const of = (service: unknown) => listOf(treeOf(service).profiles).map(String);
   const known = new Set(Object.values(services).flatMap(of));
-  // Reject unknown profiles, because a typo would remove the services of the intended profile.
+  // Reject unknown profiles. Otherwise a misspelled profile name would silently remove that profile's services from the
+  // swarm.
   for (const profile of requested)
     if (!known.has(profile) && profile !== "*")
       complain("profiles", `no service has the profile "${profile}"`);

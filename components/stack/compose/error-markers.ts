@@ -1,6 +1,7 @@
 /**
- * An error marker is a placeholder inside a string, where a variable is unset or a value cannot be parsed. The marker
- * encodes the error message and survives merges and interpolation. It is reported only if it ends up in a deployed service.
+ * An error marker is a placeholder that is inserted into a string in place of an unset variable or an invalid value.
+ * The marker encodes the error message and survives merges and interpolation. It is reported only if it ends up in a
+ * deployed service.
  */
 
 const MARKER = /\0([\da-f]{20,})(?:_(\w+))?\0/g;
@@ -29,5 +30,8 @@ export function leadingUnset(text: string): { variable?: string; rest: string } 
   return found?.index === 0 ? { variable: found[2], rest: text.slice(found[0].length) } : { rest: text };
 }
 
-/** The only key of a list item whose short syntax cannot be parsed. Its value contains the error marker. */
+/**
+ * A list item whose short syntax cannot be parsed becomes an object with only this key. The key's value contains the
+ * error marker.
+ */
 export const UNREADABLE = "\0";

@@ -28,8 +28,8 @@ export class ErrorCollector {
   /** Records an error at a key path or a line of the given file. */
   public add(file: string, at: string, reason: string): void {
     const path = [file, at].filter(Boolean).join(": ") || "compose";
-    // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables and
-    // missing files are the exception, because one key can have several.
+    // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables
+    // and missing files are always kept, because one value can refer to several variables or files.
     const isIndependent = /variable|does not exist$/.test(reason);
     const isKnown = this.all.some(
       error => error.path === path && (error.reason === reason || !isIndependent),
@@ -37,7 +37,10 @@ export class ErrorCollector {
     if (!isKnown && this.all.length < MAX_ERRORS) this.all.push({ path, reason });
   }
 
-  /** Returns the file that defines the longest prefix of a key path. If several files tie, the last one wins. */
+  /**
+   * Returns the compose file to blame for an error at a key path, such as `services.web.image`: the file that defines
+   * the most keys of that path. If several files tie, the last one is returned.
+   */
   private fileOf(at: string): string {
     let best = { file: "", depth: 1 };
     for (const { file, tree } of this.layers) {
@@ -48,7 +51,10 @@ export class ErrorCollector {
   }
 }
 
-/** Returns how many leading keys of the path `at` exist in `value`. A key may itself contain a dot. */
+/**
+ * Returns how many keys of the path `at` exist in `value`. For `services.web.image`, the result is 2 if the service
+ * `web` exists but has no `image`. A key may itself contain a dot.
+ */
 function depthOf(at: string, value: unknown): number {
   const found = Object.entries(treeOf(value)).find(
     ([key, child]) => child !== null && at.startsWith(key) && /^[.[]?$/.test(at.charAt(key.length)),

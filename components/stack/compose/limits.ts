@@ -1,6 +1,6 @@
 /**
- * Size limits for a stack's files, as listed in docs/compose.md. YAML anchors, variables and includes can expand a small
- * file enormously.
+ * Size limits for a stack's files, as listed in docs/compose.md. They are needed because YAML anchors, variables and
+ * `include` can expand a small file enormously.
  */
 
 export const KIB = 1024;
@@ -18,7 +18,7 @@ const MAX_BYTES = 50 * MIB;
 /** Aborts reading a stack that exceeds a limit. The message is reported as a validation error. */
 export class TooLarge extends Error {}
 
-/** Counts the values and bytes that one stack's files expand to, and enforces the limits on both. */
+/** Tracks the number of values and bytes in one stack's files after expansion, and enforces the limit on each total. */
 export class Budget {
   private values = 0;
   private bytes = 0;

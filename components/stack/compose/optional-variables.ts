@@ -8,8 +8,8 @@ import type { TranslationContext } from "./translate/context";
 import { isTree, mapValues, type Tree } from "./tree";
 
 /**
- * Empties each value in `environment` and `build.args` that consists only of an unset, optional variable, and warns about
- * it.
+ * Finds values in `environment` and `build.args` that consist of a single unset, optional variable, such as `${DEBUG}`.
+ * Replaces each with an empty string, and logs a warning.
  * @param tree - The merged compose files.
  */
 export function emptyOptionalVariables(tree: Tree, translation: TranslationContext): Tree {

@@ -12,8 +12,8 @@ export type Shape<T> = (value: unknown, at: string, complain: Complain) => T | u
 export type Shaped<S> = S extends Shape<infer T> ? T : never;
 
 /**
- * Returns a validator that rejects a key that Swarm does not support. If the value is in `harmless`, the key is silently
- * dropped instead.
+ * Returns a validator for a key that Swarm does not support. The validator reports an error, unless the value is listed
+ * in `harmless`; in that case it silently drops the key.
  */
 export const refused =
   (reason: string, ...harmless: readonly unknown[]): Shape<never> =>
@@ -35,8 +35,8 @@ const scalar =
 
 export const string = scalar(/^/, "a single value", String);
 /**
- * Matches integers. A leading 0 is allowed only up to 7, because Compose reads such a number as octal or decimal depending
- * on its quotes.
+ * Matches integers. A leading 0 is allowed only for 00 to 07. A number such as 010 is rejected as ambiguous, because
+ * Compose reads it as 8 without quotes and as 10 with quotes.
  */
 const INTEGER = String.raw`(0+[0-7]?|[1-9][\d_]{0,18}|0x[\da-fA-F]{1,12}|0o[0-7]{1,16})$`;
 const parseInteger = (written: string): number => Number(written.replaceAll("_", ""));
@@ -103,8 +103,8 @@ export const list =
       : refused("must be a list")(value, at, complain);
 
 /**
- * Returns a validator for a list whose items may have been expanded from short syntax. An invalid item becomes `{}`, so that
- * later errors report the right indexes.
+ * Returns a validator for a list whose items may have been expanded from short syntax. An invalid item is replaced by
+ * `{}` instead of being removed, so that error messages show the right index for the items after it.
  */
 export const items = <T extends object>(each: Shape<T>): Shape<Partial<T>[]> =>
   list((item, at, complain) => {

@@ -182,7 +182,7 @@ const TRANSLATED = {
   restart,
   shm_size: bytes,
   "x-ports": list(string),
-  // translate/builds.ts validates this key, and only if the stack builds images.
+  // Accepted unchecked here. translate/builds.ts validates `build`, but only if the stack builds images.
   build: (value: unknown) => value,
 };
 /** Service keys that are ignored: they mean nothing to Swarm, or were already applied while loading the files. */

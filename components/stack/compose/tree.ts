@@ -14,7 +14,7 @@ export const isTree = (value: unknown): value is Tree =>
 /** Returns the value if it is a mapping, and an empty mapping otherwise. */
 export const treeOf = (value: unknown): Tree => (isTree(value) ? value : {});
 
-/** Returns a list as it is, a single value as a list of one, and an empty list for a missing value. */
+/** Converts a value to a list: a list is unchanged, a single value `x` becomes `[x]`, and a missing value becomes `[]`. */
 export const listOf = (value: unknown): unknown[] => [value ?? []].flat();
 
 export const below = (at: string, key: string): string => (at === "" ? key : `${at}.${key}`);

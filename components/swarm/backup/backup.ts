@@ -9,7 +9,7 @@ import { snapshotValues } from "./snapshots";
  * so turning backups off updates that Command. Deleting the Command instead would need a connection to its host, which may
  * no longer exist.
  *
- * @param change - A new value runs the Commands again.
+ * @param change - Changing this value makes the Commands run again.
  * @param after - The resources that promote the hosts to managers.
  */
 export function backUp(

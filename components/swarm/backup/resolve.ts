@@ -91,7 +91,10 @@ function like(pattern: RegExp, what: string) {
   };
 }
 
-/** Requires a non-empty string without spaces. The message does not quote the string, which may be secret. */
+/**
+ * Reports a validation error if the string is empty or contains spaces. The message does not quote the string, which
+ * may be secret.
+ */
 function needed(text: string, report: Report): void {
   if (!/^\S+$/.test(text)) report("is empty, or contains spaces");
 }

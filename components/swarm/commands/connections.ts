@@ -5,16 +5,17 @@ import { loginAddress, type SwarmNode } from "../../nodes/node";
 import type { SshSettings } from "../../ssh/resolve";
 
 /**
- * `@pulumi/command` waits 100 ms after the first failed dial, then 1.5 times as long after each further one, up to 5 s. The
- * first ten waits take 11 s in total. A dial fails immediately if it is refused, and after 5 s if the host does not respond.
- * So each later dial takes 5 to 10 s, counted as 7.5 s here.
+ * These constants convert a timeout to a number of connection attempts (dials). `@pulumi/command` waits 100 ms after
+ * the first failed attempt, and 1.5 times as long after each further one, up to 5 s. The first ten waits take 11 s in
+ * total. An attempt fails immediately if it is refused, and after 5 s if the host does not respond. So each later
+ * attempt takes 5 to 10 s including its wait, which is counted as 7.5 s here.
  */
 const FIRST_DIALS = 10;
 const SECONDS_PER_DIAL = 7.5;
 
 /** The SSH connection settings of a Command. */
 export type Connection = pulumi.Unwrap<types.input.remote.ConnectionArgs>;
-/** The part of a connection that all hosts with the same host key share. */
+/** The connection settings that are identical for all hosts with the same host key. */
 type Login = Pick<Connection, "port" | "user" | "privateKey" | "hostKey" | "proxy">;
 
 /** Returns the dial settings that make a Command retry its connection for about the given number of seconds. */

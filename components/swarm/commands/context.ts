@@ -31,7 +31,8 @@ export interface Run {
    */
   readonly at?: "create" | "update" | "delete";
   /**
-   * Whether the script runs when the Command is created, for cases where an Output decides this. @default determined by `at`
+   * An Output that decides whether the script also runs when the Command is created. Use it if that is not known in
+   * advance. @default determined by `at`
    */
   readonly alsoOnCreate?: pulumi.Output<boolean>;
   /** The prefix of the script's log messages, such as the name of a node or a pool. */
@@ -52,7 +53,10 @@ export interface Run {
   readonly triggers?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
-/** Creates the remote Commands of a swarm, and holds what they share: settings, SSH connections and script uploads. */
+/**
+ * Creates the remote Commands of a swarm, and holds the settings, SSH connections and uploaded scripts that those
+ * Commands share.
+ */
 export class SwarmContext {
   /** All managers. The first one initialises the swarm. */
   public readonly managers: readonly SwarmNode[];
@@ -72,7 +76,10 @@ export class SwarmContext {
   private readonly connections: Connections;
   /** Retries SSH connections that go through a bastion. Undefined if there is no bastion. */
   private readonly redial?: Redial;
-  /** The script uploads for each node. Commands on a node's host depend on that node's upload. */
+  /**
+   * Maps each node to the resources that upload the scripts to its host. Commands that run on the host depend on those
+   * resources.
+   */
   private readonly copies: ReadonlyMap<SwarmNode, Copies>;
   private readonly copiesOfManagers: Copies;
 
@@ -100,15 +107,19 @@ export class SwarmContext {
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     const ofManagers = new Map(this.managers.map(node => [node, this.copyTo(node)]));
     this.copiesOfManagers = pulumi.all([...ofManagers.values()]).apply(all => all.flat());
-    // Pulumi runs only a few steps at a time, in registration order. Registering the workers' uploads after the first
-    // manager's upload lets them run in parallel with the swarm's initialisation instead of delaying it.
+    // Register the uploads to workers only after the upload to the first manager has finished. Pulumi runs only a few
+    // steps at a time, in registration order, so registering them earlier would delay the swarm's initialisation. This
+    // way they run in parallel with it.
     const isFirstCopied = pulumi.output(ofManagers.get(first)).apply(([copy] = []) => copy?.urn);
     this.copies = new Map(
       args.nodes.map(node => [node, ofManagers.get(node) ?? isFirstCopied.apply(() => this.copyTo(node))]),
     );
   }
 
-  /** Creates a Command that runs a script. The Command opens no connection until the event that `run.at` specifies. */
+  /**
+   * Creates a Command that runs a script. `run.at` selects when the script runs (on create, update or delete), and the
+   * Command opens no SSH connection at any other time.
+   */
   public run(run: Run, opts: pulumi.CustomResourceOptions = {}): remote.Command {
     const { at = "create", on } = run;
     const copied = on === "control" ? this.copiesOfManagers : this.copies.get(on);
@@ -126,7 +137,8 @@ export class SwarmContext {
         ...(run.triggers ? { triggers: run.triggers } : {}),
         // Scripts print their progress on stderr.
         logging: run.secret ? remote.Logging.None : remote.Logging.Stderr,
-        // sshd rejects environment variables that are not listed in its `AcceptEnv`.
+        // Do not pass the previous output in environment variables, because sshd rejects variables that its `AcceptEnv`
+        // does not list.
         addPreviousOutputInEnv: false,
       },
       {
@@ -138,15 +150,16 @@ export class SwarmContext {
         ...opts,
       },
     );
-    // The first manager may be down by now, so warn if it does not respond.
+    // This script runs on the first manager, which may have gone down since it joined. Warn if that host does not
+    // respond.
     if (run.script === "reconcile-pool") this.watch(this.firstManager, made);
     return made;
   }
 
   /**
-   * Creates a Command that changes running hosts. It is replaced if its triggers change, or if it has no triggers and its
-   * stdin changes. Pulumi then deletes the old Command first, which runs nothing, and creates the new one, which runs the
-   * script.
+   * Creates a Command that changes running hosts. The Command is replaced when its triggers change. If it has no
+   * triggers, it is replaced when its stdin changes. Pulumi then deletes the old Command first, which runs nothing, and
+   * creates the new one, which runs the script.
    *
    * Pulumi's state contains only Commands that succeeded. If a Command fails, the next `pulumi up` creates and runs it
    * again, even if the change was reverted, because a host may have been partly changed. See "Changes that failed" in
@@ -204,9 +217,10 @@ export class SwarmContext {
 }
 
 /**
- * Records settings in a Command that runs nothing, before other Commands apply them, and returns that Command's ID. Every
- * change of the settings gives a new ID, even one that reverts an earlier change. Commands that have the ID in their
- * triggers or stdin then run again. See "Changes that failed" in docs/architecture.md.
+ * Stores settings in a Command that runs nothing, and returns that Command's ID. The settings are thus in the state
+ * before other Commands apply them. Every change of the settings gives a new ID, even one that reverts an earlier
+ * change. Commands that have the ID in their triggers or stdin then run again. See "Changes that failed" in
+ * docs/architecture.md.
  */
 export function recordSettings(
   name: string,

@@ -7,8 +7,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "../../common/errors";
 
 /**
- * Patterns of the results that scripts print at the end of a line. Node IDs have 25 characters:
- * https://github.com/moby/swarmkit/blob/v2.0.0/identity/randomid.go
+ * Regular expressions that match each kind of result at the end of a line of a script's output. Node IDs have 25
+ * characters: https://github.com/moby/swarmkit/blob/v2.0.0/identity/randomid.go
  */
 const RESULTS = {
   "node ID": /[a-z0-9]{25}$/gm,

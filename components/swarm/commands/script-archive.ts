@@ -22,7 +22,10 @@ const FILES = createTar(
     .map(name => ({ name, data: readFileSync(path.join(SCRIPTS, name)) })),
   { attrs: { mode: "644", uid: 0, gid: 0, mtime: 0 } },
 );
-/** The complete tar file. tar warns unless the file ends in two empty blocks, which nanotar leaves out at some sizes. */
+/**
+ * The complete tar file, padded with two empty blocks. `tar` prints a warning if those blocks are missing, and the
+ * nanotar library omits them for some archive sizes.
+ */
 export const BYTES = Buffer.concat([FILES, Buffer.alloc(1024)]);
 
 /** The version of the scripts: a hash of their contents. */
@@ -31,8 +34,8 @@ export const SCRIPTS_VERSION = createHash("sha256").update(BYTES).digest("hex").
 /** The folder of the scripts on a host, relative to the SSH user's home folder. */
 export const FOLDER = "swarm-steps";
 /**
- * The folder for this version of the scripts on a host. Each version has its own, because a script of another version may be
- * running.
+ * The folder on a host for this version of the scripts. Each version has its own folder, so that an upload never
+ * overwrites a running script of another version.
  */
 export const VERSION_FOLDER = `${FOLDER}/${SCRIPTS_VERSION}`;
 /** The path on a host to which the tar file of this version is uploaded. */

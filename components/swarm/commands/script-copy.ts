@@ -30,7 +30,8 @@ export function copyScripts(
   return new remote.CopyToRemote(
     name,
     { connection, source: scriptArchive(), remotePath: COPY, triggers },
-    // `source` must not be in `ignoreChanges`, because a refresh reads the file at the path stored in the state.
+    // Do not add `source` to `ignoreChanges`. The state would keep the path of an old tar file, and `pulumi refresh`
+    // reads the file at that path.
     { ...opts, protect: false, ignoreChanges: ["connection"] },
   );
 }

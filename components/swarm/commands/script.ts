@@ -144,7 +144,7 @@ export interface Inputs {
   };
   readonly "docker-api": {
     readonly WANTED: "on" | "off";
-    /** A new value runs the script again. */
+    /** Changing this value makes the script run again. */
     readonly CHANGE: string;
     /** Secret. */
     readonly UNLOCK_KEY: string;
@@ -153,7 +153,7 @@ export interface Inputs {
     | { readonly WANTED: "off"; readonly CHANGE: string }
     | {
         readonly WANTED: "on";
-        /** A new value runs the script again. */
+        /** Changing this value makes the script run again. */
         readonly CHANGE: string;
         readonly SCHEDULE: string;
         /** Secret. */
@@ -191,7 +191,10 @@ export interface Inputs {
  * The swarm-wide settings that can be changed on a running swarm. They are sent only when the manager pool is reconciled.
  */
 export interface SwarmWide {
-  /** Validity of node certificates in hours. 0 keeps the current value, as does an empty `AUTOLOCK` or `EXTERNAL_CAS`. */
+  /**
+   * How long node certificates are valid, in hours. 0 leaves the swarm's setting unchanged. An empty `AUTOLOCK` or
+   * `EXTERNAL_CAS` likewise leaves that setting unchanged.
+   */
   readonly CERT_HOURS: number;
   readonly AUTOLOCK: "true" | "false" | "";
   readonly EXTERNAL_CAS: string;
@@ -202,7 +205,10 @@ export interface SwarmWide {
 /** A script's name. */
 export type ScriptName = keyof Inputs;
 
-/** The interpreter of each script. Bash scripts run programs on the host, and Python scripts read and change the swarm. */
+/**
+ * The interpreter of each script. Bash is used for scripts that run programs on the host, and Python for scripts that
+ * query and change the swarm.
+ */
 const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   bootstrap: "bash",
   "report-swarm": "python3",
@@ -240,8 +246,8 @@ export function quote(word: string): string {
 }
 
 /**
- * Serializes a script's parameters as JSON for its stdin, one per line. They may be secret: on stdin they appear neither in
- * `ps` nor in the error of a failed Command.
+ * Serializes a script's parameters as JSON, with one parameter per line. They are passed on stdin because they may be
+ * secret: stdin appears neither in `ps` nor in the error of a failed Command.
  */
 export function input(values: Inputs[ScriptName]): string {
   const lines = Object.entries<unknown>({ ...values }).map(

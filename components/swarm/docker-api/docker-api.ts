@@ -82,7 +82,7 @@ export class DockerApi extends pulumi.ComponentResource {
   /**
    * Turns the API on or off on the managers, one after the other.
    *
-   * @param change - A new value runs the Commands again.
+   * @param change - Changing this value makes the Commands run again.
    * @param after - Resources that must be ready before engines are restarted.
    * @param unlockKey - Unlocks a manager after its engine was restarted, if the swarm is locked. Secret.
    * @returns Resources that must be ready before an engine is restarted for another reason.

@@ -18,8 +18,8 @@ export interface Bootstrap {
   readonly managerRotation: number;
   readonly caRotation: number;
   /**
-   * Hostname of the manager that initialised the swarm. Its address alone is ambiguous, because another host may have it by
-   * now.
+   * Hostname of the manager that initialised the swarm. The IP address cannot identify that manager, because it may
+   * since have been given to another host.
    */
   readonly hostname: string;
   /** Whether the report includes the join tokens. Reports from older versions of this package do not. */
@@ -46,9 +46,9 @@ const RESTORE_SECONDS = 900;
 export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { firstManager, settings } = context;
   const { timeouts } = settings;
-  // When `generation` was raised, the script gets the other managers' addresses to check that the old swarm is not still
-  // running, because two swarms would conflict. If all managers are new, the old swarm is reachable only at the control
-  // endpoint.
+  // After `generation` was increased, pass the other managers' addresses to the script. It uses them to check that the
+  // old swarm has stopped, because two swarms would conflict. If all managers are new, the old swarm is reachable only
+  // at the control endpoint.
   const isLater = settings.generation > 0;
   const others = isLater ? context.managers.filter(node => node !== firstManager) : [];
   const hosts = pulumi.all([
@@ -110,8 +110,8 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
       about: firstManager.name,
       on: firstManager,
       stdin,
-      // The script waits up to four times: for the engine to load its swarm state, for a leader, for a leader again if this
-      // host became the only manager, and for the report.
+      // The time limit allows for up to four waits in the script: for the engine to load its swarm state, for a leader,
+      // for a leader again if this host became the only manager, and for the report.
       seconds:
         timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.args.backup?.restore ? RESTORE_SECONDS : 0),
     },

@@ -25,8 +25,8 @@ export function assignToFirstManager(
   const assignment = new digitalocean.ReservedIpAssignment(
     name,
     { ipAddress: reservedIp.ipAddress, dropletId: holder.apply(({ dropletId }) => Number(dropletId)) },
-    // Never delete an assignment explicitly. It ends when the IP is reassigned or the droplet or IP is deleted, and deleting
-    // it after that fails.
+    // Never delete the assignment explicitly. DigitalOcean removes it when the IP is reassigned or when the droplet or
+    // IP is deleted, and a delete request would then fail.
     {
       parent,
       retainOnDelete: true,

@@ -15,8 +15,8 @@ const ROTATE_SECONDS = 600;
  * Returns the current join tokens: the swarm's original tokens, or those of the last rotation. Secret. Rotating the root CA
  * also replaces the tokens. Lowering a rotation number is refused.
  *
- * A rotation needs the control endpoint, which may be assigned later. A new cluster does not wait for the endpoint, because
- * an `apply` that returns one of two Outputs waits only for the Output that it returns.
+ * A rotation needs the control endpoint, which may be assigned later. A new cluster needs no rotation, so its tokens
+ * resolve without waiting for the endpoint: the `apply` below waits only for the Output that it returns.
  */
 export function joinTokens(
   context: SwarmContext,
@@ -29,8 +29,8 @@ export function joinTokens(
       found.caRotation === caRotation &&
       found.workerRotation === workerTokenRotation &&
       found.managerRotation === managerTokenRotation &&
-      // Once a rotation has happened, the script must always run, so that it can refuse a return to the original rotation
-      // numbers.
+      // After the first rotation, always run the script. It must report an error if the user resets the rotation
+      // numbers to their original values.
       !hasRotated,
   );
   const rotation = context.apply({

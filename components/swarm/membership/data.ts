@@ -12,8 +12,8 @@ import { digest } from "../updates/software";
 import type { Member } from "./join";
 
 /**
- * Stores `deleteData` in the swarm. The `leave` script must read it from there, because a delete command runs with the
- * inputs of an earlier `pulumi up`.
+ * Stores `deleteData` in the swarm, where the `leave` script reads it. The list cannot be passed to that script
+ * directly: it runs when its Command is deleted, and so gets the inputs of an earlier `pulumi up`.
  */
 export function permitDeletion(
   context: SwarmContext,
@@ -36,8 +36,8 @@ export function permitDeletion(
 }
 
 /**
- * Updates the swarm's records of which nodes hold data, whenever a node has joined or is about to leave. Stacks are deployed
- * afterwards.
+ * Creates the Command that records in the swarm which nodes hold data. It runs whenever a node has joined or is about
+ * to leave, and before any stack is deployed.
  */
 export function recordData(
   context: SwarmContext,
@@ -72,8 +72,8 @@ export function recordData(
       MEMBERS: disks.map(({ id }) => id),
       ASKED: `${settings.generation} ${settings.reconcile}`,
       DISKS: disks.filter(disk => disk.lasting.length + disk.found.length > 0 || disk.former_name),
-      // Reuse the previous list once the deleted nodes have left Pulumi's state, so that the Command does not run again for
-      // that reason alone.
+      // If no more nodes were deleted, keep the list from the last update. Emptying the list would change the Command's
+      // input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };

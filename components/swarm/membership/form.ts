@@ -46,8 +46,9 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const tokens = joinTokens(context, initialised);
   const known = knownMembers(context, clusterId);
   const triggers = joinsAgainFor(settings, bootstrapped);
-  // Initialising the swarm makes the first manager a member. A replacement joins like any other node, except that it cannot
-  // query its membership at the control endpoint, because that address is about to point to the replacement itself.
+  // The original first manager is already a member, because it initialised the swarm. A replacement for it joins like
+  // any other node, with one difference: the managers are not asked whether they know the host. That query would go to
+  // the control endpoint, which is about to point to the replacement itself.
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
     known: () => pulumi.output({ KNOWN: "manager" }),
@@ -82,8 +83,8 @@ export function settle(
     ...pool,
     reconciled: reconcilePool(context, pool, clusterId, first.joined),
   }));
-  // Nodes are removed through the control endpoint, so it must point to the first manager before `deleteData` is written
-  // there. A new cluster skips this wait, because it removes no nodes.
+  // Wait until the control endpoint points to the first manager, because `deleteData` is written and nodes are removed
+  // through that endpoint. A new cluster skips this wait, because it removes no nodes.
   const afterAssignment = context.isNew
     .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
     .apply(() => [first.joined]);

@@ -29,7 +29,7 @@ export interface Admission {
 /** The inputs of a join that differ between nodes. */
 export interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
-  /** Returns what the managers know about the host. */
+  /** Returns a host's entries in the managers' list of swarm nodes. */
   readonly known: MembershipOf;
   /** Triggers: changing these values makes the host join again. */
   readonly triggers: pulumi.Output<string[]>;
@@ -95,9 +95,10 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
 }
 
 /**
- * Returns what a node needs to join. `peers` lists the manager that initialised the swarm, then all managers in the program,
- * so that nodes can join while one manager is down. The control endpoint comes last: if all managers are being replaced and
- * no new one has joined yet, it points to an old manager that is still in the swarm.
+ * Returns the cluster ID, the join token and the manager addresses (`peers`) that a node needs to join. `peers` lists
+ * the manager that initialised the swarm, then all managers in the program, so that nodes can join while one manager is
+ * down. The control endpoint comes last: if all managers are being replaced and no new one has joined yet, it points to
+ * an old manager that is still in the swarm.
  *
  * Waiting for the addresses of all managers costs no time, because a new cluster is not ready before its last manager has a
  * host. Nodes that have joined ignore changes to `peers` (`ignoreChanges` in `join`), so replacing a manager affects no
@@ -112,7 +113,8 @@ export function admission(
   const present = pulumi.all(
     managers.map(({ host }) => host.apply(facts => engineAddresses(facts, settings).advertise)),
   );
-  // Managers that listen on one specific address are not reachable at the control endpoint's address.
+  // Add the control endpoint as a peer only if the managers listen on all addresses. Otherwise they would not accept
+  // connections at the endpoint's address.
   const control =
     settings.listen === "any" ? [pulumi.interpolate`${controlAddress}:${settings.ports.listen}`] : [];
   return pulumi

@@ -5,15 +5,18 @@ import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 
-/** What the managers know about a host, in the format that `join.sh` expects. */
+/** The swarm's records about one host, as reported by the managers, in the format that `join.sh` expects. */
 export interface Membership {
-  /** The host's nodes as `ID:ROLE ...`, `nothing` if it has none, or an empty string if the managers were not queried. */
+  /**
+   * The swarm nodes that match the host, as a list of `ID:ROLE`. The value is the word `nothing` if no node matches,
+   * and an empty string if the managers were not queried.
+   */
   readonly KNOWN: string;
   /** The host paths in which services store data, one per line. Omitted if there are none. */
   readonly PATHS?: string;
 }
 
-/** Returns what the managers know about a host. */
+/** Returns the swarm's records about a node's host, as reported by the managers. */
 export type MembershipOf = (node: SwarmNode) => pulumi.Output<Membership>;
 
 /** Time for a replaced first manager to boot and to join again. */

@@ -41,8 +41,8 @@ export function leave(
     },
     {
       deletedWith: context.args.deletedWith,
-      // Leave Commands from older versions of this package do not check for data. `record-data` checks in their place, and
-      // must run before the old Command is replaced in the state.
+      // A leave Command created by an older version of this package does not check for data loss. The `record-data`
+      // Command does that check instead, so it must run before the old leave Command is replaced in the state.
       dependsOn: context.last.then<pulumi.Resource[]>(last =>
         last.isUnguarded(node.name) ? [recorded] : [],
       ),

@@ -62,8 +62,9 @@ export function reconcilePool(
 }
 
 /**
- * Returns the output for a node, which resolves once its pool is reconciled. It waits only for the Command's URN, which is
- * known in a preview, so that a preview can show all unchanged properties of the node.
+ * Returns a node's entry for the `managers` or `workers` output. The entry resolves once the node's pool is reconciled.
+ * It waits for the reconcile Command's URN rather than its result, because the URN is known in a preview, which can
+ * then show the node's unchanged properties.
  */
 export function nodeOutput({ node, id }: Member, reconciled: remote.Command): pulumi.Output<NodeOutput> {
   return reconciled.urn.apply(() =>
@@ -97,7 +98,10 @@ function swarmWide(settings: SwarmSettings, externalCas: readonly string[]): Swa
   };
 }
 
-/** Returns a pool's nodes with their keys and labels in a fixed order, so that another order does not count as a change. */
+/**
+ * Returns a pool's nodes with their keys and labels in a fixed order, so that reordering labels in the program does not
+ * rerun the Command.
+ */
 export function rosterOf(entries: readonly RosterEntry[]): readonly RosterEntry[] {
   return entries.map(({ id, name, availability, labels, former_name }) => {
     const sorted = Object.entries(labels).sort(([key], [other]) => (key < other ? -1 : 1));

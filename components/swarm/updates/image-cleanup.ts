@@ -19,8 +19,8 @@ export interface Cleanup {
 }
 
 /**
- * The cleanup Command that a node needs. For most nodes this resolves to `undefined` without an Output, because Outputs are
- * slow in a large cluster.
+ * The cleanup Command that a node needs, if any. Most nodes need none. For them the promise resolves to a plain
+ * `undefined` instead of an Output, because Outputs slow down a large cluster.
  */
 export type NeededCleanup = Promise<pulumi.Output<Cleanup | undefined> | undefined>;
 
@@ -43,8 +43,9 @@ export async function cleanupOf(
   return pulumi.all([node.identity, node.host]).apply(async ([identity, host]) => {
     if (identity !== had.identity) return undefined;
     if (days === wanted.days) return kept;
-    // Behind a bastion, the program cannot check whether a node is down. So old nodes are not given the default setting,
-    // because an unreachable node would make an upgrade of this package fail.
+    // Behind a bastion, the program cannot check whether a node is down. So a node created before `imageCleanup`
+    // existed is updated only if the user sets `imageCleanup.days`. Otherwise one unreachable node would make the first
+    // `pulumi up` after a package upgrade fail.
     const runs = ssh.proxy
       ? had.imageDays !== undefined || !wanted.isDefault
       : pulumi.runtime.isDryRun() || (await isPortOpen(loginAddress(host), ssh.port));

@@ -16,8 +16,8 @@ export interface UpdatePlan {
   /** The Command for `imageCleanup` that each node needs. */
   readonly cleanups: ReadonlyMap<SwarmNode, NeededCleanup>;
   /**
-   * Managers get every new version of the scripts. Workers get it only when a script has to run on them, so that a worker
-   * that is down does not block an update.
+   * Uploads the scripts to a node if it needs them. Managers get every new version of the scripts. Workers get a new
+   * version only when a script has to run on them, so that an unreachable worker does not block an update.
    */
   readonly copyOf: CopyOf;
 }

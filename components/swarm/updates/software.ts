@@ -16,7 +16,7 @@ export type Software = Inputs["update-host"];
 /** A change to the Docker version, the daemon settings or the `maintenance` value of running hosts. */
 export interface SoftwareChange {
   readonly wanted: pulumi.Input<Software>;
-  /** The software of pools that override the cluster's settings, indexed by pool name. */
+  /** The software settings of each pool that overrides the cluster's settings, indexed by pool name. */
   readonly pools: Readonly<Record<string, pulumi.Input<Software>>>;
   /** An ID that is different for each change. Commands use it as a trigger. */
   readonly id: pulumi.Output<string>;
@@ -24,7 +24,7 @@ export interface SoftwareChange {
   readonly isApplied: pulumi.Output<boolean>;
 }
 
-/** The software settings that leave running hosts unchanged. */
+/** The values that tell the update script to change nothing on a host. */
 export const NO_SOFTWARE: Software = {
   DOCKER_VERSION: "any",
   DOCKER_MIRROR: "",

@@ -16,7 +16,7 @@ type Report = (line: number, reason: string) => void;
 
 const NOTHING = /\s+|#[^\n]*/y;
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/uy;
-/** What may follow a closing quote: the end of the line, a comment, or another `NAME=` entry. */
+/** Matches the text that is allowed after a closing quote: the end of the line, a comment, or another `NAME=` entry. */
 const AFTER_QUOTE = /[^\S\n]*(?:\n|#|$)|[ \t]+[\w.-]+=/y;
 const ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",

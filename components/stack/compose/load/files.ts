@@ -73,7 +73,8 @@ export class Files {
 
   /**
    * Loads and merges compose files. Later files override earlier ones.
-   * @param above - For included files: the chain of files that include them, and a reporter for errors at the `include` key.
+   * @param above - For included files: the chain of files that include them, and a function that reports errors at the
+   * `include` key.
    */
   public load(
     sources: readonly string[],

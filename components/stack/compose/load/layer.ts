@@ -94,8 +94,9 @@ function interpolated(
 }
 
 /**
- * Compose reads an unquoted file mode without a leading 0 as a decimal number. However, its documentation writes `1777` for
- * a tmpfs, so a tmpfs mode that is implausible in decimal is read as octal.
+ * Returns whether an unquoted file mode without a leading 0 is a decimal number. Compose always reads it as decimal.
+ * However, Compose's documentation writes `1777` for a tmpfs and means octal, so a tmpfs mode that makes no sense in
+ * decimal is read as octal.
  */
 function isDecimalMode(mode: number, at: string): boolean {
   if (/^services\..*\.volumes\.\.tmpfs\.mode$/.test(at))
@@ -110,8 +111,8 @@ function recordReset(resets: Resets, [first = "", ...rest]: readonly string[]): 
 }
 
 /**
- * Fills in `environment: [NAME]` from this file's variables. This happens before merging, because an included file has its
- * own variables.
+ * Gives each `environment` entry without a value, as in `environment: [NAME]`, the value of the variable NAME. This
+ * must happen before files are merged, because an included file has its own variables.
  */
 function withInheritedEnvironment(service: Tree, { lookUp }: LayerContext): Tree {
   if (!Array.isArray(service.environment)) return service;
@@ -141,8 +142,8 @@ function withLongItems(service: Tree, layerContext: LayerContext): Tree {
 }
 
 /**
- * Resolves a build context relative to its compose file's folder. `x-folder` records that folder as the default, in case no
- * file sets a context.
+ * Resolves a build context relative to its compose file's folder. If this file sets no context, stores the folder in
+ * `x-folder`, which becomes the context unless another file sets one.
  */
 function withContext(build: Tree, folder: string): Tree {
   const { context } = build;
@@ -151,8 +152,8 @@ function withContext(build: Tree, folder: string): Tree {
 }
 
 /**
- * Resolves the path of an env file, label file or bind mount relative to its compose file's folder. A bind mount's source
- * stays a relative path, but relative to the folder of the stack's first compose file.
+ * Resolves the path of an env file, label file or bind mount relative to its compose file's folder. A bind mount's
+ * source is rewritten as a path relative to the folder of the stack's first compose file.
  */
 function resolveItemPath(item: Tree, key: string, { folder, project }: LayerContext): void {
   if (key.endsWith("_file") && typeof item.path === "string") item.path = within(folder, item.path);

@@ -105,8 +105,8 @@ function range(text: string): string[] {
 }
 
 /**
- * Replaces an unset `${PWD}` or `${HOME}` at the start of a mount's source with `.` or `~`. With Docker Compose, the shell
- * sets these variables to local folders.
+ * Replaces an unset `${PWD}` or `${HOME}` at the start of a mount's source with `.` or `~`. Docker Compose gets these
+ * two variables from the shell, but a stack does not read the shell's environment.
  */
 export function withShellFolder(source: string): string {
   const { variable = "", rest } = leadingUnset(source);

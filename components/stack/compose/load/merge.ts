@@ -7,8 +7,8 @@ import { isTree, mapValues, own, type Tree, treeOf } from "../tree";
 type Rule = (earlier: unknown, later: unknown) => unknown;
 
 /**
- * Returns a merge rule for a mapping. Each key uses its rule in `rules`, or else `others`. A null value keeps the earlier
- * value.
+ * Returns a function that merges two mappings key by key. A key is merged with its rule in `rules`, or with the rule
+ * `others` if it has none. If the later value is null, the earlier value is kept.
  */
 const keys =
   (rules: Readonly<Record<string, Rule>> = {}, others?: Rule): Rule =>
@@ -24,7 +24,7 @@ const keys =
   };
 const plain = keys();
 const replaced: Rule = (_, later) => later;
-/** For environment variables and labels, a later name without a value also overrides the earlier value. */
+/** Merges environment variables or labels. The later file always wins, even if it lists a name without a value. */
 const pairs = keys({}, replaced);
 /** If the logging driver changes, drop the earlier options, because they belong to the other driver. */
 const logging: Rule = (earlier, later) => {
@@ -66,8 +66,8 @@ const byTarget = (folder: string) => (item: Tree) =>
   path.posix.resolve(folder, String(item.target ?? item.source));
 
 /**
- * For these lists in a service, the function that identifies an item. A later item replaces an earlier item with the same
- * identity.
+ * Maps each list in a service to a function that returns an item's identity, such as a mount's target. When files are
+ * merged, a later item replaces an earlier item with the same identity.
  */
 const IDENTITIES: Readonly<Record<string, (item: Tree) => unknown>> = {
   volumes: byTarget("/"),
@@ -84,14 +84,17 @@ export function withoutRepeats(service: Tree): Tree {
   return mapValues(service, (list, key) => {
     if (!Array.isArray(list)) return list;
     const identityOf = own(IDENTITIES, key);
-    // Keep items that have no identity because they are malformed, so that validation can report them.
+    // A malformed item has no identity. Keep it, so that validation can report it.
     if (identityOf) return lastOf(list, item => [identityOf(treeOf(item))].find(Boolean) ?? item);
     if (key === "tmpfs") return lastOf(list, item => String(item).split(":")[0]);
     return SETS.includes(key) ? [...new Set<unknown>(list)] : (list as unknown[]);
   });
 }
 
-/** Removes duplicates: keeps the last item of each identity, at the position of the first. */
+/**
+ * Removes duplicates. Of several items with the same identity, the last one is kept and moved to the position of the
+ * first.
+ */
 function lastOf(items: readonly unknown[], identityOf: (item: unknown) => unknown): unknown[] {
   return [...new Map(items.map(item => [identityOf(item), item])).values()];
 }

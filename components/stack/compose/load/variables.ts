@@ -78,8 +78,8 @@ const PLAIN_VALUE =
   /^([a-z]{1,15}([_-][a-z]{1,15})*|\d{1,5}|[a-z\d-]{1,15}(\.[a-z\d-]{1,15})+|\.?(\/[a-z.-]{1,15})+\/?)$/i;
 
 /**
- * Matches variables that locate data. If one is empty, an application may silently use a local database or folder instead of
- * the real one.
+ * Matches the names of variables that say where data is stored, such as `DATABASE_URL`. If such a variable is empty, an
+ * application may silently use a local database or folder instead of the real one.
  */
 const DATA_NAME = /(database|db|postgres\w*|mysql|mongo\w*)_?(ur[il]|host)|dsn|connection_?string|^pgdata$/i;
 
@@ -91,8 +91,8 @@ export const passwordsIn = (entries: readonly (readonly [string, string])[]): (r
   entries.filter(([name]) => SECRET_NAME.test(name));
 
 /**
- * Returns the env file values that look harmless by both name and value. Masking such common words would garble error
- * messages.
+ * Returns the env file values that are clearly not secrets, judging by both name and value. They are not masked,
+ * because masking common words would garble error messages.
  */
 export function plainValues(entries: readonly (readonly [string, string])[]): string[] {
   const secret = new Set(passwordsIn(entries).map(([, value]) => value));

@@ -7,7 +7,8 @@ import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from "js-yaml";
 import type { Complain } from "../tree";
 
 /**
- * A value tagged `!override`, or no value for the tag `!reset`. Both tags discard what earlier files set for the same key.
+ * Represents a YAML value tagged `!override` or `!reset`. Both tags discard the value that earlier files set for the
+ * same key. `!override` supplies a new value, and `!reset` supplies none.
  */
 export class Replacing {
   public constructor(public readonly value?: unknown) {}

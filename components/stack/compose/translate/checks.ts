@@ -1,4 +1,7 @@
-/** Finds settings that Docker would reject, in a service whose individual values are all well-formed. */
+/**
+ * Checks a service as a whole for settings that Docker would reject. The format of each single value was validated
+ * earlier.
+ */
 import type { ComposeFile, Service } from "../table";
 import { type Complain, own } from "../tree";
 import type { TranslationContext } from "./context";
@@ -47,7 +50,7 @@ export function checkService(
     );
 }
 
-/** Reports networks, volumes, configs and secrets that a service uses but the compose file does not declare. */
+/** Reports an error if a service uses a network, volume, config or secret that the compose file does not declare. */
 function checkNames(service: Service, file: ComposeFile, complain: Complain): void {
   const need = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
     if (!own<unknown>(file[kind], name))

@@ -42,7 +42,7 @@ export function readContents(
     const at = `${kind}.${name}`;
     if (rest.driver && kind === "configs")
       complain(`${at}.driver`, "only secrets can have a driver; remove this key");
-    // A secret with a driver has no data of its own.
+    // A secret with a `driver` gets its value from that driver, so its data is left empty.
     if (rest.driver && !rest.external) data[name] = "";
     if ([rest.external, rest.driver].some(Boolean)) continue;
     if ([file, content, environment].filter(source => source !== undefined).length > 1)

@@ -1,6 +1,6 @@
 /**
- * Decides which of the local folders that a stack mounts become volumes. The other folders are uploaded as configs and
- * secrets.
+ * Decides how each bind-mounted local folder reaches the swarm: it either becomes a volume, or its files are uploaded
+ * as configs and secrets.
  */
 import * as path from "node:path";
 
@@ -40,7 +40,10 @@ export function keyOf(folder: string): string {
     : `${key.replaceAll(/[^\w.-]/g, "-").slice(0, 100)}-${digest(folder)}`;
 }
 
-/** Classifies the local folders that one stack mounts. Folders are identified by their absolute paths. */
+/**
+ * Decides, for each local folder that a stack mounts, whether the folder becomes a volume. Folders are identified by
+ * their absolute paths.
+ */
 export class FolderKinds {
   /** The folders that become volumes. */
   public readonly volumes = new Set<string>();
@@ -54,7 +57,7 @@ export class FolderKinds {
 
   /**
    * @param all - All services, including those whose profile is not active.
-   * @param former - The keys of the volumes that replaced local folders in the last deployment.
+   * @param former - The keys of the volumes that the last deployment mounted in place of local folders.
    */
   public constructor(
     private readonly project: string,
@@ -64,7 +67,8 @@ export class FolderKinds {
   ) {
     this.mounts = this.foldersOf(deployed);
     const inAllProfiles = this.foldersOf(all);
-    // Classify subfolders first: if a subfolder becomes a volume, its files do not count toward its parent.
+    // Classify subfolders before their parents. If a subfolder becomes a volume, its files are ignored when the parent
+    // is classified.
     for (const [absolutePath, mounts] of [...this.mounts].sort(([a], [b]) => b.length - a.length)) {
       const key = keyOf(this.shown(absolutePath));
       const wasVolume = former.includes(key);
@@ -72,8 +76,9 @@ export class FolderKinds {
         const isConfiguration = !wasVolume && key !== "" && this.isConfiguration(absolutePath, mounts);
         (isConfiguration ? this.undecided : this.volumes).add(absolutePath);
       } else {
-        // A folder that is mounted only read-only stays a volume if the service that writes to it is in an inactive profile,
-        // or was removed.
+        // All deployed services mount this folder read-only, but it may still hold data. There are two signs of that:
+        // the folder was a volume in the last deployment, or a service in an inactive profile writes to it. The folder
+        // becomes a volume if both apply, or if one applies and the local folder is empty.
         const signs = [wasVolume, inAllProfiles.get(absolutePath)?.some(isWritable)].filter(Boolean).length;
         if (signs === 2 || (signs === 1 && !hasFiles(absolutePath))) this.volumes.add(absolutePath);
       }
@@ -93,7 +98,7 @@ export class FolderKinds {
     return shownPath(this.mounts.get(absolutePath)?.[0] ?? {});
   }
 
-  /** Returns the subfolders of a folder that become volumes. */
+  /** Returns the subfolders of the given folder that become volumes. */
   public volumesIn(absolutePath: string): string[] {
     return [...this.volumes].filter(inner => inner.startsWith(path.join(absolutePath, "/"))).sort();
   }
@@ -113,7 +118,8 @@ export class FolderKinds {
    * data in it.
    */
   private isConfiguration(absolutePath: string, mounts: readonly Mount[]): boolean {
-    // If only some mounts of the folder are marked `:ro`, the user intends the other mounts to write to it.
+    // If one mount of the folder has `:ro` and another does not, the user probably wants the second mount to write
+    // data. The folder then does not count as configuration.
     if (!mounts.every(isWritable) || mounts.some(({ target = "" }) => isNamedLikeData(absolutePath, target)))
       return false;
     const files = unlessUnreadable(() => filesToUpload(absolutePath, this.volumes)) ?? [];

@@ -33,8 +33,8 @@ function* filesIn(folder: string, skipped?: ReadonlySet<string>, depth = 0): Gen
 }
 
 /**
- * Returns whether a folder contains files. A folder without read permission, typically one that a container created, is
- * assumed to.
+ * Returns whether a folder contains files. Returns true if the folder cannot be read, which typically means that a
+ * container created it.
  */
 export function hasFiles(folder: string, skipped?: ReadonlySet<string>): boolean {
   try {

@@ -13,7 +13,10 @@ import { filesToUpload, foldersAbove, hasFiles, MAX_FILES, MAX_FOLDER_BYTES, sta
 import type { TranslationContext } from "./context";
 import type { Upload, Uploads } from "./uploads";
 
-/** A missing path with a name like this is assumed to be a forgotten file, not a data folder that has yet to be created. */
+/**
+ * Matches names that look like files. If a mounted path with such a name does not exist, it is treated as a missing
+ * file, and not as a data folder that will be created later.
+ */
 const FILE_NAME =
   /(\.(cfg|cnf|conf|crt|env|html|ini|js|json|key|pem|php|properties|py|sh|sql|toml|txt|xml|ya?ml)|\/Caddyfile)$/;
 
@@ -31,15 +34,15 @@ export interface Folder {
 }
 
 /**
- * A mount of an uploaded folder, with the volume mounts to use instead if the swarm already has a volume for that folder.
- * scripts/deploy/plan/folders.py makes the choice.
+ * Describes the mount of a local folder whose files are uploaded. It also lists the volume mounts to use instead if the
+ * swarm already has a volume for that folder. scripts/deploy/plan/folders.py chooses between the two.
  */
 export interface UploadedMount {
   readonly key: string;
   readonly path: string;
   readonly service: string;
   readonly target: string;
-  /** The container paths of the configs and secrets that the folder's files become. */
+  /** The paths in the container at which the folder's files are mounted as configs and secrets. */
   readonly files: readonly string[];
   readonly volumes: readonly Mount[];
 }
@@ -100,7 +103,8 @@ export class LocalMounts {
         return {};
       }
     });
-    // Make the service's user the owner of uploaded files, so that it can read those that are readable only by their owner.
+    // Make the service's user the owner of the uploaded files. Otherwise the service could not read a file with mode
+    // 600.
     const [, uid, gid] = /^(\d+)(?::(\d+))?$/.exec(service.user ?? "") ?? [];
     const all = (wanted: Kind) => [
       ...(service[wanted] ?? []),
@@ -172,8 +176,8 @@ export class LocalMounts {
   }
 
   /**
-   * Returns the volume mounts for a folder and for its subfolders that are separate volumes. With Compose, the service would
-   * see the files in those subfolders too.
+   * Returns the volume mounts for a folder and for its subfolders that are separate volumes. The subfolders are
+   * included because a bind mount in Docker Compose would show their files too.
    */
   private volumesFor(use: Use): Mount[] {
     const { read_only, target } = use.mount;
@@ -186,7 +190,8 @@ export class LocalMounts {
   }
 
   /**
-   * Returns the subfolders of a mounted folder that are volumes, except where the service mounts something else over them.
+   * Returns the subfolders of a mounted folder that are volumes. Skips a subfolder if another mount of the service
+   * covers it.
    */
   private innerVolumes({ mount, absolutePath, isHidden }: Use): { path: string; target: string }[] {
     return this.kinds
@@ -217,7 +222,8 @@ export class LocalMounts {
         list,
         `${shown} is uploaded without ${inner.path}, which is a volume. If ${service} needs its files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
       );
-    // Mount a tmpfs under the uploaded files to hide the image's own files in this folder, as a bind mount would.
+    // Mount an empty tmpfs at the folder's path, and the uploaded files on top of it. The tmpfs hides the image's own
+    // files in that folder, as a bind mount would.
     if (!this.kinds.undecided.has(absolutePath)) {
       this.translation.note(list, text);
       return { mounts: [{ type: "tmpfs", target }], files };

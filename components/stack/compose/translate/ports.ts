@@ -1,4 +1,4 @@
-/** Decides which ports of a service a swarm publishes. */
+/** Selects the ports that a service publishes on the swarm. */
 import type { Service } from "../table";
 import type { TranslationContext } from "./context";
 

@@ -11,8 +11,8 @@ export interface Release {
   /** Maps each service that this service depends on to the condition to wait for. */
   readonly depends_on: Readonly<Record<string, string>>;
   /**
-   * Whether a failed task is not retried. Retries are allowed if a dependency has only started, because it may not be ready
-   * yet.
+   * Whether the service's task runs only once, with no retry if it fails. False if the service waits for a dependency
+   * with `service_started`, because that dependency may not be ready at the first attempt.
    */
   readonly once: boolean;
   /** Whether every deployment resolves the image tag to a digest again (`pull_policy: always`). */

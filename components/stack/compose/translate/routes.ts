@@ -4,7 +4,10 @@ import type { Service } from "../table";
 import type { TranslationContext } from "./context";
 
 const LONGEST_PATH = 200;
-/** Traefik's default priority is the length of the rule. This negative base ranks wildcard routes below all exact hosts. */
+/**
+ * The base priority of wildcard routes. It is negative so that routes for exact host names always win: their priority
+ * is Traefik's default, the length of the rule.
+ */
 const WILDCARD_PRIORITY = -1000;
 
 interface Route {
@@ -46,9 +49,9 @@ export class Routes {
   }
 
   /**
-   * On a swarm, Traefik reads only `deploy.labels`. Returns the Traefik labels under `labels` that apply to the service's
-   * routes, so that they can be copied there. The rest only cause a warning, because they may be meant for local
-   * development.
+   * Returns the Traefik labels that configure the service's routes but are under `labels`. The caller copies them to
+   * `deploy.labels`, the only place where Traefik reads labels on a swarm. Other Traefik labels under `labels` only
+   * cause a warning, because they may be meant for local development.
    */
   private misplacedLabels(name: string, service: Service, routes: readonly Route[]): Record<string, string> {
     const routers = routes.map(routerOf);

@@ -4,8 +4,8 @@ import { mapValues, own } from "../tree";
 import type { TranslationContext } from "./context";
 
 /**
- * Swarm does not allow dots in service names. This replaces them with hyphens, and adds the original name as a network
- * alias.
+ * Swarm does not allow dots in service names. This function replaces the dots with hyphens, and adds the original name
+ * as a network alias.
  */
 export function withoutDots(file: ComposeFile, translation: TranslationContext): ComposeFile {
   const { services = {} } = file;
@@ -23,7 +23,8 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
     else translation.note(`services.${name}`, `is deployed as ${renamed(name)}, with the alias ${name}`);
   const withAlias = (name: string, { networks = {} }: Service) =>
     mapValues(Object.keys(networks).length > 0 ? networks : { default: {} }, (attachment, key) =>
-      // Add no alias on an external network, where a second stack from the same file would claim the same alias.
+      // Do not add the alias on an external network, because a second stack deployed from the same file would get the
+      // same alias.
       own(file.networks, key)?.external
         ? attachment
         : { ...attachment, aliases: [...(attachment.aliases ?? []), name] },
@@ -38,8 +39,8 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
 }
 
 /**
- * Swarm adds a task to its DNS only once the task is healthy, so a health check that calls its own service by name would
- * never pass. This maps such names to 127.0.0.1 in `extra_hosts`.
+ * Swarm adds a task to its DNS only once the task is healthy, so a health check that calls its own service by name
+ * would never pass. This function therefore maps the service's name to 127.0.0.1 in `extra_hosts`.
  */
 export function withOwnName(name: string, service: Service, translation: TranslationContext): Service {
   const { healthcheck = {}, container_name = [], hostname, networks = {}, extra_hosts = [] } = service;
@@ -55,8 +56,8 @@ export function withOwnName(name: string, service: Service, translation: Transla
 }
 
 /**
- * Returns whether a command uses `host` as a host name. A plain text search is not enough, because a service often has the
- * same name as its user, its database or its client program.
+ * Returns whether a command uses `host` as a host name. Searching for the word is not enough: in
+ * `pg_isready -U postgres`, for example, `postgres` is a user and not the service's host name.
  */
 function calls(command: string, host: string): boolean {
   const name = `${host.replaceAll(/\W/g, "\\$&")}(?![\\w.-])`;

@@ -47,7 +47,8 @@ export function translate(
   if (service.oom_score_adj)
     translation.note(`${at}.oom_score_adj`, "is ignored, because Swarm stacks do not support it");
   if (kept.ports) kept.ports = publishedPorts(name, kept.ports, translation);
-  // Swarm treats an empty entrypoint list as unset, and would run the image's entrypoint.
+  // Replace an empty entrypoint list with `[""]`, because Swarm treats `[]` as unset and would run the image's
+  // entrypoint.
   if (kept.entrypoint?.length === 0) kept.entrypoint = [""];
   if (kept.healthcheck?.disable) kept.healthcheck = { disable: true };
   for (const mount of kept.volumes ?? []) delete mount.bind?.create_host_path;
