@@ -16,7 +16,7 @@ import { CommandFailed } from "./process";
 import { readState, tagsIn } from "./state";
 
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */
-const LONGEST_WAIT = 120;
+const MAX_WAIT_SECONDS = 120;
 
 interface Firewall {
   readonly id: string;
@@ -26,7 +26,7 @@ interface Firewall {
 
 const firewallOf = (tag: string): string => `${tag}-access`;
 
-/** Adds `access allow` and `access revoke`. */
+/** Adds the commands `access allow` and `access revoke` to the CLI. */
 export function addAccess(program: Command, source: () => Source): void {
   const access = program
     .command("access")
@@ -69,12 +69,12 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
   const rule = { protocol: "tcp", ports: String(port), sources: { addresses: [address] } };
   const wanted = { name: firewallOf(tag), tags: [tag], inbound_rules: [rule] };
   let firewall = await api.make<Firewall>("firewalls", wanted, "firewall");
-  for (const end = Date.now() + LONGEST_WAIT * 1000; firewall.status === "waiting" && Date.now() < end;) {
+  for (const end = Date.now() + MAX_WAIT_SECONDS * 1000; firewall.status === "waiting" && Date.now() < end;) {
     await sleep(1000);
     firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");
   }
-  // Only warn: a powered-off droplet can keep the firewall from being applied, and the deployment that needs this access
-  // may be about to replace that droplet.
+  // A firewall that is not applied yet causes a warning, not an error. A powered-off droplet can delay the firewall, and the
+  // deployment that needs SSH access may be about to replace that droplet.
   if (firewall.status !== "succeeded")
     process.stderr.write(
       `warning: DigitalOcean has not applied the firewall ${firewall.name} to all nodes (its status is "${firewall.status}"), so SSH to some nodes may fail\n`,

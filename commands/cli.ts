@@ -39,12 +39,12 @@ import { svg } from "./topology/svg";
 import { withUnlisted } from "./unlisted-nodes";
 import { unlock } from "./unlock";
 import { addVolumes } from "./volumes/commands";
-import { loadsOf, moveToSuccessors, offerOf } from "./volumes/follow";
+import { pendingMoves, moveToSuccessors, describeMove } from "./volumes/follow";
 
 /** Exit status of a command that ran and found a problem. */
-const WRONG = 1;
+const EXIT_PROBLEM = 1;
 /** Exit status of a command that could not run to completion. */
-const COULD_NOT = 2;
+const EXIT_ERROR = 2;
 /** The pause between two refreshes of `status --watch`, in ms. */
 const REDRAW_MS = 5000;
 
@@ -87,8 +87,8 @@ const program = new Command("digitalocean-swarm")
 const source = () => program.opts<Source>();
 const clusterOf = async (): Promise<Cluster> => readCluster(await readOutputs(source()));
 /**
- * Reads the cluster, including droplets that are in the stack's state but not in its outputs. With `--outputs`, no state is
- * available.
+ * Reads the cluster, including droplets that are in the stack's state but not in its outputs. With `--outputs` the state
+ * cannot be read, so only the nodes in the outputs are returned.
  */
 async function clusterAndState(): Promise<{ cluster: Cluster; state: readonly StateResource[] }> {
   const [cluster, state] = await Promise.all([
@@ -97,7 +97,7 @@ async function clusterAndState(): Promise<{ cluster: Cluster; state: readonly St
   ]);
   return { cluster: withUnlisted(cluster, state), state };
 }
-const wholeCluster = async (): Promise<Cluster> => (await clusterAndState()).cluster;
+const clusterWithUnlisted = async (): Promise<Cluster> => (await clusterAndState()).cluster;
 
 program
   .command("status")
@@ -106,16 +106,16 @@ program
   .option("--watch", "refresh every few seconds, until Ctrl-C")
   .action(async (options: Json & { readonly watch?: boolean }) => {
     const cluster = await clusterOf();
-    const askAccount = accountOf(cluster, source());
+    const inspectAccount = accountOf(cluster, source());
     await Ssh.within(cluster, async ssh => {
       do {
-        const [seen, account] = await Promise.all([inspectCluster(cluster, ssh), askAccount()]);
-        const [ports, urls] = await Promise.all([checkPorts(cluster, seen), checkUrls(seen)]);
-        const report = reportOn(cluster, seen, new Date(), account, ports, urls);
+        const [inspection, account] = await Promise.all([inspectCluster(cluster, ssh), inspectAccount()]);
+        const [ports, urls] = await Promise.all([checkPorts(cluster, inspection), checkUrls(inspection)]);
+        const report = reportOn(cluster, inspection, new Date(), account, ports, urls);
         // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
         if (options.watch && !options.json) say("\u001b[2J\u001b[H");
         show(options, report, textOf);
-        process.exitCode = report.healthy ? 0 : report.looked ? WRONG : COULD_NOT;
+        process.exitCode = report.healthy ? 0 : report.looked ? EXIT_PROBLEM : EXIT_ERROR;
         if (options.watch) await sleep(REDRAW_MS);
       } while (options.watch);
     });
@@ -128,12 +128,12 @@ program
   .argument("[command...]", "the command to run instead of a shell")
   .passThroughOptions()
   .action(async (name: string | undefined, command: readonly string[]) => {
-    const cluster = await wholeCluster();
+    const cluster = await clusterWithUnlisted();
     const host = name === undefined ? CONTROL : nodeOf(cluster, name).name;
     process.exitCode = await Ssh.within(cluster, ssh => ssh.shell(host, command));
   });
 
-addTaskCommands(program, wholeCluster);
+addTaskCommands(program, clusterWithUnlisted);
 
 program
   .command("context")
@@ -168,7 +168,7 @@ program
         )
         .join(""),
     );
-    process.exitCode = managers.some(({ fault }) => fault !== undefined) ? WRONG : 0;
+    process.exitCode = managers.some(({ fault }) => fault !== undefined) ? EXIT_PROBLEM : 0;
   });
 
 program
@@ -180,7 +180,9 @@ program
   .action(async (options: Json & DoctorOptions) => {
     const checks = await doctor(source(), options);
     show(options, checks, checksText);
-    process.exitCode = checks.some(({ todo, isWarning }) => todo !== undefined && !isWarning) ? WRONG : 0;
+    process.exitCode = checks.some(({ todo, isWarning }) => todo !== undefined && !isWarning)
+      ? EXIT_PROBLEM
+      : 0;
   });
 
 program
@@ -191,8 +193,8 @@ program
   .action(async (options: Json & { readonly svg?: boolean }) => {
     const cluster = await clusterOf();
     const { swarm } = await Ssh.within(cluster, ssh => inspectSwarm(cluster, ssh));
-    if ("fault" in swarm)
-      throw new CommandFailed(`no manager could report the swarm's state: ${swarm.fault}`);
+    if ("error" in swarm)
+      throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
     show(options, topologyOf(cluster, swarm.view), options.svg ? svg : mermaid);
   });
 
@@ -226,14 +228,14 @@ program
         say(`${i + 1}. replace ${batch.map(({ name }) => name).join(", ")}\n`);
       });
       const { cluster, state } = await clusterAndState();
-      // Continue if this query fails: the control endpoint may point to the dead node that is being replaced. `pulumi up`
-      // still refuses to remove a node with data.
-      const loads = await loadsOf(cluster, state, plan.nodes).catch((error: unknown) => {
+      // Continue if this query fails: the control endpoint may point to the dead node that is being replaced. Skipping the
+      // query is safe, because `pulumi up` itself refuses to remove a node that has data.
+      const moves = await pendingMoves(cluster, state, plan.nodes).catch((error: unknown) => {
         say(`Could not check whether these nodes have data: ${messageOf(error)}\n`);
         return [];
       });
-      for (const load of loads) say(`   ${offerOf(state, load)}\n`);
-      if (loads.length > 0)
+      for (const move of moves) say(`   ${describeMove(state, move)}\n`);
+      if (moves.length > 0)
         say(
           "Expect `pulumi up` to refuse to remove a node with data. This command then moves the data and runs `pulumi up` again.\n",
         );
@@ -245,7 +247,7 @@ program
     },
   );
 
-addVolumes(program, wholeCluster);
+addVolumes(program, clusterWithUnlisted);
 
 addAccess(program, source);
 
@@ -284,7 +286,7 @@ program
     const api = new Api(token, endpoint);
     const found = await findOrphans(api, await readState(of));
     show(options, found, orphans => orphansText(orphans, api));
-    process.exitCode = found.length > 0 ? WRONG : 0;
+    process.exitCode = found.length > 0 ? EXIT_PROBLEM : 0;
   });
 
 program
@@ -295,8 +297,8 @@ program
   .action(async () => say(await takeBack(source())));
 
 program.parseAsync().catch((error: unknown) => {
-  process.exitCode = COULD_NOT;
-  // Commander has already printed the error, or the help that was asked for.
+  process.exitCode = EXIT_ERROR;
+  // Commander has already printed the error, or the requested help text, so only the exit status is left to set.
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) process.exitCode = 0;
     return;

@@ -12,13 +12,16 @@ export interface Bastion {
   readonly hostKey?: string;
 }
 
-/** A cluster as the outputs of its stack describe it: the nodes that the program wants, and how to connect to them. */
+/**
+ * A cluster, read from the outputs of its Pulumi stack: the nodes that the Pulumi program declares, and how to connect to
+ * them.
+ */
 export interface Cluster {
   /** The managers, then the workers. */
   readonly nodes: readonly NodeOutput[];
   /** Droplets of the cluster that are in the stack's state but not in its outputs, as after a failed `pulumi up`. */
   readonly unlisted?: readonly NodeOutput[];
-  /** An address that leads to a manager. */
+  /** The address at which clients reach one of the swarm's managers. */
   readonly controlEndpoint: string;
   readonly user: string;
   readonly port: number;
@@ -47,8 +50,8 @@ type Values = Readonly<Record<string, unknown>>;
 const HIDDEN = "[secret]";
 
 /**
- * Finds a cluster in a stack's outputs. A program may rename or nest the outputs, so each value is found either by its name
- * in `SwarmCluster` or by its shape.
+ * Finds a cluster in a stack's outputs. A program may rename or nest the outputs, so each value is found either by its
+ * output name in `SwarmCluster` or by its format and fields.
  *
  * @throws CommandFailed if outputs are missing (the message lists them), or if the outputs describe several clusters.
  */
@@ -65,15 +68,15 @@ export function readCluster(outputs: Values): Cluster {
   };
   const found = new Map(objects.filter(isNode).map(node => [node.nodeId, node]));
   const nodes = [...found.values()].sort(
-    (one, other) => Number(other.role === "manager") - Number(one.role === "manager"),
+    (first, second) => Number(second.role === "manager") - Number(first.role === "manager"),
   );
   const twice = nodes.find(({ name }, i) => nodes.findIndex(node => node.name === name) < i);
   if (twice)
     throw new CommandFailed(
       `the outputs describe several clusters: two nodes are named "${twice.name}". Pass the outputs of one cluster with \`--outputs\``,
     );
-  const door = doorOf(find("dockerHost", /^ssh:\/\//));
-  const controlEndpoint = find("controlEndpoint") ?? door?.host;
+  const sshTarget = parseDockerHost(find("dockerHost", /^ssh:\/\//));
+  const controlEndpoint = find("controlEndpoint") ?? sshTarget?.host;
   const access = objects.filter(isLogin).find(({ host }) => host === controlEndpoint);
   const privateKey = find("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
   const missing = [
@@ -94,8 +97,8 @@ export function readCluster(outputs: Values): Cluster {
     nodes,
     controlEndpoint,
     privateKey,
-    user: find("sshUser") ?? door?.user ?? "root",
-    port: port ?? door?.port ?? 22,
+    user: find("sshUser") ?? sshTarget?.user ?? "root",
+    port: port ?? sshTarget?.port ?? 22,
     bastion: bastionIn(objects, controlEndpoint),
     dockerApi,
     openPorts: objects.find(isOpenPorts),
@@ -105,15 +108,17 @@ export function readCluster(outputs: Values): Cluster {
 }
 
 /**
- * Finds the bastion by its output name, or else by its shape. The output `access` has the same shape, and is recognised by
- * its host, which is the control endpoint.
+ * Finds the bastion in the stack's outputs, by output name or else as any object with the fields of an SSH login. The output
+ * `access` has those fields too, so an object whose host is the control endpoint is skipped.
  */
 function bastionIn(objects: readonly object[], controlEndpoint: string): Bastion | undefined {
-  const named: readonly object[] = objectsIn((objects as Values[]).map(one => one.sshProxy ?? one.proxy));
+  const named: readonly object[] = objectsIn(
+    (objects as Values[]).map(object => object.sshProxy ?? object.proxy),
+  );
   return named.find(isLogin) ?? objects.filter(isLogin).find(({ host }) => host !== controlEndpoint);
 }
 
-/** Returns all nodes that SSH can connect to, including droplets that the stack's outputs lack. */
+/** Returns the cluster's nodes, plus its droplets that are only in the Pulumi state. SSH can connect to both kinds. */
 export function hostsOf({ nodes, unlisted = [] }: Cluster): NodeOutput[] {
   return [...nodes, ...unlisted];
 }
@@ -129,7 +134,7 @@ export function nodeOf(cluster: Cluster, name: string): NodeOutput {
 }
 
 /** The names of the outputs that are not secret. */
-const OPEN =
+const PUBLIC_OUTPUTS =
   /^(clusterId|controlEndpoint|dockerHost|sshUser|sshHostKey|tag|firewallId|vpcId|vpcRange|host|ca|certificate)$/;
 
 /**
@@ -140,7 +145,7 @@ export function secretsIn(outputs: Values): string[] {
   return objectsIn(outputs)
     .filter(object => !isNode(object))
     .flatMap(object => Object.entries(object))
-    .filter(([key]) => !OPEN.test(key))
+    .filter(([key]) => !PUBLIC_OUTPUTS.test(key))
     .flatMap(([, value]) => [value].flat())
     .filter(value => typeof value === "string");
 }
@@ -183,7 +188,9 @@ function isLogin(object: object): object is Bastion {
 }
 
 /** Splits `ssh://USER@ADDRESS[:PORT]` into its parts. */
-function doorOf(dockerHost: string | undefined): { host: string; user: string; port: number } | undefined {
+function parseDockerHost(
+  dockerHost: string | undefined,
+): { host: string; user: string; port: number } | undefined {
   if (dockerHost === undefined || !URL.canParse(dockerHost)) return undefined;
   const { hostname, username, port } = new URL(dockerHost);
   return { host: hostname, user: username || "root", port: Number(port || 22) };

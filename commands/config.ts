@@ -1,5 +1,5 @@
 /** Reads a stack's configuration with `pulumi config`, or from a file. */
-import { parse, pulumi, readGiven, type Source } from "./outputs";
+import { parse, pulumi, readFileOrStdin, type Source } from "./outputs";
 
 /** The configuration values by key. Keys include their namespace, as in `digitalocean-swarm:region`. */
 export type Config = Readonly<Record<string, ConfigEntry>>;
@@ -23,7 +23,9 @@ interface Printed {
  */
 export async function readConfig(source: Source, file?: string): Promise<Config> {
   const printed =
-    file === undefined ? await pulumi(source, ["config", "--json", "--show-secrets"]) : await readGiven(file);
+    file === undefined
+      ? await pulumi(source, ["config", "--json", "--show-secrets"])
+      : await readFileOrStdin(file);
   const entries = parse(printed, file ?? "`pulumi config`", "pulumi config --json --show-secrets");
   return Object.fromEntries(
     Object.entries(entries as Record<string, Printed>).map(([key, { value, objectValue, secret }]) => [

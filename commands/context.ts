@@ -7,7 +7,7 @@ import type { Cluster, DockerApi } from "./cluster";
 import { CommandFailed, run } from "./process";
 import { CONTROL, writeSshFiles } from "./ssh-files";
 
-/** Manages the files that Docker contexts need in the user's `~/.ssh`. */
+/** Manages the SSH keys and configuration files in `~/.ssh` that are used by Docker contexts. */
 class SshHome {
   private readonly config: string;
   /** A directory with one subdirectory per context, which holds the private key, the host keys and an SSH configuration. */
@@ -65,7 +65,7 @@ export async function makeSshContext(cluster: Cluster, name: string, home = home
   }
 }
 
-/** Creates or updates a context over TLS. Docker keeps its own copy of the certificates. */
+/** Creates or updates a Docker context that connects over TLS. Docker keeps its own copy of the certificates. */
 export async function makeTlsContext({ dockerApi }: Cluster, name: string): Promise<void> {
   checkName(name);
   if (!dockerApi)
@@ -95,8 +95,8 @@ export async function removeContext(name: string, home = homedir()): Promise<voi
 }
 
 async function setContext(name: string, endpoint: string): Promise<void> {
-  const isThere = (await run("docker", ["context", "inspect", name])).code === 0;
-  await docker(isThere ? "update" : "create", name, "--docker", endpoint);
+  const exists = (await run("docker", ["context", "inspect", name])).code === 0;
+  await docker(exists ? "update" : "create", name, "--docker", endpoint);
 }
 
 async function docker(...args: readonly string[]): Promise<void> {
@@ -104,7 +104,7 @@ async function docker(...args: readonly string[]): Promise<void> {
   if (code !== 0) throw new CommandFailed(`\`docker context ${args[0] ?? ""}\` failed: ${stderr.trim()}`);
 }
 
-/** Rejects a name that cannot be part of a path and of host names. */
+/** Rejects a context name that is not valid in file paths and SSH host aliases, because the name is used in both. */
 function checkName(name: string): void {
   if (!/^[a-z0-9][a-z0-9_.-]+$/i.test(name))
     throw new CommandFailed(

@@ -10,7 +10,7 @@ import { DROPLET, type StateResource, tagsIn } from "./state";
 export interface Orphan {
   readonly id: number;
   readonly name: string;
-  /** The cluster's tag, which the droplet has. */
+  /** The cluster tag that was found on the droplet. */
   readonly tag: string;
 }
 

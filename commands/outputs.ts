@@ -24,13 +24,14 @@ export async function readOutputs(source: Source): Promise<Readonly<Record<strin
       await pulumi(source, ["stack", "output", "--json", "--show-secrets"]),
       "`pulumi stack output`",
     );
-  return parse(await readGiven(file), file === "-" ? "stdin" : file);
+  return parse(await readFileOrStdin(file), file === "-" ? "stdin" : file);
 }
 
 /** Reads a file that was named on the command line. `-` is stdin. @throws CommandFailed if it cannot be read. */
-export async function readGiven(file: string): Promise<string> {
+export async function readFileOrStdin(file: string): Promise<string> {
   try {
-    // A synchronous read of stdin would fail if the program at the other end of the pipe has not written anything yet.
+    // Read stdin as a stream. A synchronous read would fail if the program at the other end of the pipe has not written
+    // anything yet.
     return await (file === "-" ? text(process.stdin) : readFile(file, "utf8"));
   } catch (error) {
     throw new CommandFailed(`${file} cannot be read: ${messageOf(error)}`);
@@ -57,7 +58,7 @@ export async function pulumi(
 /**
  * Parses the JSON that a command of Pulumi has printed.
  * @param from - The source of the JSON, for the error message.
- * @param printed - The command that prints such JSON, for the error message.
+ * @param printed - The command that produces the expected JSON, for the error message.
  * @throws CommandFailed if the text is not a JSON object.
  */
 export function parse(

@@ -11,7 +11,7 @@ export class CommandFailed extends Error {
   public override readonly name = "CommandFailed";
 }
 
-/** Returns the message of an error, or anything else that was thrown as text. */
+/** Returns an error's message. A thrown value that is not an Error is converted to a string. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
@@ -67,14 +67,14 @@ export function run(
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     const child = start(program, args, { stdio: "pipe" });
-    const got = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
-    child.stdout?.on("data", (chunk: Buffer) => got.stdout.push(chunk));
-    child.stderr?.on("data", (chunk: Buffer) => got.stderr.push(chunk));
+    const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
+    child.stdout?.on("data", (chunk: Buffer) => output.stdout.push(chunk));
+    child.stderr?.on("data", (chunk: Buffer) => output.stderr.push(chunk));
     // Ignore write errors: the program may exit before it has read all of stdin.
     child.stdin?.on("error", () => undefined);
     child.stdin?.end(stdin);
     const timer = setTimeout(() => {
-      got.stderr.push(Buffer.from(`${program} took longer than ${seconds} s\n`));
+      output.stderr.push(Buffer.from(`${program} took longer than ${seconds} s\n`));
       child.kill("SIGKILL");
     }, seconds * 1000);
     child.on("error", error => {
@@ -83,13 +83,13 @@ export function run(
     });
     child.on("close", code => {
       clearTimeout(timer);
-      resolve({ code, stdout: text(got.stdout), stderr: text(got.stderr) });
+      resolve({ code, stdout: text(output.stdout), stderr: text(output.stderr) });
     });
   });
 }
 
-/** Runs a program that uses this terminal. @returns its exit status. */
-export function runHere(
+/** Runs a program attached to this process's terminal. @returns its exit status. */
+export function runInTerminal(
   program: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
@@ -101,7 +101,7 @@ export function runHere(
   });
 }
 
-/** Starts a program whose stdin and stdout the caller uses. {@link waitForExit} reads its stderr. */
+/** Starts a program with piped stdin and stdout for the caller to use. {@link waitForExit} reads its stderr. */
 export function startPiped(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
   const child = start(program, args, { stdio: "pipe" }) as ChildProcessWithoutNullStreams;
   // Ignore write errors: the program may exit before it has read all of stdin.

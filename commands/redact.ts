@@ -5,15 +5,18 @@ export const REDACTED = "[secret]";
 /** The minimum length of a secret that is masked. Shorter values occur in too many ordinary words. */
 const SHORTEST = 6;
 
-/** Patterns of text that is always secret. The first capture group of each pattern is a prefix that stays visible. */
+/**
+ * Regular expressions for strings that are always masked, such as tokens. The first capture group of each pattern is a
+ * prefix that stays visible.
+ */
 const SHAPES = [
   // Join tokens and unlock keys of a swarm.
   /()SWM(?:TKN|KEY)-[\w+/=-]+/g,
-  // Private keys, also those whose end was cut off.
+  // PEM private keys, including truncated keys without an END line.
   /()-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g,
   // DigitalOcean's tokens.
   /()\bdo[opr]_v1_[0-9a-f]+/g,
-  // Headers of HTTP requests that have credentials.
+  // HTTP request headers that carry credentials.
   /(\b(?:authorization|x-registry-auth)["']?\s*[:=]\s*["']?(?:bearer |basic )?)[^\s"',;]+/gi,
   // Passwords in URLs.
   /(\b[a-z][a-z0-9+.-]*:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/gi,
@@ -28,7 +31,7 @@ const SHAPES = [
 export function redactor(secrets: readonly string[]): (text: string) => string {
   const forms = new Set(secrets.flatMap(formsOf).filter(form => form.length >= SHORTEST));
   // Replace the longest secrets first, because one secret may contain another.
-  const sorted = [...forms].sort((one, other) => other.length - one.length);
+  const sorted = [...forms].sort((first, second) => second.length - first.length);
   return text => {
     const known = sorted.reduce((result, form) => result.replaceAll(form, REDACTED), text);
     return SHAPES.reduce((result, shape) => result.replaceAll(shape, `$1${REDACTED}`), known);
@@ -43,14 +46,14 @@ export function textsIn(value: unknown): string[] {
 }
 
 function formsOf(secret: string): string[] {
-  const whole = secret.trim();
-  const lines = whole.split(/\r?\n/).filter(line => !line.startsWith("-----"));
-  return [whole, ...lines].flatMap(text => [
+  const trimmed = secret.trim();
+  const lines = trimmed.split(/\r?\n/).filter(line => !line.startsWith("-----"));
+  return [trimmed, ...lines].flatMap(text => [
     text,
     JSON.stringify(text).slice(1, -1),
     text.replaceAll("'", `'\\''`),
     encodeURIComponent(text),
-    // Drop the end of the base64 form, because it depends on the text that follows the secret.
+    // Drop the last base64 character, which varies with the following bytes when the secret is encoded within a longer text.
     Buffer.from(text).toString("base64").replace(/=+$/, "").slice(0, -1),
   ]);
 }

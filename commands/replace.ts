@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { REPLACED_DROPLETS } from "../components/nodes/node";
 import type { Cluster } from "./cluster";
 import type { Source } from "./outputs";
-import { CommandFailed, messageOf, runHere } from "./process";
+import { CommandFailed, messageOf, runInTerminal } from "./process";
 import { DROPLET, readState, type StateResource } from "./state";
 
 /**
@@ -40,19 +40,19 @@ export async function planOf(
   source: Source,
   target: string,
 ): Promise<Plan & { readonly all: Plan["nodes"]; readonly begun: boolean }> {
-  const begun = existsSync(PLAN_FILE) ? (JSON.parse(readFileSync(PLAN_FILE, "utf8")) as Plan) : undefined;
+  const savedPlan = existsSync(PLAN_FILE) ? (JSON.parse(readFileSync(PLAN_FILE, "utf8")) as Plan) : undefined;
   const resources = await readState(source);
-  if (begun && begun.target !== target)
+  if (savedPlan && savedPlan.target !== target)
     throw new CommandFailed(
-      `the replacement of ${begun.target} is unfinished: run \`replace ${begun.target}\` first, or remove ${PLAN_FILE}`,
+      `the replacement of ${savedPlan.target} is unfinished: run \`replace ${savedPlan.target}\` first, or remove ${PLAN_FILE}`,
     );
-  if (begun) {
-    const [stack, present] = [begun.nodes[0], resources[0]].map(stackOf);
+  if (savedPlan) {
+    const [stack, present] = [savedPlan.nodes[0], resources[0]].map(stackOf);
     if (stack !== present)
       throw new CommandFailed(
         `the replacement of ${target} in the stack ${stack} is unfinished: run \`--stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
       );
-    return { target, nodes: leftOf(begun.nodes, resources), all: begun.nodes, begun: true };
+    return { target, nodes: remainingNodes(savedPlan.nodes, resources), all: savedPlan.nodes, begun: true };
   }
   const nodes = newPlan(cluster, resources, target);
   return { target, nodes, all: nodes, begun: false };
@@ -61,7 +61,7 @@ export async function planOf(
 /** Returns the stack's name in a URN: `dev` in `urn:pulumi:dev::PROJECT::TYPE::NAME`. */
 const stackOf = (resource?: { readonly urn: string }) => resource?.urn.split(":")[2] ?? "";
 
-/** @throws CommandFailed if no pool and no node has this name, or if the stack lacks the droplet of a node. */
+/** @throws CommandFailed if no pool and no node has this name, or if a node's droplet is not in the Pulumi state. */
 export function newPlan(
   { nodes }: Cluster,
   resources: readonly StateResource[],
@@ -86,8 +86,11 @@ export function newPlan(
   });
 }
 
-/** Returns the nodes that still have their old droplet in the stack. */
-export function leftOf(nodes: readonly Replacement[], resources: readonly StateResource[]): Replacement[] {
+/** Returns the nodes that have not been replaced yet: their old droplet is still in the Pulumi state. */
+export function remainingNodes(
+  nodes: readonly Replacement[],
+  resources: readonly StateResource[],
+): Replacement[] {
   const present = new Set(
     resources.filter(resource => !resource.delete).map(({ urn, id }) => `${urn} ${id ?? ""}`),
   );
@@ -109,7 +112,8 @@ export function batchesOf(nodes: readonly Replacement[], parallel: number): Repl
 /**
  * Replaces the nodes of a plan, batch after batch.
  *
- * @param moveData - Moves the data of nodes to their successors, after an `up` has failed. Returns whether there was any.
+ * @param moveData - Called after a failed `pulumi up` to move the old nodes' data to their replacements. Returns whether it
+ * moved any data.
  * @throws CommandFailed at the first `pulumi up` that fails. The message says how to resume.
  */
 export async function replace(
@@ -121,16 +125,16 @@ export async function replace(
   const which = stack === undefined ? [] : ["--stack", stack];
   const up = async (what: string, batch: readonly Replacement[]): Promise<void> => {
     const flags = batch.flatMap(({ urn }) => ["--replace", urn]);
-    // The Pulumi program cannot see `--replace` flags, so pass it the droplet IDs. It checks that the account can create
-    // the successors before any droplet is deleted.
+    // The Pulumi program cannot see `--replace` flags, so pass it the droplet IDs. Before any droplet is deleted, the
+    // program checks that the account can create the replacement droplets.
     const env = { [REPLACED_DROPLETS]: batch.map(({ dropletId }) => dropletId).join(" ") };
     // Ctrl-C also reaches Pulumi, which finishes its running operations before it exits. Keep this process alive until
     // then.
     const interrupted = new AbortController();
-    const stay = () => interrupted.abort();
-    process.on("SIGINT", stay);
-    const code = await runHere("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags], env);
-    process.off("SIGINT", stay);
+    const onInterrupt = () => interrupted.abort();
+    process.on("SIGINT", onInterrupt);
+    const code = await runInTerminal("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags], env);
+    process.off("SIGINT", onInterrupt);
     if (code === 0) return;
     let why = "";
     const hasMoved =
@@ -145,7 +149,8 @@ export async function replace(
     );
   };
   if (!begun) writeFileSync(PLAN_FILE, JSON.stringify({ target, nodes } satisfies Plan));
-  // The run that was interrupted may have left a new droplet that has not joined the swarm yet.
+  // When resuming, run a plain `pulumi up` first, because the interrupted run may have created a droplet that has not joined
+  // the swarm yet.
   else await up("the `pulumi up` that finishes the interrupted replacement", []);
   for (const batch of batchesOf(nodes, parallel))
     await up(`the replacement of ${batch.map(({ name }) => name).join(", ")}`, batch);

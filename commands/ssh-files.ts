@@ -1,4 +1,4 @@
-/** Writes the files with which the system's own `ssh` connects to a cluster's hosts and verifies them. */
+/** Writes the configuration, private keys and known_hosts file that the system's `ssh` needs to connect to a cluster. */
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -14,7 +14,7 @@ interface Host {
   readonly address: string;
   readonly port: number;
   readonly user: string;
-  /** The host must have one of these keys. */
+  /** The accepted public host keys. SSH refuses a host that presents any other key. */
   readonly hostKeys: readonly string[];
   readonly through?: string;
   /** The path of the private key. */
@@ -77,7 +77,8 @@ function bastionHost({ host, port, user, hostKey }: Bastion, prefix: string, key
 }
 
 function block({ alias, address, port, user, hostKeys, through, key }: Host, knownHosts: string): string {
-  // If the outputs have no key of this host, ssh reads the user's own known_hosts. It never writes to that file.
+  // If the stack's outputs contain no host key for this host, verify the host against the user's own known_hosts, without
+  // writing to that file.
   const files = hostKeys.length > 0 ? quoted(knownHosts) : "~/.ssh/known_hosts";
   return [
     `Host ${alias}`,

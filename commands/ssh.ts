@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import { quote } from "../components/swarm/commands/script";
 import type { Cluster } from "./cluster";
-import { TERMINATION_SIGNALS, type Result, run, runHere, type RunOptions, startPiped } from "./process";
+import { TERMINATION_SIGNALS, type Result, run, runInTerminal, type RunOptions, startPiped } from "./process";
 import { writeSshFiles } from "./ssh-files";
 
 /** The exit status of ssh if it could not connect or lost the connection. */
@@ -74,12 +74,12 @@ export class Ssh {
 
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
   public shell(host: string, command: readonly string[]): Promise<number> {
-    return runHere("ssh", ["-F", this.config, host, ...command]);
+    return runInTerminal("ssh", ["-F", this.config, host, ...command]);
   }
 
   /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
   public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
-    return runHere("ssh", [hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+    return runInTerminal("ssh", [hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
   }
 
   /** Returns the `ssh` arguments that run a program on a host as root. */

@@ -29,8 +29,8 @@ export function resourcesOf(state: string): readonly StateResource[] {
 }
 
 /**
- * Returns the tag of each cluster in the stack. Ignores the program's other tags, which droplets outside the clusters may
- * have too.
+ * Returns the tag of each cluster in the stack. Other tags in the stack are left out, because they may also be on droplets
+ * that belong to no cluster.
  */
 export function tagsIn(resources: readonly StateResource[]): string[] {
   return resources

@@ -12,7 +12,7 @@ import { DROPLET, type StateResource } from "./state";
  * @returns One line for each resource that is kept.
  */
 export function swapBack(resources: readonly StateResource[]): string[] {
-  const present = resources.filter(one => !one.delete);
+  const present = resources.filter(resource => !resource.delete);
   const managers = present.filter(({ type, urn }) => type === DROPLET && /-manager-\d[^:]*$/.test(urn));
   const inUse = new Set([
     ...present

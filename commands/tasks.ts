@@ -1,4 +1,4 @@
-/** The `logs` and `exec` commands, which find a service by name on whichever nodes it runs. */
+/** The `logs` and `exec` commands, which take a service name and find the nodes that run the service's tasks. */
 import { Command } from "commander";
 
 import type { Cluster } from "./cluster";
@@ -17,9 +17,11 @@ export function serviceIn({ services }: SwarmView, name: string): EngineService 
       .map(({ Spec }) => Spec.Name)
       .sort()
       .join(", ");
-  const whole = services.filter(({ Spec }) => Spec.Name === name);
+  const exact = services.filter(({ Spec }) => Spec.Name === name);
   const found =
-    whole.length > 0 ? whole : services.filter(one => one.Spec.Name === `${stackOf(one)}_${name}`);
+    exact.length > 0
+      ? exact
+      : services.filter(service => service.Spec.Name === `${stackOf(service)}_${name}`);
   if (found.length === 1 && found[0]) return found[0];
   throw new CommandFailed(
     found.length > 1
@@ -36,7 +38,7 @@ export function containerOf(
   on?: string,
 ): { node: string; id: string } {
   const [found] = liveTasks(service, swarm)
-    .sort((one, other) => (one.Slot ?? 0) - (other.Slot ?? 0))
+    .sort((first, second) => (first.Slot ?? 0) - (second.Slot ?? 0))
     .flatMap(({ NodeID, Status }) => {
       const node = cluster.nodes.find(({ nodeId }) => nodeId === NodeID)?.name;
       const id = Status.ContainerStatus?.ContainerID;
@@ -77,8 +79,8 @@ const withExecOptions = (command: Command): Command =>
 
 /**
  * Splits the arguments after the service name into options and the command. Options after the command's first word belong
- * to the command, as in `psql --user shop`. The exception is a trailing `--node` that names a node of the cluster, unless
- * the arguments contain `--`.
+ * to the command, as in `psql --user shop`. There is one exception: a trailing `--node NAME` is read as an option of `exec`
+ * if NAME is a node of the cluster and the arguments do not contain `--`.
  */
 export function splitCommand(
   words: readonly string[],
@@ -100,8 +102,8 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
     const cluster = await clusterOf();
     process.exitCode = await Ssh.within(cluster, async ssh => {
       const { swarm } = await inspectSwarm(cluster, ssh);
-      if ("fault" in swarm)
-        throw new CommandFailed(`no manager could report the swarm's state: ${swarm.fault}`);
+      if ("error" in swarm)
+        throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
       return act(ssh, swarm.view, cluster);
     });
   }

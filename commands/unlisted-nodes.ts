@@ -7,8 +7,8 @@ import type { Cluster } from "./cluster";
 import { DROPLET, type StateResource } from "./state";
 
 /**
- * Returns the cluster with `unlisted` filled in. An unlisted droplet is named by its hostname if a listed node has its
- * name.
+ * Returns the cluster with `unlisted` filled in. If an unlisted droplet has the same node name as a node in the outputs, the
+ * droplet's hostname is used as its name instead.
  */
 export function withUnlisted(cluster: Cluster, state: readonly StateResource[]): Cluster {
   const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
@@ -21,7 +21,7 @@ export function withUnlisted(cluster: Cluster, state: readonly StateResource[]):
   const unlisted = droplets
     .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === own)
     .map(({ urn, id, parent, outputs = {} }): NodeOutput => {
-      const key = state.find(one => one.parent === parent && one.type.endsWith(":PrivateKey"));
+      const key = state.find(resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"));
       const [name, hostname, pool] = [nameIn(urn), String(outputs.name), nameIn(parent)];
       return {
         name: cluster.nodes.some(node => node.name === name) ? hostname : name,

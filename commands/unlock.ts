@@ -5,7 +5,7 @@ import type { Ssh } from "./ssh";
 /** The result for one manager. */
 export interface Unlocked {
   readonly name: string;
-  /** `unlocked`, or `active` if it was not locked. */
+  /** `unlocked` if this command unlocked the manager, or `active` if the manager was not locked. */
   readonly state?: string;
   /** Why the manager could not be unlocked. */
   readonly fault?: string;

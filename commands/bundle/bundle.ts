@@ -16,7 +16,7 @@ const SECONDS = 300;
 /**
  * Collects the status, the configuration and the logs of a cluster in one text. Masks the stack's known secrets, and
  * anything that looks like a secret.
- * @param lines - The number of lines from the end of each log.
+ * @param lines - How many of the last lines of each log to include.
  */
 export async function bundle(
   outputs: Readonly<Record<string, unknown>>,

@@ -9,11 +9,11 @@ import {
   type Size,
 } from "../../components/account/checks";
 import { keyErrors } from "../../components/ssh/keys";
-import type { Answer, Api } from "../api";
+import type { ApiResponse, Api } from "../api";
 import type { Wanted } from "./wanted";
 
-/** The API paths of the resources that every cluster creates, each with the token scope that it needs. */
-const MADE = {
+/** Maps the API path of each resource type that every cluster needs to the token scope required to create it. */
+const REQUIRED_SCOPES = {
   tags: "tag",
   "account/keys": "ssh_key",
   firewalls: "firewall",
@@ -34,7 +34,7 @@ interface Account {
  * @param tag - The cluster's tag, if an unfinished first `pulumi up` has already created it.
  */
 export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Promise<Check[]> {
-  const { status, body } = await api.ask("GET", "account");
+  const { status, body } = await api.request("GET", "account");
   if (status === 401)
     return [
       {
@@ -66,12 +66,12 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
  * token lacks the scope, and otherwise rejects the request as incomplete.
  */
 async function checkRights(api: Api, { extras }: Wanted): Promise<Check[]> {
-  const answers = await Promise.all(
-    Object.entries({ ...MADE, ...extras }).map(
-      async ([path, scope]) => [`${scope}:create`, (await api.ask("POST", path, {})).status] as const,
+  const responses = await Promise.all(
+    Object.entries({ ...REQUIRED_SCOPES, ...extras }).map(
+      async ([path, scope]) => [`${scope}:create`, (await api.request("POST", path, {})).status] as const,
     ),
   );
-  const forbidden = answers.filter(([, status]) => status === 403).map(([scope]) => scope);
+  const forbidden = responses.filter(([, status]) => status === 403).map(([scope]) => scope);
   return forbidden.length === 0
     ? [{ what: "the token may create all resources of the cluster" }]
     : [
@@ -102,7 +102,7 @@ async function checkLimits(
   tag?: string,
 ): Promise<Check[]> {
   if (droplets === 0) return [];
-  const [machines, addresses] = await Promise.all([api.droplets(), api.ask("GET", "reserved_ips")]);
+  const [machines, addresses] = await Promise.all([api.droplets(), api.request("GET", "reserved_ips")]);
   return [
     checkFirstDroplets({ managers, droplets }, machines.length, account.droplet_limit),
     ...(account.reserved_ip_limit === undefined
@@ -114,11 +114,12 @@ async function checkLimits(
 
 async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> {
   const { publicKey, privateKey, existingKey } = ssh;
-  // If the cluster exists, the account already has its key.
+  // Skip the checks if no private key is configured, or if the cluster exists: its public key is then already in the
+  // account.
   if (privateKey === undefined || (publicKey !== undefined && droplets === 0)) return [];
-  const faults = keyErrors(ssh);
-  if (faults.length > 0)
-    return faults.map(({ path, reason }) => ({
+  const errors = keyErrors(ssh);
+  if (errors.length > 0)
+    return errors.map(({ path, reason }) => ({
       what: `${path} ${reason}`,
       todo: "Correct this value in the configuration",
     }));
@@ -126,7 +127,7 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
     "account/keys",
     "ssh_keys",
   );
-  const isSame = (one: string, other: string) => one.split(/\s+/)[1] === other.split(/\s+/)[1];
+  const isSame = (first: string, second: string) => first.split(/\s+/)[1] === second.split(/\s+/)[1];
   if (publicKey !== undefined) {
     const own = keys.find(key => isSame(key.public_key, publicKey.trim()));
     return own
@@ -138,8 +139,8 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
         ]
       : [];
   }
-  const isThere = keys.some(({ id, fingerprint }) => [String(id), fingerprint].includes(String(existingKey)));
-  return isThere
+  const exists = keys.some(({ id, fingerprint }) => [String(id), fingerprint].includes(String(existingKey)));
+  return exists
     ? [{ what: "the account has the key that `ssh.existingKey` names" }]
     : [
         {
@@ -149,6 +150,6 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
       ];
 }
 
-function totalOf({ body }: Answer): number {
+function totalOf({ body }: ApiResponse): number {
   return (body.meta as { total?: number } | undefined)?.total ?? 0;
 }

@@ -28,14 +28,14 @@ export async function doctor(source: Source, options: DoctorOptions): Promise<Ch
     return [...machine, ...(await checkStack(source, options))];
   } catch (error) {
     if (!(error instanceof CommandFailed)) throw error;
-    // Keep the results for this machine, because they may explain the error.
+    // Return the finished checks of the local machine together with the error, because they may explain it.
     return [...machine, { what: "the remaining checks could not run", todo: error.message }];
   }
 }
 
 async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
   const wanted = wantedOf(await readConfig(source, config));
-  const cluster = await clusterThere(source, config !== undefined);
+  const cluster = await existingCluster(source, config !== undefined);
   const account: Check[] = wanted.token
     ? await checkAccount(
         new Api(wanted.token, wanted.endpoint),
@@ -59,7 +59,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
 }
 
 /** Reads the cluster from the stack's outputs. Returns `undefined` if `pulumi up` has not created a cluster yet. */
-async function clusterThere(source: Source, isFile: boolean): Promise<Cluster | undefined> {
+async function existingCluster(source: Source, isFile: boolean): Promise<Cluster | undefined> {
   if (isFile && source.outputs === undefined) return undefined;
   const outputs = await readOutputs(source);
   return Object.keys(outputs).length === 0 ? undefined : readCluster(outputs);

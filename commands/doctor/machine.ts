@@ -6,19 +6,19 @@ import { deadAgent } from "../../components/ssh/agent";
 import { messageOf, run } from "../process";
 
 /** The versions of Node.js that all dependencies support. Keep in sync with `engines` in package.json. */
-const GOOD_NODE = /^(20\.(19|[2-9]\d)|22\.(1[3-9]|[2-9]\d)|(2[4-9]|[3-9]\d)\.\d+)\./;
+const SUPPORTED_NODE = /^(20\.(19|[2-9]\d)|22\.(1[3-9]|[2-9]\d)|(2[4-9]|[3-9]\d)\.\d+)\./;
 /** The oldest Pulumi CLI that replaces a node when its `revision` changes. Keep in sync with Pulumi.yaml. */
-const LEAST_PULUMI = "3.208.0";
+const MIN_PULUMI = "3.208.0";
 /** A web service that responds with the caller's public IP address. */
 const ADDRESS_SERVICE = "https://api.ipify.org";
 
-/** Checks whether this machine has what `pulumi up` needs. */
+/** Checks that the programs needed by `pulumi up` are installed on this machine, in supported versions. */
 export async function checkMachine(): Promise<Check[]> {
   const { node } = process.versions;
   // Other Node.js versions from 20 on usually work, although npm warns about them.
   const old = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };
   return [
-    { what: `Node.js is ${node}`, ...(GOOD_NODE.test(node) ? {} : old) },
+    { what: `Node.js is ${node}`, ...(SUPPORTED_NODE.test(node) ? {} : old) },
     await checkPulumi(),
     await checkProgram("OpenSSH's client", "ssh", "-V"),
     ...deadAgent().map(({ path, reason }) => ({
@@ -72,12 +72,12 @@ export async function ownAddress(): Promise<string | undefined> {
 
 async function checkPulumi(): Promise<Check> {
   const check = await checkProgram("the Pulumi CLI", "pulumi", "version");
-  const version = /\d+\.\d+\.\d+/.exec(check.what)?.[0] ?? LEAST_PULUMI;
-  const isOld = version.localeCompare(LEAST_PULUMI, "en", { numeric: true }) < 0;
+  const version = /\d+\.\d+\.\d+/.exec(check.what)?.[0] ?? MIN_PULUMI;
+  const isOld = version.localeCompare(MIN_PULUMI, "en", { numeric: true }) < 0;
   return isOld
     ? {
         ...check,
-        todo: `Install ${LEAST_PULUMI} or newer: this version does not replace a node when its \`revision\` changes`,
+        todo: `Install ${MIN_PULUMI} or newer: this version does not replace a node when its \`revision\` changes`,
       }
     : check;
 }

@@ -18,9 +18,9 @@ export interface Wanted {
   readonly droplets: number;
   /** The number of managers among the droplets to create. */
   readonly managers: number;
-  /** The API paths of the optional resources that this cluster creates, each with the token scope that it needs. */
+  /** Maps the API path of each optional resource type that this cluster uses to the token scope required to create it. */
   readonly extras: Readonly<Record<string, string>>;
-  /** The number of reserved IPs that a new cluster creates. */
+  /** The number of reserved IPs to create for a new cluster. */
   readonly reservedIps: number;
   readonly sshFrom?: readonly string[];
   readonly ssh: {
@@ -44,8 +44,8 @@ interface Pool extends Machine {
 }
 
 /**
- * Reads the configuration keys that this package's own program and its template use. Ignores the project name that prefixes
- * each key.
+ * Reads the cluster's settings from the stack's configuration. Recognises the keys used by this package's own Pulumi program
+ * and by its project template, whatever project name they are prefixed with.
  */
 export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): Wanted {
   const own: Readonly<Record<string, unknown>> = Object.fromEntries(
@@ -111,7 +111,7 @@ function rangesOf(written: unknown): string[] {
   const form = CLUSTER.firewall.keys?.sshFrom?.each?.normalize ?? String;
   return String(written)
     .split(",")
-    .map(one => form(one.trim()));
+    .map(range => form(range.trim()));
 }
 
 function text(value: unknown): string | undefined {

@@ -15,7 +15,7 @@ interface Snapshot {
 
 const PAUSE_MS = 3000;
 const BOOT_SECONDS = 300;
-/** The longest wait for an action. DigitalOcean needs some minutes for a snapshot. */
+/** The timeout for a droplet action. It is long because DigitalOcean needs several minutes to take a snapshot. */
 const ACTION_SECONDS = 1800;
 
 /** Creates droplets and takes snapshots of them through DigitalOcean's API. */
@@ -52,10 +52,10 @@ export class Droplets {
   }
 
   /** Calls `probe` every few seconds until it returns a value. @throws CommandFailed if that takes longer than `seconds`. */
-  public async waitFor<T>(what: string, seconds: number, look: () => Promise<T | undefined>): Promise<T> {
+  public async waitFor<T>(what: string, seconds: number, probe: () => Promise<T | undefined>): Promise<T> {
     const end = Date.now() + seconds * 1000;
     while (Date.now() < end) {
-      const found = await look();
+      const found = await probe();
       this.signal.throwIfAborted();
       if (found !== undefined) return found;
       await sleep(PAUSE_MS);

@@ -28,7 +28,7 @@ export interface ImageOptions {
 
 /** A finished image: a snapshot in the DigitalOcean account. */
 export interface MadeImage {
-  /** The value for the `image` of a pool. */
+  /** The snapshot's ID, which the user sets as the `image` argument of a node pool. */
   readonly id: string;
   readonly name: string;
   /** The only region that has the image. */
@@ -39,7 +39,8 @@ type Say = (line: string) => void;
 
 const CLEAN = readFileSync(path.join(__dirname, "scripts", "clean.sh"), "utf8");
 /** A shell command that prints the result of provisioning the host, or the current step if provisioning is still running. */
-const LOOK = "cd /var/lib/digitalocean-swarm && { cat prepared || cat preparing; } 2>/dev/null";
+const PROVISIONING_STATUS =
+  "cd /var/lib/digitalocean-swarm && { cat prepared || cat preparing; } 2>/dev/null";
 const HOST = "image";
 const PREPARE_SECONDS = 900;
 
@@ -55,7 +56,8 @@ export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<Ma
   const host = generatePrivateKey("ed25519");
   return interruptible(async signal => {
     const droplets = new Droplets(api, signal);
-    // A droplet created without one of the account's SSH keys requires a new root password before anybody can log in.
+    // Register the login key with the account. A droplet created without an account SSH key would demand a new root password
+    // at the first login.
     const account = { name, public_key: login.toPublic().toString("ssh") };
     const key = await api.make<{ id: number }>("account/keys", account, "ssh_key");
     try {
@@ -91,7 +93,7 @@ function requestFor({ region, size, from, ...engine }: ImageOptions, host: Priva
   return { region, size, image: from, user_data };
 }
 
-/** Describes the droplet as a cluster of one node, because `Ssh` connects to clusters. */
+/** Wraps the droplet in a one-node `Cluster` object, because the `Ssh` class accepts only a cluster. */
 function clusterOf(address: string, host: PrivateKey, login: PrivateKey): Cluster {
   const facts = { hostname: HOST, publicAddress: address, privateAddress: address };
   const sshHostKey = host.toPublic().toString("ssh");
@@ -108,7 +110,7 @@ function clusterOf(address: string, host: PrivateKey, login: PrivateKey): Cluste
  * Turns an SSH error into a progress message, because SSH is expected to fail while a droplet boots.
  * @throws CommandFailed if `ssh` is not installed.
  */
-function whyNot(error: unknown): string {
+function progressOfSshError(error: unknown): string {
   if (error instanceof CommandFailed) throw error;
   return `waiting for SSH: ${messageOf(error)}`;
 }
@@ -117,7 +119,9 @@ function whyNot(error: unknown): string {
 async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> {
   let last = "";
   await droplets.waitFor("the Docker engine to be installed", PREPARE_SECONDS, async () => {
-    const now = await ssh.bash(HOST, LOOK).then(({ stdout }) => stdout.trim(), whyNot);
+    const now = await ssh
+      .bash(HOST, PROVISIONING_STATUS)
+      .then(({ stdout }) => stdout.trim(), progressOfSshError);
     if (now === "ok") return true;
     if (now.startsWith("while ")) throw new CommandFailed(`the droplet could not be prepared: ${now}`);
     if (now !== "" && now !== last) say(now);

@@ -49,7 +49,7 @@ export interface EngineService {
     readonly Labels?: Readonly<Record<string, string>> | null;
     readonly TaskTemplate?: {
       readonly ContainerSpec?: { readonly Image?: string };
-      /** When Swarm restarts a task that has exited. @default "any" */
+      /** The condition under which Swarm restarts an exited task. @default "any" */
       readonly RestartPolicy?: { readonly Condition?: "any" | "on-failure" | "none" };
     };
     /** Has exactly one key, which is the service's mode. The tasks of the two job modes run to completion. */

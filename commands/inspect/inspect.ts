@@ -19,7 +19,10 @@ const SCRIPT = [
 ]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))
   .join("");
-/** The timeout for inspecting one host. On a manager without a leader, each Docker API request needs 20 s to fail. */
+/**
+ * The timeout for inspecting one host. It is long because, on a manager without a leader, each Docker API request needs 20 s
+ * to fail.
+ */
 const SECONDS = 120;
 /** The number of hosts that are inspected in parallel. */
 const AT_A_TIME = 24;
@@ -35,13 +38,14 @@ export interface SwarmView {
   readonly tasks: readonly EngineTask[];
   /** The range of the ingress network: `10.192.0.0/20`. Missing if somebody removed the network. */
   readonly ingress?: string;
-  /** Which nodes have data, and the results of the post-deployment checks. */
-  readonly data: Seen<DataView>;
+  /** The locations of the services' volumes and host paths, and the results of the post-deployment checks. */
+  readonly data: Inspected<DataView>;
   /**
-   * When the next backup counts as overdue: at the second scheduled run after the last backup. Missing if backups are off.
+   * The time at which a backup becomes overdue, which is the second scheduled run after the last successful backup. Missing
+   * if backups are off.
    */
   readonly backupDue?: Date;
-  /** When the next volume snapshots count as overdue. Missing if snapshots are off. */
+  /** The time at which the next snapshots of the block volumes become overdue. Missing if snapshots are off. */
   readonly snapshotsDue?: Date;
 }
 
@@ -61,7 +65,8 @@ export interface HostView {
   readonly tasks: readonly TaskView[];
   readonly inventory: Inventory;
   /**
-   * What is missing from the host's provisioning, worded to follow the node's name. Empty if the host is fully provisioned.
+   * A description of the host's incomplete provisioning, which messages print after the node's name. Empty if the host is
+   * fully provisioned.
    */
   readonly lacking: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
@@ -75,22 +80,26 @@ export interface Share {
 }
 
 /** The result of an inspection, or the reason why the inspection failed. */
-export type Seen<View> = { readonly view: View } | { readonly fault: string };
+export type Inspected<View> = { readonly view: View } | { readonly error: string };
 
 /** The results of inspecting a cluster's swarm and hosts. */
 export interface ClusterView {
-  readonly swarm: Seen<SwarmView>;
+  readonly swarm: Inspected<SwarmView>;
   /** Why the control endpoint did not respond. Missing if it responded. */
-  readonly controlFault?: string;
-  /** The hosts by the names of their nodes. */
-  readonly hosts: ReadonlyMap<string, Seen<HostView>>;
+  readonly controlError?: string;
+  /** The inspection result of each host, keyed by node name. */
+  readonly hosts: ReadonlyMap<string, Inspected<HostView>>;
 }
 
 /** Inspects the swarm and the hosts in parallel. Each connection to a host times out after `SECONDS`. */
 export async function inspectCluster(cluster: Cluster, ssh: Ssh): Promise<ClusterView> {
   const [swarm, hosts] = await Promise.all([
     inspectSwarm(cluster, ssh),
-    eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => [name, await seen(lookAtHost(ssh, name))] as const),
+    eachOf(
+      cluster.nodes,
+      AT_A_TIME,
+      async ({ name }) => [name, await inspected(inspectHost(ssh, name))] as const,
+    ),
   ]);
   return { ...swarm, hosts: new Map(hosts) };
 }
@@ -99,54 +108,56 @@ export async function inspectCluster(cluster: Cluster, ssh: Ssh): Promise<Cluste
 export async function inspectSwarm(
   cluster: Cluster,
   ssh: Ssh,
-): Promise<Pick<ClusterView, "swarm" | "controlFault">> {
-  const first = await seen(askManager(cluster, ssh, CONTROL));
+): Promise<Pick<ClusterView, "swarm" | "controlError">> {
+  const first = await inspected(queryManager(cluster, ssh, CONTROL));
   if ("view" in first) return { swarm: first };
   const managers = cluster.nodes.filter(({ role }) => role === "manager");
-  const others = await eachOf(managers, managers.length, ({ name }) => seen(askManager(cluster, ssh, name)));
-  return { swarm: others.find(other => "view" in other) ?? first, controlFault: first.fault };
+  const others = await eachOf(managers, managers.length, ({ name }) =>
+    inspected(queryManager(cluster, ssh, name)),
+  );
+  return { swarm: others.find(other => "view" in other) ?? first, controlError: first.error };
 }
 
-async function askManager(cluster: Cluster, ssh: Ssh, from: string): Promise<SwarmView> {
-  const told = fieldsIn(await ask(ssh, from, "swarm"));
-  const engine = json(told, "info") as EngineInfo | undefined;
+async function queryManager(cluster: Cluster, ssh: Ssh, from: string): Promise<SwarmView> {
+  const fields = fieldsIn(await runInspectScript(ssh, from, "swarm"));
+  const engine = json(fields, "info") as EngineInfo | undefined;
   if (!engine?.Swarm) throw new Error("its Docker engine does not respond");
   const { LocalNodeState: state, ControlAvailable, Cluster } = engine.Swarm;
   if (state === "locked") throw new Error("the manager is locked");
   if (!ControlAvailable) throw new Error(`the node is not a manager of a swarm (state: ${state})`);
   const list = (name: string): readonly unknown[] => {
-    const answer = json(told, name) as readonly unknown[] | { readonly message: string } | undefined;
-    if (answer && !("message" in answer)) return answer;
-    const message = answer?.message ?? "its Docker engine does not respond";
+    const response = json(fields, name) as readonly unknown[] | { readonly message: string } | undefined;
+    if (response && !("message" in response)) return response;
+    const message = response?.message ?? "its Docker engine does not respond";
     throw new Error(message.includes("leader") ? "the swarm has no leader" : message);
   };
-  const due = told.get("backup-due");
-  const snapshotsDue = told.get("snapshots-due");
-  const ingress = json(told, "ingress") as EngineNetwork | undefined;
+  const due = fields.get("backup-due");
+  const snapshotsDue = fields.get("snapshots-due");
+  const ingress = json(fields, "ingress") as EngineNetwork | undefined;
   return {
     from,
     clusterId: Cluster?.ID ?? "",
     nodes: list("nodes") as readonly EngineNode[],
     services: list("services") as readonly EngineService[],
     tasks: list("tasks") as readonly EngineTask[],
-    data: await seen(inspectData({ cluster, ssh, report: () => undefined }, from)),
+    data: await inspected(inspectData({ cluster, ssh, report: () => undefined }, from)),
     ingress: ingress?.IPAM?.Config?.[0]?.Subnet,
     ...(due ? { backupDue: new Date(due) } : {}),
     ...(snapshotsDue ? { snapshotsDue: new Date(snapshotsDue) } : {}),
   };
 }
 
-async function lookAtHost(ssh: Ssh, name: string): Promise<HostView> {
-  const printed = await ask(ssh, name, "host");
-  const told = fieldsIn(printed);
-  const share = (key: string): Share => shareOf((told.get(key) ?? "").trim().split(/\s+/));
-  const mounts = (told.get("mounts") ?? "")
+async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
+  const printed = await runInspectScript(ssh, name, "host");
+  const fields = fieldsIn(printed);
+  const share = (key: string): Share => shareOf((fields.get(key) ?? "").trim().split(/\s+/));
+  const mounts = (fields.get("mounts") ?? "")
     .split(";")
     .filter(Boolean)
     .map(line => line.trim().split(/\s+/));
-  const pem = Buffer.from(told.get("certificate") ?? "", "base64").toString();
+  const pem = Buffer.from(fields.get("certificate") ?? "", "base64").toString();
   return {
-    engine: json(told, "info") as EngineInfo | undefined,
+    engine: json(fields, "info") as EngineInfo | undefined,
     disk: share("disk"),
     volumesDisk: share("volumes-disk"),
     mounts: mounts.map(([folder = "", ...kib]) => ({
@@ -154,9 +165,9 @@ async function lookAtHost(ssh: Ssh, name: string): Promise<HostView> {
       ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
     })),
     memory: share("memory"),
-    tasks: tasksIn(told.get("tasks") ?? ""),
+    tasks: tasksIn(fields.get("tasks") ?? ""),
     inventory: inventoryIn(printed),
-    lacking: told.get("lacking") ?? "",
+    lacking: fields.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
   };
 }
@@ -165,7 +176,7 @@ function shareOf([total = "0", free = "0"]: readonly string[]): Share {
   return { total: Number(total) * 1024, free: Number(free) * 1024 };
 }
 
-async function ask(ssh: Ssh, host: string, about: "host" | "swarm"): Promise<string> {
+async function runInspectScript(ssh: Ssh, host: string, about: "host" | "swarm"): Promise<string> {
   const { code, stdout, stderr } = await ssh.bash(host, SCRIPT, [about], { seconds: SECONDS });
   if (code !== 0) throw new Error(stderr.trim());
   return stdout;
@@ -176,8 +187,8 @@ function fieldsIn(printed: string): ReadonlyMap<string, string> {
   return new Map(lines.map(line => [line.split("\t", 1)[0] ?? "", line.slice(line.indexOf("\t") + 1)]));
 }
 
-function json(told: ReadonlyMap<string, string>, name: string): unknown {
-  const text = told.get(name);
+function json(fields: ReadonlyMap<string, string>, name: string): unknown {
+  const text = fields.get(name);
   return text ? JSON.parse(text) : undefined;
 }
 
@@ -185,10 +196,10 @@ function lifetimeOf({ validFrom, validTo }: X509Certificate): { from: Date; to: 
   return { from: new Date(validFrom), to: new Date(validTo) };
 }
 
-async function seen<View>(view: Promise<View>): Promise<Seen<View>> {
+async function inspected<View>(view: Promise<View>): Promise<Inspected<View>> {
   try {
     return { view: await view };
   } catch (error) {
-    return { fault: messageOf(error) };
+    return { error: messageOf(error) };
   }
 }

@@ -19,7 +19,7 @@ export interface TaskView {
  */
 const LOOPBACK = /^((0{16}FFFF0000)?.{6}7F|0{24}01000000)$/;
 
-/** @param text - For each container `SERVICE tcp:ADDRESS:PORT ...;`, in hexadecimal as in /proc/net/tcp. */
+/** @param text - One `SERVICE tcp:ADDRESS:PORT ...;` entry per container. Addresses and ports are hexadecimal. */
 export function tasksIn(text: string): TaskView[] {
   return text
     .split(";")

@@ -23,7 +23,8 @@ const NEW_ADDRESS =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
 /**
- * Returns a function that checks the account. With `--outputs` there is no API token or state, so it returns no findings.
+ * Returns a function that checks the account. With `--outputs` there is no API token or state, so the function returns no
+ * findings.
  */
 export function accountOf(cluster: Cluster, source: Source): () => Promise<AccountView> {
   let stack: Promise<[Wanted, readonly StateResource[]]> | undefined;
@@ -34,7 +35,7 @@ export function accountOf(cluster: Cluster, source: Source): () => Promise<Accou
       const [{ token, endpoint }, state] = await stack;
       if (!token)
         return { findings: [], unasked: "there is no API token in the configuration or the environment" };
-      return await lookAtAccount(cluster, state, new Api(token, endpoint));
+      return await compareAccount(cluster, state, new Api(token, endpoint));
     } catch (error) {
       if (!(error instanceof CommandFailed)) throw error;
       return { findings: [], unasked: error.message };
@@ -43,7 +44,7 @@ export function accountOf(cluster: Cluster, source: Source): () => Promise<Accou
 }
 
 /** Compares the account with the state. @throws CommandFailed if DigitalOcean refuses a request. */
-async function lookAtAccount(
+async function compareAccount(
   cluster: Cluster,
   resources: readonly StateResource[],
   api: Api,
@@ -51,25 +52,27 @@ async function lookAtAccount(
   const state = new LastState(byUrn(resources));
   const [name] =
     [...state.byName<Cluster>("SwarmCluster")].find(
-      ([, one]) => one.controlEndpoint === cluster.controlEndpoint,
+      ([, candidate]) => candidate.controlEndpoint === cluster.controlEndpoint,
     ) ?? [];
   if (name === undefined) return { findings: [] };
   const last = clusterIn(state, name);
   const ids = new Set(cluster.nodes.map(({ dropletId }) => dropletId));
-  const droplets = new Map((await api.droplets()).filter(({ id }) => ids.has(id)).map(one => [one.id, one]));
+  const droplets = new Map(
+    (await api.droplets()).filter(({ id }) => ids.has(id)).map(droplet => [droplet.id, droplet]),
+  );
   if (droplets.size === 0)
     return {
       findings: [],
       unasked:
         "the token's account has none of the droplets: they were deleted, or belong to another account",
     };
-  const [home] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
+  const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
   const ofNodes = cluster.nodes.map(async ({ name: node, dropletId = "" }): Promise<Finding[]> => {
     const droplet = droplets.get(dropletId);
     const finding = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet)
       return [finding(`the droplet of ${node} was deleted`, `${REFRESH} to create a new droplet`)];
-    if (droplet.vpcId !== home) return [{ about: node, ...inOtherVpc(node) }];
+    if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
     const lacking = last.nodeRecords
       .get(`${name}-${node}`)
       ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));

@@ -1,4 +1,4 @@
-/** Finds what is wrong with a cluster's data. */
+/** Finds problems with a cluster's volumes, host paths and block volumes. */
 import { basename } from "node:path/posix";
 
 import type { Cluster } from "../cluster";
@@ -9,15 +9,15 @@ import type { Copy } from "../volumes/view";
 import { isShort, percentUsed, stackOf } from "./facts";
 import type { Finding } from "./finding";
 
-/** The fraction of a block volume that must be free. */
-const LEAST_FREE = 0.1;
+/** A block volume is reported as a problem if less than this fraction of it is free. */
+const MIN_FREE = 0.1;
 
-/** Returns all copies of data, or an empty list if the manager could not report them. */
+/** Returns each node's copy of each volume and host path, or an empty list if the manager could not report them. */
 export function copiesOf({ data }: SwarmView): readonly Copy[] {
   return "view" in data ? data.view.copies : [];
 }
 
-/** Returns the volumes of the hosts that responded. */
+/** Returns the list of Docker volumes on each host that responded, keyed by hostname. */
 export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inventories {
   return new Map(
     nodes.flatMap(({ name, hostname }) => {
@@ -28,16 +28,16 @@ export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inven
 }
 
 /** Returns the anonymous volumes that contain files, or an empty list if the manager could not report on the services. */
-export function anonymousOf(cluster: Cluster, look: ClusterView): AnonymousVolume[] {
-  const data = "view" in look.swarm ? look.swarm.view.data : look.swarm;
-  return "view" in data ? anonymousVolumes(data.view, inventoriesOf(cluster, look)) : [];
+export function anonymousOf(cluster: Cluster, inspection: ClusterView): AnonymousVolume[] {
+  const data = "view" in inspection.swarm ? inspection.swarm.view.data : inspection.swarm;
+  return "view" in data ? anonymousVolumes(data.view, inventoriesOf(cluster, inspection)) : [];
 }
 
-/** Makes a finding for each path at which a service has files in anonymous volumes. */
-export function ofAnonymous(cluster: Cluster, look: ClusterView): Finding[] {
-  if (!("view" in look.swarm) || !("view" in look.swarm.view.data)) return [];
-  const [{ services }, checked] = [look.swarm.view, look.swarm.view.data.view.services];
-  const all = anonymousOf(cluster, look);
+/** Reports a problem for each container path where a service stores files in an anonymous volume. */
+export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[] {
+  if (!("view" in inspection.swarm) || !("view" in inspection.swarm.view.data)) return [];
+  const [{ services }, checked] = [inspection.swarm.view, inspection.swarm.view.data.view.services];
+  const all = anonymousOf(cluster, inspection);
   return all.flatMap(volume => {
     const { name, service, path, container } = volume;
     const same = all.filter(other => other.service === service && other.path === path);
@@ -76,7 +76,7 @@ export function ofBlockVolumes(about: string, { mounts }: HostView): Finding[] {
         what: `${folder} of ${about} is not mounted: the services that use this block volume cannot read their data`,
         todo: `Attach the volume if it was detached, and reboot the droplet. Docker then starts after ${folder} is mounted`,
       };
-    if (!isShort(share, LEAST_FREE)) return [];
+    if (!isShort(share, MIN_FREE)) return [];
     return {
       about,
       what: `${folder} of ${about} is ${percentUsed(share)} full`,
@@ -85,9 +85,9 @@ export function ofBlockVolumes(about: string, { mounts }: HostView): Finding[] {
   });
 }
 
-/** Checks the swarm's records of data. */
+/** Reports problems with the volumes and host paths that are recorded in the swarm's node labels. */
 export function ofData({ data }: SwarmView): Finding[] {
-  if ("fault" in data) return [];
+  if ("error" in data) return [];
   const { copies, missed } = data.view;
   return [
     ...missed.map(({ name, services }) => ({
@@ -120,10 +120,13 @@ function ofCopy({ name, hostname, services, state, mayBeDeleted }: Copy): Findin
   ];
 }
 
-/** Returns the usage of the file system that holds a copy, such as `12 %`. Empty if the host does not respond. */
+/**
+ * Returns the usage of the file system that holds a node's volume or host path, such as `12 %`. Empty if the host does not
+ * respond.
+ */
 export function diskUsageOf({ name }: Copy, node: string | undefined, { hosts }: ClusterView): string {
   const host = hosts.get(node ?? "");
-  if (!host || "fault" in host) return "";
+  if (!host || "error" in host) return "";
   const { mounts, disk, volumesDisk } = host.view;
   if (!name.startsWith("/")) return percentUsed(volumesDisk);
   const mount = mounts.find(({ folder }) => `${name}/`.startsWith(`${folder}/`));

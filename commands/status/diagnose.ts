@@ -1,53 +1,59 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { HostView, ClusterView, Seen, SwarmView } from "../inspect/inspect";
+import type { HostView, ClusterView, Inspected, SwarmView } from "../inspect/inspect";
 import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
 import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";
 import { ofChecks, ofStacks } from "./services";
 
-/** A problem is reported below these fractions of free capacity or, for a certificate, of remaining lifetime. */
-const LEAST = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;
+/**
+ * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
+ * a certificate's lifetime.
+ */
+const MIN_FRACTION = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;
 
 /**
  * Returns all problems of the cluster. Problems of the swarm as a whole come first.
  *
- * @param ofAccount - Changes made in DigitalOcean's console. Problems that these cause on a node or an address are not
- * reported a second time.
+ * @param ofAccount - The problems already found in the DigitalOcean account, such as a deleted droplet. Their symptoms on
+ * the same node or address are not reported again.
  */
 export function diagnose(
   cluster: Cluster,
-  look: ClusterView,
+  inspection: ClusterView,
   now = new Date(),
   ofAccount: readonly Finding[] = [],
 ): Finding[] {
   const explained = new Set(ofAccount.map(({ about }) => about));
-  const swarm = "view" in look.swarm ? look.swarm.view : undefined;
-  const silent = [...look.hosts].flatMap(([name, host]) =>
-    "fault" in host ? [`${name}: ${host.fault}`] : [],
+  const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
+  const unreachable = [...inspection.hosts].flatMap(([name, host]) =>
+    "error" in host ? [`${name}: ${host.error}`] : [],
   );
-  if (silent[0] !== undefined && silent.length === look.hosts.size)
+  if (unreachable[0] !== undefined && unreachable.length === inspection.hosts.size)
     return [
       ...ofAccount,
       {
         about: "swarm",
-        what: `this machine cannot connect to any node over SSH (${silent[0]})`,
+        what: `this machine cannot connect to any node over SSH (${unreachable[0]})`,
         todo: "`digitalocean-swarm doctor` checks whether `firewall.sshFrom` has your address. If it does, check that the droplets are powered on",
       },
     ];
   return [
     ...ofAccount,
-    ...ofSwarm(cluster, explained.has(cluster.controlEndpoint) ? { ...look, controlFault: undefined } : look),
+    ...ofSwarm(
+      cluster,
+      explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
+    ),
     ...(swarm
       ? [...ofBackups(swarm, "backup", now), ...ofBackups(swarm, "snapshots", now), ...ofIngress(swarm)]
       : []),
     ...cluster.nodes
       .filter(({ name }) => !explained.has(name))
       .flatMap(node => {
-        const host = look.hosts.get(node.name) ?? { fault: "the host was not inspected" };
+        const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
         const findings =
-          "fault" in host
+          "error" in host
             ? []
             : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
         return [...ofNode(node, swarm, host), ...findings];
@@ -55,11 +61,11 @@ export function diagnose(
     ...(swarm
       ? [
           ...mixedUp(cluster, swarm),
-          ...ofRemovedVoters(cluster, swarm, look),
+          ...ofRemovedVoters(cluster, swarm, inspection),
           ...foreign(cluster, swarm),
           ...ofData(swarm),
           ...ofChecks(swarm),
-          ...ofAnonymous(cluster, look),
+          ...ofAnonymous(cluster, inspection),
           ...ofStacks(swarm),
         ]
       : []),
@@ -68,14 +74,14 @@ export function diagnose(
 
 function ofSwarm(
   { clusterId, controlEndpoint, nodes }: Cluster,
-  { swarm, controlFault, hosts }: ClusterView,
+  { swarm, controlError, hosts }: ClusterView,
 ): Finding[] {
   const about = "swarm";
-  if ("fault" in swarm)
+  if ("error" in swarm)
     return [
       {
         about,
-        what: `no manager could report the swarm's state: ${swarm.fault}`,
+        what: `no manager could report the swarm's state: ${swarm.error}`,
         todo: [...hosts.values()].some(isLocked)
           ? "Unlock the managers: `digitalocean-swarm unlock`"
           : "More than half of the managers must be up and reach each other: fix the problems reported for each manager. If the managers are permanently lost, raise `swarm.generation` by one",
@@ -90,14 +96,15 @@ function ofSwarm(
         todo: "If you have raised `swarm.generation`, run `pulumi up` until it succeeds. Otherwise somebody has created a new swarm by hand: to keep using that swarm, raise `swarm.generation` by one",
       },
     ];
-  if (controlFault === undefined) return [];
+  if (controlError === undefined) return [];
   const first = hosts.get(nodes[0]?.name ?? "");
-  const isSound = first !== undefined && "view" in first && first.view.engine?.Swarm?.ControlAvailable;
+  const isWorkingManager =
+    first !== undefined && "view" in first && first.view.engine?.Swarm?.ControlAvailable;
   return [
     {
       about,
-      what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlFault}`,
-      todo: isSound
+      what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlError}`,
+      todo: isWorkingManager
         ? 'The first manager works, so the reserved IP was moved or deleted: see "Changes in the console" in docs/troubleshooting.md'
         : "`pulumi up` needs the control endpoint. Fix the problem reported for the first manager",
     },
@@ -125,11 +132,13 @@ function ofBackups(swarm: SwarmView, kind: keyof typeof MISSED, now: Date): Find
   ];
 }
 
-/** Checks the ingress network, because Docker does not report a full one: new tasks just wait. */
+/**
+ * Reports an ingress network that is running out of addresses. Docker shows no error for that: new tasks just stay pending.
+ */
 function ofIngress(swarm: SwarmView): Finding[] {
   if (swarm.ingress === undefined) return [];
   const share = ingressOf(swarm);
-  if (!isShort(share, LEAST.ingress)) return [];
+  if (!isShort(share, MIN_FRACTION.ingress)) return [];
   return [
     {
       about: "swarm",
@@ -142,26 +151,26 @@ function ofIngress(swarm: SwarmView): Finding[] {
 function ofNode(
   { name, role, nodeId }: NodeOutput,
   swarm: SwarmView | undefined,
-  host: Seen<HostView>,
+  host: Inspected<HostView>,
 ): Finding[] {
   const finding = (what: string, todo: string): Finding[] => [{ about: name, what: `${name} ${what}`, todo }];
-  const seen = swarm?.nodes.find(({ ID }) => ID === nodeId);
+  const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
   if (isLocked(host))
     return finding(
       "is locked because its Docker engine has restarted",
       "Unlock it: `digitalocean-swarm unlock`",
     );
-  if (swarm && !seen)
+  if (swarm && !swarmNode)
     return finding(
-      `is not in the swarm${"fault" in host ? `, and its host does not respond: ${host.fault}` : ""}`,
+      `is not in the swarm${"error" in host ? `, and its host does not respond: ${host.error}` : ""}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
     );
-  const isDown = seen !== undefined && seen.Status.State !== "ready";
+  const isDown = swarmNode !== undefined && swarmNode.Status.State !== "ready";
   const hasData = swarm && copiesOf(swarm).some(copy => copy.nodeId === nodeId && copy.holdsNode);
-  if ("fault" in host)
+  if ("error" in host)
     return isDown || !swarm
       ? finding(
-          `is down: its host does not respond (${host.fault})`,
+          `is down: its host does not respond (${host.error})`,
           !swarm
             ? "Power on its droplet: no node can be replaced while no manager responds"
             : hasData
@@ -169,7 +178,7 @@ function ofNode(
               : `Power on its droplet, or replace it: \`digitalocean-swarm replace ${name}\``,
         )
       : finding(
-          `does not respond to SSH (${host.fault}), but is ready in the swarm`,
+          `does not respond to SSH (${host.error}), but is ready in the swarm`,
           "Check that `firewall.sshFrom` has your address, and that sshd runs on the host",
         );
   if (!host.view.engine)
@@ -184,15 +193,15 @@ function ofNode(
     return finding("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
   if (isDown)
     return finding(
-      `is ${seen.Status.State} in the swarm, but its host is up`,
+      `is ${swarmNode.Status.State} in the swarm, but its host is up`,
       "Check `journalctl -u docker` on that node: the managers and the node must reach each other",
     );
-  if (seen && seen.Spec.Role !== role)
+  if (swarmNode && swarmNode.Spec.Role !== role)
     return finding(
-      `is a ${seen.Spec.Role}, but the program wants a ${role}`,
+      `is a ${swarmNode.Spec.Role}, but the program wants a ${role}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`",
     );
-  if (seen?.ManagerStatus && seen.ManagerStatus.Reachability !== "reachable")
+  if (swarmNode?.ManagerStatus && swarmNode.ManagerStatus.Reachability !== "reachable")
     return finding(
       "is unreachable for the other managers",
       "Check that the other managers can connect to its port 2377/tcp, and check `journalctl -u docker` on that node",
@@ -201,7 +210,7 @@ function ofNode(
 }
 
 /** Returns whether a host is a locked manager. With autolock, a manager needs the unlock key after each start of Docker. */
-function isLocked(host: Seen<HostView>): boolean {
+function isLocked(host: Inspected<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }
 
@@ -213,20 +222,20 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
       `${about} ${lacking}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
     );
-  if (isShort(disk, LEAST.disk))
+  if (isShort(disk, MIN_FRACTION.disk))
     note(
       `the disk of ${about} is ${percentUsed(disk)} full`,
       "Free some space on that node: `docker system df` shows what uses it, and `docker image prune` removes untagged images",
     );
-  if (isShort(memory, LEAST.memory))
+  if (isShort(memory, MIN_FRACTION.memory))
     note(
       `the memory of ${about} is ${percentUsed(memory)} full`,
       "Set memory limits on the services, or give the pool a larger `size` and a new `revision`",
     );
   if (certificate) {
     const [from, to] = [certificate.from.getTime(), certificate.to.getTime()];
-    // Docker normally renews a node certificate long before so little of its lifetime is left.
-    if (to - now.getTime() < LEAST.certificate * (to - from))
+    // Report a node certificate that is close to expiry, because Docker should have renewed it long before.
+    if (to - now.getTime() < MIN_FRACTION.certificate * (to - from))
       note(
         `the certificate of ${about} ${to < now.getTime() ? "has expired" : "is about to expire"} and was not renewed`,
         "Run `systemctl restart docker` on that node; if that does not help, replace the node",
@@ -249,15 +258,15 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   });
 }
 
-function ofRemovedVoters(cluster: Cluster, swarm: SwarmView, look: ClusterView): Finding[] {
-  return removedVoters(cluster, swarm, look).map(({ address, leader }) => ({
+function ofRemovedVoters(cluster: Cluster, swarm: SwarmView, inspection: ClusterView): Finding[] {
+  return removedVoters(cluster, swarm, inspection).map(({ address, leader }) => ({
     about: "swarm",
     what: `a manager that was removed, at ${address}, still counts for the quorum`,
     todo: `Run \`systemctl restart docker\` on ${leader} while all other managers are reachable. Its tasks restart, and with autolock it then needs \`digitalocean-swarm unlock\``,
   }));
 }
 
-/** Finds nodes that are in the swarm, but not in the program. */
+/** Finds swarm nodes that the Pulumi program does not declare. */
 function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   const wanted = new Set(nodes.map(({ nodeId }) => nodeId));
   return swarm.nodes

@@ -20,7 +20,8 @@ export function raftOf({ nodes }: SwarmView, removed: number): Raft {
 }
 
 /**
- * Returns managers that were removed from the swarm but have rejoined the Raft group. `leader` is the node that lists them.
+ * Returns the managers that were removed from the swarm but have rejoined the Raft group. `leader` names the swarm's leader,
+ * which still lists them as members.
  */
 export function removedVoters(
   { nodes }: Cluster,
@@ -37,8 +38,8 @@ export function removedVoters(
 }
 
 /**
- * Returns a service's running and desired task counts, as the post-deployment checks count them. If those checks could not
- * run, falls back to Docker's counts, in which only the tasks of a job can count as completed.
+ * Returns a service's running and desired task counts, taken from the post-deployment checks. If those checks could not run,
+ * falls back to Docker's counts, which treat a completed task as missing unless the service is a job.
  */
 export function taskCounts(service: EngineService, swarm: SwarmView): { running: number; desired: number } {
   const { Spec, ServiceStatus } = service;
@@ -77,7 +78,7 @@ export function ingressOf({ ingress = "/32", nodes, services }: SwarmView): Shar
     (sum, { ServiceStatus }) => sum + 1 + (ServiceStatus?.DesiredTasks ?? 0),
     nodes.length,
   );
-  // The network's own address, its gateway and the last address cannot be used.
+  // Subtract the three unusable addresses: the network address, the gateway and the broadcast address.
   const total = 2 ** (32 - Number(ingress.split("/")[1])) - 3;
   return { total, free: total - used };
 }
@@ -112,7 +113,7 @@ export function span(ms: number): string {
     ["hour", 3_600_000],
     ["minute", 60_000],
   ] as const;
-  const [unit, length] = units.find(([, one]) => ms >= one) ?? ["minute", 60_000];
+  const [unit, length] = units.find(([, unitMs]) => ms >= unitMs) ?? ["minute", 60_000];
   const count = Math.max(0, Math.floor(ms / length));
   return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }

@@ -1,6 +1,9 @@
 /** A problem that `status` reports, with its fix. */
 export interface Finding {
-  /** The name of a node or of a service, or `swarm`. For a node that is not in the program it is the hostname. */
+  /**
+   * The subject of the problem: a node name, a service name, or `swarm`. A node that the Pulumi program does not declare is
+   * identified by its hostname.
+   */
   readonly about: string;
   /** The problem, as a sentence. */
   readonly what: string;

@@ -14,17 +14,17 @@ import { liveTasks, taskCounts } from "./facts";
 import type { Finding } from "./finding";
 
 /** The connection timeout. A firewall drops packets silently, so a blocked port only shows as a timeout. */
-const ANSWER_MS = 4000;
+const CONNECT_TIMEOUT_MS = 4000;
 const AT_A_TIME = 200;
 /** The maximum number of ports probed per service, because a port range may have thousands. */
-const MOST_PORTS = 10;
+const MAX_PORTS = 10;
 
 /** Returns whether a TCP port accepts a connection. */
 export type PortCheck = (address: string, port: number) => Promise<boolean>;
 
 /** The result of probing a published port from this machine. */
 export interface PortStatus {
-  /** `80/tcp`. */
+  /** The port and its protocol, such as `80/tcp`. */
   readonly port: string;
   readonly service: string;
   /** The nodes on which the port accepts a connection. Missing for UDP and SCTP ports, which are not probed. */
@@ -45,39 +45,44 @@ interface Published {
   readonly number: number;
   readonly target: number;
   readonly protocol: string;
-  readonly isOfHost: boolean;
+  readonly isHostMode: boolean;
   readonly nodes: readonly NodeOutput[];
 }
 
 /** Probes each published port on each node that has a public address. */
 export async function checkPorts(
   cluster: Cluster,
-  look: ClusterView,
-  knock: PortCheck = byTcp,
+  inspection: ClusterView,
+  probe: PortCheck = probeTcp,
 ): Promise<PortStatus[]> {
-  if (!("view" in look.swarm)) return [];
-  const swarm = look.swarm.view;
+  if (!("view" in inspection.swarm)) return [];
+  const swarm = inspection.swarm.view;
   const ports = publishedIn(swarm, cluster);
-  const doors = ports
+  const targets = ports
     .filter(({ protocol }) => protocol === "tcp")
     .flatMap(port => port.nodes.filter(node => node.publicAddress).map(node => ({ port, node })));
-  const isOpen = await eachOf(doors, AT_A_TIME, ({ port, node }) => knock(node.publicAddress, port.number));
-  const open = doors.filter((_, i) => isOpen[i]);
-  return ports.map(one => {
-    const answering = open.filter(({ port }) => port === one).map(({ node }) => node);
-    const answersOn = one.protocol === "tcp" ? answering.map(({ name }) => name) : undefined;
-    const causes = causesOf(one, answersOn, cluster, swarm, look);
-    return { port: `${one.number}/${one.protocol}`, service: one.service.Spec.Name, answersOn, causes };
+  const isOpen = await eachOf(targets, AT_A_TIME, ({ port, node }) => probe(node.publicAddress, port.number));
+  const open = targets.filter((_, i) => isOpen[i]);
+  return ports.map(published => {
+    const answering = open.filter(({ port }) => port === published).map(({ node }) => node);
+    const answersOn = published.protocol === "tcp" ? answering.map(({ name }) => name) : undefined;
+    const causes = causesOf(published, answersOn, cluster, swarm, inspection);
+    return {
+      port: `${published.number}/${published.protocol}`,
+      service: published.service.Spec.Name,
+      answersOn,
+      causes,
+    };
   });
 }
 
-function byTcp(host: string, port: number): Promise<boolean> {
+function probeTcp(host: string, port: number): Promise<boolean> {
   return new Promise(resolve => {
     const end = (isOpen: boolean) => () => {
       socket.destroy();
       resolve(isOpen);
     };
-    const socket = connect({ host, port, timeout: ANSWER_MS }, end(true));
+    const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS }, end(true));
     socket.on("error", end(false)).on("timeout", end(false));
   });
 }
@@ -90,18 +95,18 @@ function publishedIn(swarm: SwarmView, cluster: Cluster): Published[] {
   return swarm.services
     .filter(({ Spec }) => Spec.Labels?.[INGRESS_LABEL] !== "loadBalancer")
     .flatMap(service => {
-      const busy = new Set(liveTasks(service, swarm).map(({ NodeID }) => NodeID));
-      return (service.Endpoint?.Ports ?? []).slice(0, MOST_PORTS).map(port => ({
+      const nodesWithTasks = new Set(liveTasks(service, swarm).map(({ NodeID }) => NodeID));
+      return (service.Endpoint?.Ports ?? []).slice(0, MAX_PORTS).map(port => ({
         service,
         number: port.PublishedPort ?? 0,
         target: port.TargetPort,
         protocol: port.Protocol,
-        isOfHost: port.PublishMode === "host",
-        nodes: up.filter(({ nodeId }) => port.PublishMode !== "host" || busy.has(nodeId)),
+        isHostMode: port.PublishMode === "host",
+        nodes: up.filter(({ nodeId }) => port.PublishMode !== "host" || nodesWithTasks.has(nodeId)),
       }));
     })
     .filter(({ number }) => number > 0)
-    .sort((one, other) => one.number - other.number);
+    .sort((first, second) => first.number - second.number);
 }
 
 function causesOf(
@@ -111,13 +116,13 @@ function causesOf(
   swarm: SwarmView,
   { hosts }: ClusterView,
 ): Cause[] {
-  const { service, number, protocol, isOfHost, nodes } = published;
+  const { service, number, protocol, isHostMode, nodes } = published;
   const [name, port] = [service.Spec.Name, `${number}/${protocol}`];
   const causes: Cause[] = [];
   const note = (mayBeMeant: boolean, what: string, todo: string) =>
     causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant });
 
-  // The ingress has a firewall of its own.
+  // Treat the ingress proxy's ports as open to everyone, because a separate firewall opens them.
   const access = service.Spec.Labels?.[INGRESS_LABEL]
     ? "all"
     : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
@@ -127,13 +132,13 @@ function causesOf(
     note(true, "is open only to the sources in `firewall.inbound`", open);
 
   if (taskCounts(service, swarm).running === 0)
-    // Only a note, because a service with missing tasks is already reported as a problem.
+    // Report this as a note and not as a problem, because a service with missing tasks is already reported as a problem.
     note(
       true,
       "does not respond, because the service has no running task",
       `\`docker service ps --no-trunc ${name}\` on a manager says why`,
     );
-  else if (isOfHost && !nodes.some(node => node === cluster.nodes[0]))
+  else if (isHostMode && !nodes.some(node => node === cluster.nodes[0]))
     note(
       true,
       `has \`mode: host\`, so it answers only on ${nodes.map(node => `${node.name} (${node.publicAddress || node.privateAddress})`).join(", ")}, and not at ${cluster.controlEndpoint}`,
@@ -141,46 +146,48 @@ function causesOf(
     );
 
   const tasks = [...hosts.values()].flatMap(host => ("view" in host ? host.view.tasks : []));
-  const deaf = tasks
+  const listenerProblems = tasks
     .filter(task => task.serviceId === service.ID)
-    .map(task => deafness(published, task.listeners));
+    .map(task => listenerProblem(published, task.listeners));
   // Report a problem only if no task listens, because a single task may still be starting.
-  if (!answersOn?.length && deaf[0] && deaf.every(Boolean)) note(false, ...deaf[0]);
+  if (!answersOn?.length && listenerProblems[0] && listenerProblems.every(Boolean))
+    note(false, ...listenerProblems[0]);
 
-  const silent = nodes.filter(node => node.publicAddress && answersOn?.includes(node.name) === false);
-  if (causes.length === 0 && silent.length > 0)
+  const unreachable = nodes.filter(node => node.publicAddress && answersOn?.includes(node.name) === false);
+  if (causes.length === 0 && unreachable.length > 0)
     note(
       access === undefined,
-      `is not reachable from this machine on ${silent.map(node => node.name).join(", ")}`,
+      `is not reachable from this machine on ${unreachable.map(node => node.name).join(", ")}`,
       access === undefined
         ? "Check that `firewall.publish` has the port. `status` checks this for you if the stack exports the cluster's `openPorts`"
         : "Check that this machine's network allows outgoing connections to the port, and check `journalctl -u docker` on those nodes: the routing mesh needs a kernel with IPVS",
     );
-  const cutting = nodes.filter(({ nodeId }) =>
+  const droppingConnections = nodes.filter(({ nodeId }) =>
     cutsConnections(swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Engine?.EngineVersion ?? ""),
   );
-  if (!isOfHost && cutting.length > 0)
+  if (!isHostMode && droppingConnections.length > 0)
     note(
       true,
-      `loses open connections whenever a task stops, as Docker 29.0 or 29.1 runs on ${cutting.map(node => node.name).join(", ")}`,
+      `loses open connections whenever a task stops, as Docker 29.0 or 29.1 runs on ${droppingConnections.map(node => node.name).join(", ")}`,
       "Set `dockerVersion` to 29.2.0 or later",
     );
   return causes;
 }
 
 /**
- * Returns the problem and its fix if a container does not listen on a published port's target, and otherwise `undefined`.
+ * Returns the problem and its fix if a container does not listen on the target port of a published port, and otherwise
+ * `undefined`.
  */
-function deafness(
+function listenerProblem(
   { number, target, protocol }: Published,
   all: readonly Listener[],
 ): [what: string, todo: string] | undefined {
   if (protocol === "sctp") return undefined;
-  const listeners = all.filter(one => one.protocol === protocol);
-  const there = listeners.filter(({ port }) => port === target);
-  if (there.some(({ isLoopback }) => !isLoopback)) return undefined;
+  const listeners = all.filter(listener => listener.protocol === protocol);
+  const onTarget = listeners.filter(({ port }) => port === target);
+  if (onTarget.some(({ isLoopback }) => !isLoopback)) return undefined;
   const where = `leads to port ${target} of the container, where`;
-  if (there.length > 0)
+  if (onTarget.length > 0)
     return [`${where} the program listens only on localhost`, "Make the program listen on 0.0.0.0"];
   const other = listeners.find(({ isLoopback }) => !isLoopback)?.port;
   return [

@@ -31,7 +31,7 @@ export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | 
   /** The disk usage, such as `12 %`. */
   readonly disk?: string;
   readonly memory?: string;
-  /** ISO time. */
+  /** The expiry time of the node's certificate, in ISO format. */
   readonly certificateEnds?: string;
 }
 
@@ -54,14 +54,14 @@ export interface StatusReport {
   readonly services: readonly ServiceStatus[];
   readonly ports: readonly PortStatus[];
   readonly urls: readonly UrlStatus[];
-  /** The volumes and paths with data. `disk` is the part of their file system that is in use: `12 %`. */
+  /** The volumes and paths with data. `disk` is the usage of the file system that holds each, such as `12 %`. */
   readonly data: readonly (Copy & { readonly disk: string })[];
   /** The anonymous volumes that belong to tasks and contain files. */
   readonly anonymous: readonly AnonymousVolume[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
-  /** ISO time at which all volumes last got a snapshot. */
+  /** ISO time of the last run that took a snapshot of every block volume. */
   readonly snapshots?: string;
   readonly findings: readonly Finding[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
@@ -70,16 +70,16 @@ export interface StatusReport {
 
 export function reportOn(
   cluster: Cluster,
-  look: ClusterView,
+  inspection: ClusterView,
   now = new Date(),
   account?: AccountView,
   ports: readonly PortStatus[] = [],
   urls: readonly UrlStatus[] = [],
 ): StatusReport {
-  const swarm = "view" in look.swarm ? look.swarm.view : undefined;
-  const nodes = cluster.nodes.map(node => statusOf(node, swarm, look));
+  const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
+  const nodes = cluster.nodes.map(node => statusOf(node, swarm, inspection));
   const findings = [
-    ...diagnose(cluster, look, now, account?.findings),
+    ...diagnose(cluster, inspection, now, account?.findings),
     ...causesOf({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
   ];
   return {
@@ -89,14 +89,14 @@ export function reportOn(
     services: swarm ? servicesOf(swarm) : [],
     ports,
     urls,
-    data: withRealNames(swarm ? copiesOf(swarm) : [], inventoriesOf(cluster, look)).map(copy => ({
+    data: withRealNames(swarm ? copiesOf(swarm) : [], inventoriesOf(cluster, inspection)).map(copy => ({
       ...copy,
-      disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, look),
+      disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
     })),
-    anonymous: anonymousOf(cluster, look),
+    anonymous: anonymousOf(cluster, inspection),
     ...(swarm
       ? {
-          raft: raftOf(swarm, removedVoters(cluster, swarm, look).length),
+          raft: raftOf(swarm, removedVoters(cluster, swarm, inspection).length),
           backup: backupOf(swarm, "backup")?.toISOString(),
           snapshots: backupOf(swarm, "snapshots")?.toISOString(),
         }
@@ -121,7 +121,7 @@ function statusOf(
   swarm: SwarmView | undefined,
   { hosts }: ClusterView,
 ): NodeStatus {
-  const seen = swarm?.nodes.find(({ ID }) => ID === nodeId);
+  const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
   const host = hosts.get(name);
   const view = host && "view" in host ? host.view : undefined;
   return {
@@ -133,10 +133,10 @@ function statusOf(
     state:
       view?.engine?.Swarm?.LocalNodeState === "locked"
         ? "locked"
-        : (seen?.Status.State ?? (swarm && "missing")),
-    leader: seen?.ManagerStatus?.Leader ?? false,
-    availability: seen?.Spec.Availability,
-    engine: seen?.Description.Engine?.EngineVersion ?? view?.engine?.ServerVersion,
+        : (swarmNode?.Status.State ?? (swarm && "missing")),
+    leader: swarmNode?.ManagerStatus?.Leader ?? false,
+    availability: swarmNode?.Spec.Availability,
+    engine: swarmNode?.Description.Engine?.EngineVersion ?? view?.engine?.ServerVersion,
     containerd: view?.engine?.ContainerdCommit?.ID,
     answers: view !== undefined,
     ...(view ? { disk: percentUsed(view.disk), memory: percentUsed(view.memory) } : {}),

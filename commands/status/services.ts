@@ -1,4 +1,4 @@
-/** Finds what is wrong with the services of a swarm. */
+/** Finds problems with the services of a swarm. */
 import type { SwarmView } from "../inspect/inspect";
 import { stackOf } from "./facts";
 import type { Finding } from "./finding";
@@ -9,25 +9,25 @@ export function ofChecks({ data }: SwarmView): readonly Finding[] {
   return [
     {
       about: "swarm",
-      what: `the manager could not check the services and their data: ${data.fault}`,
+      what: `the manager could not check the services and their data: ${data.error}`,
       todo: "The manager needs Python 3.9 or newer, and free space in /tmp. `docker service ls` on the manager shows which services lack tasks",
     },
   ];
 }
 
 /**
- * Finds services that a `SwarmStack` deployed and that no longer exist. A label on each remaining service lists all
- * services of the stack.
+ * Finds services that a `SwarmStack` deployed and that no longer exist. They are detected through a label on the remaining
+ * services, which contains the names of all services of the stack.
  */
 export function ofStacks({ services }: SwarmView): Finding[] {
   const names = services.map(({ Spec }) => Spec.Name);
-  return [...new Set(services.flatMap(one => stackOf(one) ?? []))].flatMap(stack => {
+  return [...new Set(services.flatMap(service => stackOf(service) ?? []))].flatMap(stack => {
     const lists = services
-      .filter(one => stackOf(one) === stack)
+      .filter(service => stackOf(service) === stack)
       .flatMap(({ Spec }) => Spec.Labels?.["digitalocean-swarm.services"] ?? [])
       .map(label => label.split(" ").map(key => `${stack}_${key}`));
-    // Report only services that every label lists: after a rollback, or without `prune`, the labels come from different
-    // versions of the compose file.
+    // Report a missing service only if the labels of all remaining services name it. After a rollback, or without `prune`,
+    // the labels come from different versions of the compose file.
     return (lists[0] ?? [])
       .filter(name => !names.includes(name) && lists.every(list => list.includes(name)))
       .map(name => ({

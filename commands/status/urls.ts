@@ -1,4 +1,4 @@
-/** Requests the URLs of all stacks from this machine. */
+/** Sends a test request from this machine to each URL that a stack publishes. */
 import { ADDRESS_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL } from "../../components/network/ingress";
 import { checkUrl, type UrlStatus } from "../../components/network/url-check";
 import type { ClusterView } from "../inspect/inspect";
@@ -29,8 +29,8 @@ export async function checkUrls({ swarm }: ClusterView, check = checkUrl): Promi
 }
 
 /**
- * Returns the problems of the URLs. Some may be intentional: a name may point to a CDN, or a certificate may come from a
- * private CA.
+ * Returns the problems found by the URL checks. Some are marked as possibly intentional: a DNS name may point to a CDN, or a
+ * certificate may come from a private CA.
  */
 export function causesOfUrls(urls: readonly UrlStatus[]): Cause[] {
   return urls.flatMap(({ service, problems, certificateExpires }) => {

@@ -76,7 +76,7 @@ export function rect(
   return `<rect x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}" rx="${radius}" ${attributes}/>`;
 }
 
-/** Draws a line of text, truncated to fit `width`. The text's width is overestimated, because fonts differ. */
+/** Draws a line of text, truncated to fit `width`. The width estimate is generous, so that the text fits in any font. */
 export function text(
   [x, y]: readonly [number, number],
   words: string,

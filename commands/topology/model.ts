@@ -1,6 +1,6 @@
 /**
- * Selects what a cluster diagram shows. Diagrams are meant for READMEs, so they omit addresses, and show an ID only if
- * there is no name.
+ * Builds the data for a cluster diagram: its services, pools and nodes. Diagrams are meant for READMEs, so they omit
+ * addresses, and show an ID only if there is no name.
  */
 import type { Cluster } from "../cluster";
 import type { EngineNode, EnginePort, EngineService, EngineTask } from "../inspect/engine-objects";
@@ -33,7 +33,7 @@ export interface PoolPicture {
 
 export interface NodePicture {
   readonly name: string;
-  /** Empty for a worker. */
+  /** The role shown in the diagram. Empty for a worker. */
   readonly role: "leader" | "manager" | "";
   /** `ready`, `drained`, `paused`, `down` ... */
   readonly state: string;
@@ -53,7 +53,7 @@ export function topologyOf({ nodes: wanted }: Cluster, swarm: SwarmView): Topolo
     const place = wanted.findIndex(({ nodeId }) => nodeId === node.ID);
     return place < 0 ? wanted.length : place;
   };
-  for (const node of [...swarm.nodes].sort((one, other) => order(one) - order(other))) {
+  for (const node of [...swarm.nodes].sort((first, second) => order(first) - order(second))) {
     const { name = hostnameOf(node), pool = "not in the program" } = known.get(node.ID) ?? {};
     const running = swarm.tasks.filter(
       ({ NodeID, Status }) => NodeID === node.ID && Status.State === "running",
@@ -63,7 +63,9 @@ export function topologyOf({ nodes: wanted }: Cluster, swarm: SwarmView): Topolo
   return {
     services: swarm.services
       .map(service => serviceOf(service, swarm))
-      .sort((one, other) => other.ports.length - one.ports.length || (one.name < other.name ? -1 : 1)),
+      .sort(
+        (first, second) => second.ports.length - first.ports.length || (first.name < second.name ? -1 : 1),
+      ),
     pools: [...pools].map(([name, nodes]) => ({ name, nodes })),
   };
 }
@@ -86,7 +88,7 @@ function pictureOf(
     size: Resources?.NanoCPUs ? sizeOf(Resources.NanoCPUs / 1e9, (Resources.MemoryBytes ?? 0) / 2 ** 30) : "",
     tasks: [...tasks]
       .map(([service, count]) => ({ service, count }))
-      .sort((one, other) => (one.service < other.service ? -1 : 1)),
+      .sort((first, second) => (first.service < second.service ? -1 : 1)),
   };
 }
 

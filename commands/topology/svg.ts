@@ -9,9 +9,9 @@ const COLUMNS = 4;
 const PADDING = 12;
 const CHIP = 22;
 /** The maximum number of service lines on a node's card. If there are more services, the last line says how many. */
-const MOST_CHIPS = 6;
+const MAX_CHIPS = 6;
 /** The maximum pool size for which nodes are drawn as cards. In a larger pool, each node is a small square. */
-const MOST_CARDS = 24;
+const MAX_CARDS = 24;
 const TILE = 18;
 
 /** The colours of services, which are distinct on both white and black backgrounds. Red is reserved for problems. */
@@ -19,7 +19,7 @@ const COLOURS = ["#2f81f7", "#1a9c8b", "#a371f7", "#d9822b", "#db61a2", "#8a9a1f
 const STATES: Readonly<Record<string, string>> = { ready: "#2da44e", drained: "#9a8a2a", paused: "#9a8a2a" };
 const WRONG = "#e5484d";
 
-/** The styles for light and for dark pages. The browser chooses by its own setting. */
+/** The CSS for light and dark mode. The browser picks one from the user's colour scheme preference. */
 const STYLE = `
 text { font-family: ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif; fill: #1f2328 }
 .strong { font-weight: 600 } .muted { fill: #636c76 } .white { fill: #fff; font-weight: 600 }
@@ -29,7 +29,9 @@ text { font-family: ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto,
   .page { fill: #0d1117 } .panel { fill: #151b23; stroke: #3d444d } .card { fill: #0d1117; stroke: #3d444d }
 }`;
 
-/** Draws a cluster: the services with the ports that they publish, and below them the nodes with the tasks that they run. */
+/**
+ * Draws a cluster as SVG. The services and their published ports are at the top, and the nodes and their tasks are below.
+ */
 export function svg(topology: Topology): string {
   const inner = WIDTH - 2 * MARGIN;
   const colours = new Map(topology.services.map(({ name }, i) => [name, COLOURS[i % COLOURS.length] ?? ""]));
@@ -119,12 +121,12 @@ function serviceCard(
 }
 
 function panel({ name, nodes }: PoolPicture, column: number, colourOf: (service: string) => string): Block {
-  const columns = nodes.length > MOST_CARDS ? COLUMNS : Math.min(COLUMNS, nodes.length);
+  const columns = nodes.length > MAX_CARDS ? COLUMNS : Math.min(COLUMNS, nodes.length);
   const width = columns * column + (columns - 1) * GAP;
   const inner = width - 2 * PADDING;
   const card = (inner - (columns - 1) * PADDING) / columns;
   const content =
-    nodes.length > MOST_CARDS
+    nodes.length > MAX_CARDS
       ? flow(nodes.map(tile), inner, 4)
       : flow(
           nodes.map(node => nodeCard(node, card, colourOf)),
@@ -160,7 +162,7 @@ function nodeCard(
   width: number,
   colourOf: (service: string) => string,
 ): Block {
-  const shown = tasks.length > MOST_CHIPS ? tasks.slice(0, MOST_CHIPS - 1) : tasks;
+  const shown = tasks.length > MAX_CHIPS ? tasks.slice(0, MAX_CHIPS - 1) : tasks;
   const lines = shown.length + (tasks.length > shown.length ? 1 : 0);
   const note = [state === "ready" ? "" : state, size].filter(Boolean).join(", ");
   return {

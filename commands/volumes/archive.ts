@@ -11,8 +11,8 @@ import { awaitStop, type Hold, Manager, reportCompleted } from "./manager";
 import { transfer } from "./transfer";
 
 /**
- * The number of zero bytes that end a tar archive. They are checked here, because tar accepts an archive that was truncated
- * between two files.
+ * The length of the block of zero bytes at the end of every tar archive. The import checks for that block itself, because
+ * tar accepts an archive that was truncated between two files.
  */
 const END_BYTES = 1024;
 const GZIP = Buffer.from([0x1f, 0x8b]);
@@ -25,17 +25,17 @@ export interface ExportOptions {
   readonly stop?: boolean;
 }
 
-/** Writes a volume or a path as tar. */
+/** Writes the content of a volume or host path to a stream, as a tar archive. */
 export async function exportData(
   session: Session,
-  asked: string,
+  requested: string,
   { from, stop = false }: ExportOptions,
   out: Writable,
 ): Promise<void> {
   const { cluster, report } = session;
   const hostname = from === undefined ? "" : nodeOf(cluster, from).hostname;
-  const { name, hostname: source } = (await findAnonymous(session, asked, hostname)) ?? {
-    name: asked,
+  const { name, hostname: source } = (await findAnonymous(session, requested, hostname)) ?? {
+    name: requested,
     hostname,
   };
   await Manager.with(session, { action: "export", name, source, stop }, async manager => {
@@ -45,7 +45,7 @@ export async function exportData(
     if (hold) await awaitStop(session, origin, [name], hold);
     if (writers.length > 0)
       report(
-        `warning: ${writers.join(", ")} may write to ${asked} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
+        `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
       );
     const stdin = new PassThrough();
     stdin.pipe(out, { end: false });
@@ -56,15 +56,15 @@ export async function exportData(
       report(`warning: ${error.message}, so the archive may have them in an inconsistent state`);
     });
     await transfer({ ...sending, done }, to, bytes =>
-      report(`exporting ${asked} from ${origin.name}: ${bytes}`),
+      report(`exporting ${requested} from ${origin.name}: ${bytes}`),
     );
     if (hold) await manager.finish();
   });
 }
 
 /**
- * Creates a volume or a path from a tar archive, optionally gzipped. The swarm records the data only once the import is
- * complete.
+ * Creates a volume or a path from a tar archive, optionally gzipped. The node label that records the data's location is
+ * written only after the import is complete.
  */
 export async function importData(
   session: Session,
@@ -84,7 +84,7 @@ export async function importData(
     const plan = await manager.answer<{ to: string }>();
     const target = new Disk(session, plan.to);
     reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
-    const stdout = Readable.from(wholeTar(input), { objectMode: false });
+    const stdout = Readable.from(completeTar(input), { objectMode: false });
     const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
     await transfer(from, target.start("receive", name), bytes =>
       report(`importing ${name} to ${target.name}: ${bytes}`),
@@ -99,7 +99,7 @@ export async function importData(
 }
 
 /** Yields the bytes of a tar archive, decompressed if it is gzipped. @throws CommandFailed if the archive is truncated. */
-async function* wholeTar(input: Readable): AsyncGenerator<Buffer> {
+async function* completeTar(input: Readable): AsyncGenerator<Buffer> {
   const chunks = input[Symbol.asyncIterator]() as NodeJS.AsyncIterator<Buffer, undefined>;
   const { value: first = Buffer.alloc(0) } = await chunks.next();
   const plain = first.subarray(0, GZIP.length).equals(GZIP) ? createGunzip() : new PassThrough();

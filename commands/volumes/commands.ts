@@ -16,14 +16,14 @@ const NAME = [
 ] as const;
 const FROM = ["--from <node>", "the node to read from, if several nodes have a copy"] as const;
 
-/** Runs `act` with SSH to a cluster. Progress goes to stderr. */
+/** Runs `act` with SSH access to the cluster's hosts. Progress messages are printed to stderr. */
 export function inSession<T>(cluster: Cluster, act: (session: Session) => Promise<T>): Promise<T> {
   return Ssh.within(cluster, ssh =>
     act({ cluster, ssh, report: line => void process.stderr.write(`${line}\n`) }),
   );
 }
 
-/** Adds the commands to the program. */
+/** Adds the `volumes` command and its subcommands to the CLI. */
 export function addVolumes(program: Command, clusterOf: () => Promise<Cluster>): void {
   const volumes = program
     .command("volumes")

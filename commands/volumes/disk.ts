@@ -37,7 +37,7 @@ export interface Session {
   readonly report: (line: string) => void;
 }
 
-/** A running function of disk.sh. */
+/** A handle for a disk.sh function that is running on a host over SSH. */
 export interface Running {
   readonly stdin: Writable;
   readonly stdout: Readable;
@@ -47,8 +47,8 @@ export interface Running {
 }
 
 /**
- * The volumes and paths of one host. There is no timeout here, because ssh closes the connection if the host stops
- * responding.
+ * Reads and writes the volumes and host paths of one node over SSH. The operations need no timeout, because ssh closes the
+ * connection if the host stops responding.
  */
 export class Disk {
   /** The node's name, or its hostname while two nodes have that name. */
@@ -82,7 +82,7 @@ export class Disk {
     return inventoryIn(await this.run("volume_inventory"));
   }
 
-  /** @param measure - Whether the sizes are needed. */
+  /** @param measure - Whether to also measure the disk usage of each volume or path. */
   public async inspect(names: readonly string[], measure: boolean): Promise<Record<string, OnDisk>> {
     const printed = await this.run("inspect", String(measure ? MEASURE_SECONDS : 0), ...names);
     const found: [string, OnDisk][] = [];

@@ -1,4 +1,4 @@
-/** Lets `replace` move the data of a node to its successor. */
+/** Moves the volumes and host paths of an old node to the node that replaces it, for the `replace` command. */
 import type { Cluster } from "../cluster";
 import { CommandFailed } from "../process";
 import type { Replacement } from "../replace";
@@ -9,17 +9,17 @@ import { move } from "./move";
 import type { Copy } from "./view";
 
 /** Data on a node that has to be moved before the node can be replaced. */
-export interface Load {
+export interface PendingMove {
   readonly node: Replacement;
   readonly copy: Copy;
 }
 
-/** Returns the data that the old droplets of these nodes have. */
-export async function loadsOf(
+/** Returns the volumes and host paths that are still on the old droplets of the nodes being replaced. */
+export async function pendingMoves(
   cluster: Cluster,
   state: readonly StateResource[],
   nodes: readonly Replacement[],
-): Promise<Load[]> {
+): Promise<PendingMove[]> {
   const { copies } = await inSession(cluster, inspectData);
   return nodes.flatMap(node => {
     const hostname = dropletOf(state, node.dropletId)?.outputs?.name;
@@ -31,7 +31,7 @@ export async function loadsOf(
  * Describes a planned move to the user.
  * @throws CommandFailed if the node has block volumes, because such a droplet is deleted before its successor is created.
  */
-export function offerOf(state: readonly StateResource[], { node, copy }: Load): string {
+export function describeMove(state: readonly StateResource[], { node, copy }: PendingMove): string {
   const { name, services } = copy;
   if ((dropletOf(state, node.dropletId)?.outputs?.volumeIds as unknown[] | undefined)?.length)
     throw new CommandFailed(
@@ -48,14 +48,17 @@ export async function moveToSuccessors(
 ): Promise<boolean> {
   let hasMoved = false;
   for (const node of nodes) {
-    const successor = state.find(one => one.urn === node.urn && !one.delete && one.id !== node.dropletId);
+    const successor = state.find(
+      resource => resource.urn === node.urn && !resource.delete && resource.id !== node.dropletId,
+    );
     if (!successor) continue;
     const moved = new Set<string>();
-    // List the node's data again after each move, because a move includes all other data of the same services.
+    // List the node's data again after each move, because moving one volume also moves all other volumes and paths of the
+    // services that use it.
     for (;;) {
       const { copy } =
-        (await loadsOf(cluster, state, [node])).find(
-          one => one.copy.state !== "old" && !moved.has(one.copy.name),
+        (await pendingMoves(cluster, state, [node])).find(
+          pending => pending.copy.state !== "old" && !moved.has(pending.copy.name),
         ) ?? {};
       if (!copy) break;
       await inSession(cluster, session =>

@@ -1,4 +1,7 @@
-/** Adds what only the hosts know to the swarm's records: anonymous volumes, and the real names of volumes with a template. */
+/**
+ * Reads the list of Docker volumes on each host. The list shows two things that the swarm's node labels do not: anonymous
+ * volumes, and the actual names of volumes that are named by a template such as `data-{{.Task.Slot}}`.
+ */
 import type { Copy, DataView } from "./view";
 
 /**
@@ -9,11 +12,11 @@ export interface AnonymousVolume {
   readonly name: string;
   readonly hostname: string;
   readonly service: string;
-  /** Its path in the container. */
+  /** The path at which the volume is mounted in the container. */
   readonly path: string;
   /** The ID of the container. */
   readonly container: string;
-  /** Whether that container still runs. */
+  /** Whether the volume's container is still running. */
   readonly isCurrent: boolean;
 }
 
@@ -48,7 +51,7 @@ export function anonymousVolumes(
   { services, copies }: DataView,
   inventories: Inventories,
 ): AnonymousVolume[] {
-  const matters = ({ name, service, path }: AnonymousVolume) => {
+  const isWorthKeeping = ({ name, service, path }: AnonymousVolume) => {
     const checked = services.find(found => found.name === service);
     const isNamed = copies.some(copy => copy.name === name);
     return checked?.keepsFiles && !checked.disposablePaths.includes(path) && !isNamed;
@@ -57,11 +60,14 @@ export function anonymousVolumes(
     [service, path, isCurrent ? 0 : 1, hostname].join(" ");
   return [...inventories]
     .flatMap(([hostname, { anonymous }]) => anonymous.map(volume => ({ ...volume, hostname })))
-    .filter(matters)
+    .filter(isWorthKeeping)
     .sort((first, second) => order(first).localeCompare(order(second)));
 }
 
-/** Expands each templated volume name to the matching volumes on its host. A template without a match stays in the list. */
+/**
+ * Replaces each volume name that is a template, such as `data-{{.Task.Slot}}`, with the names of the matching volumes on its
+ * host. A template that matches no volume is returned unchanged.
+ */
 export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
   return copies.flatMap(({ patterns = {}, ...copy }) => {
     const recorded = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);

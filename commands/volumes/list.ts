@@ -1,4 +1,4 @@
-/** Finds out where a cluster's data is. */
+/** Lists the volumes and host paths in which a cluster's services store data, and the node that has each. */
 import { type Cluster, hostsOf } from "../cluster";
 import { CommandFailed, eachOf, messageOf } from "../process";
 import { bytesText, table } from "../table";
@@ -9,24 +9,29 @@ import type { Copy, DataView } from "./view";
 
 /** The number of hosts that are queried in parallel. */
 const AT_A_TIME = 24;
-/** The name of an anonymous volume, or the start of it that the tables show. */
+/** Matches the full name of an anonymous volume, or the shortened name that is printed in tables. */
 export const ANONYMOUS = /^[\da-f]{12,64}$/;
 
-/** Data with its size in bytes, or with the reason why the size is not known. */
+/** A volume or path with its size in bytes, or with the reason why the size is not known. */
 type Measured<Data> = Data & { readonly size: number | string };
 
-/** What `volumes` prints. */
+/** The result of the `volumes` command: the cluster's volumes and host paths, with their nodes and sizes. */
 export interface DataList extends Pick<DataView, "missed"> {
   readonly copies: readonly Measured<Copy>[];
   readonly anonymous: readonly Measured<AnonymousVolume>[];
 }
 
-/** Queries a manager for the swarm's records of data. The default is the manager behind the control endpoint. */
+/**
+ * Queries a manager for the volumes and paths that are recorded in node labels. `host` defaults to the manager behind the
+ * control endpoint.
+ */
 export function inspectData(session: Session, host?: string): Promise<DataView> {
   return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>(), host);
 }
 
-/** Lists the swarm's records of data, completed with the volumes and sizes that the hosts report. */
+/**
+ * Lists the volumes and paths that are recorded in node labels. Also queries the hosts for sizes and for anonymous volumes.
+ */
 export async function listData(session: Session): Promise<DataList> {
   const [view, inventories] = await Promise.all([inspectData(session), inventoriesOf(session)]);
   const [copies, anonymous] = [withRealNames(view.copies, inventories), anonymousVolumes(view, inventories)];
@@ -49,7 +54,7 @@ export async function listData(session: Session): Promise<DataList> {
   return { copies: copies.map(measured), missed: view.missed, anonymous: anonymous.map(measured) };
 }
 
-/** Returns the volumes of the hosts that respond, by hostname. */
+/** Returns the list of Docker volumes on each host that responds, keyed by hostname. */
 async function inventoriesOf(
   session: Session,
   hostnames = hostsOf(session.cluster).map(({ hostname }) => hostname),
@@ -90,14 +95,17 @@ export async function findAnonymous(
 
 type Nodes = readonly Pick<Cluster["nodes"][number], "name" | "hostname">[];
 
-/** Returns the name of a node, or its hostname if the program does not have it. */
+/** Returns the node name for a hostname, or the hostname itself if the Pulumi program does not declare that node. */
 export function nodeName(nodes: Nodes, hostname: string): string {
   return nodes.find(node => node.hostname === hostname)?.name ?? hostname;
 }
 
 const STATES = { current: "", held: "being copied", old: "old copy", incomplete: "incomplete copy" };
 
-/** Formats data as a table. The last argument is the heading of the size column, and a function that returns its cells. */
+/**
+ * Formats volumes and paths as a table. The last argument defines the size column: its heading, and a function that returns
+ * each cell.
+ */
 export function dataTable<Listed extends Copy>(
   nodes: Nodes,
   { copies, missed }: { readonly copies: readonly Listed[]; readonly missed: DataView["missed"] },
@@ -140,7 +148,7 @@ export function anonymousTable(
 
 const sizeText = (size: number | string) => (typeof size === "number" ? bytesText(size) : size);
 
-/** Formats what `volumes` prints. */
+/** Formats the result of the `volumes` command as text. */
 export function listText({ nodes }: Cluster, data: DataList): string {
   const tables = [
     ...(data.copies.length + data.missed.length > 0

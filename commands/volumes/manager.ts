@@ -20,9 +20,9 @@ with tempfile.TemporaryDirectory() as folder:
     from volumes.main import main
 main()`;
 /** The heartbeat interval. If the heartbeats stop, the script on the manager restarts the services that it stopped. */
-const BEAT_MS = 5000;
+const HEARTBEAT_MS = 5000;
 /** The timeout for a response of the script, which may have to wait for the deployment lock or for services to start. */
-const ANSWER_SECONDS = 900;
+const RESPONSE_SECONDS = 900;
 
 /** A request to the script on the manager. */
 export type Request =
@@ -33,16 +33,16 @@ export type Request =
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
 /** A request from the script on the manager to inspect a host's disk. */
-interface Question {
+interface DiskRequest {
   readonly inspect?: { readonly hostname: string; readonly names: string[]; readonly measure: boolean };
 }
 
-/** The response of the script on the manager after it has told services to stop. */
+/** The message that the script on the manager sends once it has begun to stop the services that use the data. */
 export interface Hold {
   readonly stopped: readonly string[];
   /** How long the services may take to stop. */
   readonly seconds: number;
-  /** The one-offs that were scaled to 0. */
+  /** The completed one-off services that were scaled to 0, so that they do not run again. */
   readonly completed: readonly string[];
 }
 
@@ -64,16 +64,16 @@ export async function awaitStop(
   await origin.run("await_stop", String(seconds), stopped.join(" "), ...names);
 }
 
-/** One run of the volumes script on a manager. */
+/** A connection to the Python script that handles one `volumes` request on a manager. */
 export class Manager {
   private readonly lines: AsyncIterator<string, undefined>;
-  private readonly ending: Promise<ExitStatus>;
+  private readonly exit: Promise<ExitStatus>;
 
   private constructor(
     private readonly session: Session,
     private readonly child: ChildProcessWithoutNullStreams,
   ) {
-    this.ending = waitForExit(child);
+    this.exit = waitForExit(child);
     this.lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   }
 
@@ -90,32 +90,32 @@ export class Manager {
     const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER]));
     manager.say(gzipSync(BYTES, { level: 1 }).toString("base64"));
     manager.say(JSON.stringify(request));
-    const beat = setInterval(() => manager.say(""), BEAT_MS);
+    const heartbeat = setInterval(() => manager.say(""), HEARTBEAT_MS);
     try {
       return await talk(manager);
     } finally {
-      clearInterval(beat);
+      clearInterval(heartbeat);
       manager.child.stdin.end();
-      await manager.bounded(manager.ending);
+      await manager.bounded(manager.exit);
     }
   }
 
   /**
    * Sends `word`, if given, and returns the script's next response.
-   * @throws CommandFailed with the script's error if it exits instead.
+   * @throws CommandFailed with the script's error, if the script exits without responding.
    */
   public async answer<Answer>(word?: "go" | "done"): Promise<Answer> {
     if (word) this.say(word);
     const { value } = await this.bounded(this.lines.next());
     if (value !== undefined) {
       if (!value.startsWith("{")) return this.answer();
-      const answer = JSON.parse(value) as Answer & Question;
+      const answer = JSON.parse(value) as Answer & DiskRequest;
       if (!answer.inspect) return answer;
       const { hostname, names, measure } = answer.inspect;
       this.say(JSON.stringify(await new Disk(this.session, hostname).inspect(names, measure)));
       return this.answer();
     }
-    const { stderr } = await this.ending;
+    const { stderr } = await this.exit;
     throw new CommandFailed(
       stderr.replace(/^volumes: error: /m, "") || "the connection to the manager was lost",
     );
@@ -124,7 +124,7 @@ export class Manager {
   /** Tells the script that the command is done, and waits for it to exit. @throws CommandFailed if the script failed. */
   public async finish(): Promise<void> {
     this.say("done");
-    const { code, stderr } = await this.bounded(this.ending);
+    const { code, stderr } = await this.bounded(this.exit);
     if (code !== 0) throw new CommandFailed(stderr.replace(/^volumes: error: /m, ""));
   }
 
@@ -133,7 +133,7 @@ export class Manager {
   }
 
   private async bounded<T>(awaited: Promise<T>): Promise<T> {
-    const timer = setTimeout(() => this.child.kill(), ANSWER_SECONDS * 1000);
+    const timer = setTimeout(() => this.child.kill(), RESPONSE_SECONDS * 1000);
     return awaited.finally(() => clearTimeout(timer));
   }
 }

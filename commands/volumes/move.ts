@@ -1,6 +1,6 @@
 /**
  * `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks
- * that the move is possible, and updates the swarm's records.
+ * that the move is possible, and updates the node labels that record the data's location.
  */
 import { nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
@@ -21,7 +21,7 @@ interface Outcome {
 }
 
 /**
- * Moves a volume or a path, with all other data of its services.
+ * Moves a volume or host path to another node. All other volumes and paths of the services that use it are moved too.
  *
  * @param from - The node to move from, if several nodes have a copy.
  * @throws CommandFailed if the move fails. The message says which copy the services now use.
@@ -45,8 +45,8 @@ export async function move(session: Session, name: string, to: string, from?: st
       const { stopped } = hold;
       try {
         await awaitStop(session, origin, [...names, ...uncreated], hold);
-        // A task may have created a missing volume since the move was planned, and that volume's files would be left
-        // behind.
+        // Check again the volumes that did not exist when the move was planned. If a task has created one since, fail,
+        // because its files would not be copied.
         const found = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};
         for (const [absent, { content }] of Object.entries(found)) {
           if (content !== "missing")
@@ -113,8 +113,8 @@ function reportOutcome(
 }
 
 /**
- * Removes the old copy of a volume. An old host path is kept, because other programs on the host may use it. An old copy
- * never blocks the removal of its node.
+ * Removes the old copy of a volume. An old host path is kept, because other programs on the host may use it. A copy that is
+ * left behind does not prevent `pulumi up` from removing the old node.
  */
 async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
   const { report } = session;

@@ -6,22 +6,25 @@ export interface Copy {
   readonly name: string;
   readonly hostname: string;
   readonly nodeId: string;
-  /** The services that write to this copy. */
+  /** The services that write to the volume or path on this node. */
   readonly services: readonly string[];
   /**
    * `held`: its services are stopped while the data is copied. `old`: the data was moved to another node. `incomplete`: a
    * move or an import has not finished.
    */
   readonly state: "current" | "held" | "old" | "incomplete";
-  /** Whether all services of this copy are pinned to its node. */
+  /** Whether every service that uses this copy has a placement constraint that keeps it on the copy's node. */
   readonly isPinned: boolean;
   /** Whether the copy is on a block volume, and so survives the loss of its node. */
   readonly outlivesNode: boolean;
-  /** Whether the copy blocks the removal of its node. */
+  /** Whether `pulumi up` refuses to remove the node because this copy would be lost. */
   readonly holdsNode: boolean;
   /** Whether `deleteData` lists this volume or path. */
   readonly mayBeDeleted: boolean;
-  /** For a volume whose name is a template: a regular expression that matches the expanded names, by service. */
+  /**
+   * Set if the volume's name is a template, such as `data-{{.Task.Slot}}`. Maps each service to a regular expression that
+   * matches the names of its actual volumes.
+   */
   readonly patterns?: Readonly<Record<string, string>>;
 }
 
@@ -31,15 +34,18 @@ export interface CheckedService {
   /** The running and desired task counts. Only the tasks of a one-off service can count as completed. */
   readonly running: number;
   readonly desired: number;
-  /** False for a one-off, and for a service with the disposable label. */
+  /**
+   * Whether the files in the service's anonymous volumes may be worth keeping. False for a one-off service, and for a
+   * service that is labelled as disposable.
+   */
   readonly keepsFiles: boolean;
-  /** The paths in its containers where a named volume or a host path is mounted. */
+  /** The paths in the service's containers where a named volume or a host path is mounted. */
   readonly namedPaths: readonly string[];
-  /** The paths in its containers where a tmpfs or a disposable volume is mounted. */
+  /** The paths in the service's containers where a tmpfs or a disposable volume is mounted. */
   readonly disposablePaths: readonly string[];
 }
 
-/** The data of a swarm, as its managers know it. */
+/** The locations of a swarm's volumes and host paths, and the results of its service checks, as reported by a manager. */
 export interface DataView {
   readonly copies: readonly Copy[];
   /** The volumes and paths that no node has, each with the services that cannot start without it. */

@@ -17,7 +17,8 @@ turn_on_backups() {
   require_python
   require_schedule backup.schedule "$SCHEDULE"
   require_age
-  # take-backup.py pauses the Docker engine. ExecStopPost resumes the engine even if that script fails or is killed.
+  # take-backup.py pauses the Docker engine. The unit's ExecStopPost line resumes the engine even if that script fails or is
+  # killed.
   start_timer backup take-backup.py "$SCHEDULE" "$SETTINGS" 'ExecStopPost=-systemctl kill --signal=SIGCONT docker.service'
   say "takes backups: $SCHEDULE"
 }

@@ -46,23 +46,23 @@ find_or_init() {
     locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again" ;;
     *) wait_until "$WAIT_SECONDS" "the engine to find its swarm again" is_active || ((GENERATION > 0)) || fail "the engine's swarm state is $SWARM_STATE" ;;
   esac
-  # restore-backup.py also runs if the swarm exists, because an earlier restore may have been interrupted. It detects whether
-  # any work is left.
+  # restore-backup.py also runs if the swarm exists, because an earlier restore may have been interrupted. The script does
+  # nothing if the restore is already complete.
   [[ -z $RESTORE ]] || python3 -ES restore-backup.py "$NODE" <<<"$RESTORE"
-  # Right after a restart the swarm has no leader, and its ID is unknown.
+  # Wait for a leader, because the swarm's ID cannot be read without one. Right after a restart, no leader is elected yet.
   wait_until "$WAIT_SECONDS" "the swarm to have a leader" has_leader || become_only_manager
 }
 
-# Leaves a swarm whose initialisation was interrupted, for example by a power failure: the engine may be unable to update
-# such a swarm. No other host can have joined, because the join tokens were never reported.
+# Makes this host leave a swarm whose initialisation was interrupted, for example by a power failure: the engine may be
+# unable to update such a swarm. No other host can have joined, because the join tokens were never reported.
 leave_partly_initialised_swarm() {
   say "an earlier run was interrupted while it initialised the swarm: initialising the swarm again"
   docker swarm leave --force >/dev/null 2>&1 || true
   read_swarm_state
 }
 
-# Leaves the lost swarm if this host has no copy of the swarm's state to recover from. That is the case if the host is a
-# worker, or if its join never finished.
+# During recovery from a lost quorum, makes this host leave the old swarm if it has no copy of the swarm's state. That is the
+# case if the host is a worker, or if its join never finished.
 leave_lost_swarm() {
   [[ $SWARM_STATE != inactive ]] || return 0
   [[ $SWARM_STATE == active && $SWARM_MANAGER != true ]] || join_in_progress || return 0
@@ -152,7 +152,8 @@ has_leader() {
 }
 
 # Enlarges the ingress network, which needs an address for each node, each published service and each task of those services.
-# Docker gives it the same size as any other network. When its addresses run out, tasks stay pending without an error:
+# By default Docker gives that network the same size as any other. When its addresses run out, tasks stay pending without an
+# error:
 # https://github.com/moby/moby/issues/43052
 resize_ingress() {
   local -r pool=${POOLS%% *}
@@ -180,7 +181,8 @@ init() {
     --default-addr-pool-mask-length "$POOL_SIZE")
   for pool in $POOLS; do arguments+=(--default-addr-pool "$pool"); done
   [[ -z $DATA_PATH ]] || arguments+=(--data-path-addr "$DATA_PATH")
-  # With --force-new-cluster the host has a swarm already.
+  # Create the marker file only for a new swarm. With --force-new-cluster the host already has a swarm, which the next run
+  # must not mistake for an interrupted initialisation.
   (($# > 0)) || mark_initialising
   # The output is discarded because it contains the join token for workers.
   docker swarm init "${arguments[@]}" >/dev/null

@@ -23,20 +23,21 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   local -r asked_for="$GENERATION $RECONCILE"
   local is_new=''
-  # A host that has never been a swarm member has no service data, even if `cloudInit` has put files at those paths.
+  # Do not search PATHS on a host that has never been a swarm member. Such a host has no service data, even if `cloudInit`
+  # has put files at those paths.
   [[ -e $MEMBERSHIP ]] || PATHS=''
   if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$asked_for" ]]; then
     check_membership
     record_membership "$asked_for"
     is_new=yes
   fi
-  # A host that has just left another swarm also counts as a new node for this swarm's managers.
+  # Prepare for the port checks of a new node. A host that has just left another swarm counts as new too.
   if [[ $is_new || $SWARM_STATE == inactive ]]; then
     warn_of_host_firewall
     # The first manager checks the ports of all other nodes. Its own ports are not checked, so it needs no responder.
     [[ $KNOWN == manager ]] || answer_port_checks
   fi
-  # Turns on the Docker API, which restarts the engine, before the join: a manager that is restarted right after joining
+  # Turn on the Docker API before joining, because that restarts the engine. A manager that is restarted right after joining
   # cannot find the other managers again.
   [[ $SWARM_STATE != inactive || ! ${CERTIFICATE-} ]] || is_served || serve
   local deadline=$((SECONDS + JOIN_SECONDS)) reason='' asked=''
@@ -51,7 +52,8 @@ main() {
     esac
     read_swarm_state
   done
-  # Only managers know which swarm they are in. reconcile-pool.py checks the workers.
+  # Fail if this host is a manager of another swarm. A worker's engine does not report its swarm's ID, so reconcile-pool.py
+  # checks the workers.
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
     fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, run 'docker swarm leave --force' on the host, then run 'pulumi up' again"
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
@@ -91,9 +93,11 @@ matches_managers_entry() {
     active)
       local role=worker
       [[ $SWARM_MANAGER != true ]] || role=manager
-      # A first manager without a quorum must not leave the swarm, because it has the swarm's state.
+      # For the first manager, KNOWN is just "manager", so only its role is compared. It must stay in the swarm even without
+      # a quorum, because it has the swarm's state.
       [[ $KNOWN == "$role" || " $KNOWN " == *" $SWARM_NODE:$role "* ]] ;;
-    # A manager's engine stays in the state "pending" if the swarm was recovered without that manager.
+    # A manager's engine stays "pending" if the swarm was recovered without it, so check that the managers still list this
+    # host.
     pending) [[ $KNOWN == manager || " $KNOWN " == *" $SWARM_NODE:manager "* ]] ;;
     *) return 0 ;;
   esac
@@ -108,7 +112,8 @@ knows_its_state() {
 join_through_first_answering() {
   local manager
   for manager in $MANAGERS; do
-    # The control endpoint may point to this host itself, whose swarm port is closed until it has joined.
+    # Skip an address whose port is closed. The control endpoint may point to this host itself, whose swarm port is closed
+    # until it has joined.
     answers "$manager" || continue
     say "joining through $manager"
     join_through "$manager" && return

@@ -20,9 +20,10 @@ def main(node: str, cluster: str, names: list[str]) -> None:
 
 
 def guard_earlier_versions() -> None:
-    """Replaces each installed leave.py that has no check for data with a link to this version's leave.py.
-    Pulumi removes a node with the command line that an earlier `up` stored in the state, and that command
-    line names the scripts folder of the version that ran then."""
+    """Finds older installed versions of leave.py that would remove a node without checking it for data, and
+    replaces each with a link to this version's leave.py. Pulumi removes a node with the command line that an
+    earlier `up` stored in the state, and that command line names the scripts folder of the version that ran
+    then."""
     here = Path.cwd()
     for folder in here.parent.iterdir():
         script = folder / "leave.py"

@@ -128,8 +128,8 @@ def remove_lost(survey: Survey, gone: list[str]) -> None:
 
 
 def is_down(survey: Survey, node: Json) -> bool:
-    """Returns whether a node is down. Waits for that, because the swarm needs some seconds to mark a node as
-    down."""
+    """Returns whether a node is down. Polls for a while first, because the swarm needs several seconds to
+    mark a node as down."""
     what = f"the swarm to mark node {node['ID']} as down"
     return not is_ready(node) or bool(
         wait_until(survey.who, WAIT_SECONDS, what, lambda: not is_up(node["ID"]))
@@ -158,8 +158,8 @@ def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str
                 survey.label(node, key_of(name), mark)
                 missed.remove(mark)
         others = [node for node in nodes if not mark_of(node, name)]
-        # Assigns a copy to the waiting services only if it is the only copy: with several, there is no way to
-        # know which is the newest.
+        # Assign the found copy to the waiting services only if no other node has a copy. With several copies,
+        # there is no way to know which is the newest.
         if len(others) == len(missed) == 1:
             survey.label(others[0], key_of(name), missed.pop())
         for node in others:

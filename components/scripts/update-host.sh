@@ -162,8 +162,8 @@ renew_docker_repository() {
 # Runs `apt update`, and fails if any package list cannot be downloaded: that list may contain a security update.
 fetch_lists() { apt update -o APT::Update::Error-Mode=any; }
 
-# Updates the engine's packages whose version `dockerVersion` does not set. unattended-upgrade skips them: it ignores held
-# packages, and Docker's repository, which provides containerd.io.
+# Updates the packages that the engine depends on, such as containerd, whose versions are not set by `dockerVersion`.
+# unattended-upgrade skips them: it ignores held packages, and Docker's repository, which provides containerd.io.
 update_runtime() {
   local package installed=() held
   for package in containerd.io containerd runc docker.io docker-cli; do
@@ -174,7 +174,7 @@ update_runtime() {
   # If docker-ce is on hold, containerd.io must be on hold too. Hosts of an upgraded cluster may lack that hold.
   [[ $held != *docker-ce* ]] || held+=$'\n'containerd.io
   install_listed --only-upgrade --allow-change-held-packages "${installed[@]}" || return
-  # apt removes the hold of a package that it changes.
+  # Put the packages on hold again, because apt removes the hold from each package that it changes.
   # shellcheck disable=SC2086 # names of packages, a word each
   [[ -z $held ]] || apt-mark hold $held
 }

@@ -63,7 +63,9 @@ export class Journal {
     try {
       seal.decrypt(head?.check);
     } catch {
-      throw new Error("the rehearsal's state file was encrypted with a different passphrase or key");
+      throw new Error(
+        "the state file of the rehearsal (the stand-in for the Pulumi CLI) was encrypted with a different passphrase or key",
+      );
     }
     const journal = new Journal(dir, seal, salt);
     for (const line of lines) journal.replay(line);

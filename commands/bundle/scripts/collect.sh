@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Prints the logs and the state of a host for a bug report. The output may contain secrets, which bundle.ts masks.
 #
-# $1: the number of lines from the end of each log.
+# $1: how many of the last lines of each log to print.
 
 show() {
   printf '\n$ %s\n' "$*"

@@ -8,7 +8,7 @@ main() {
   dockerd --version | sed -E 's/^Docker version ([0-9.]+).*/\1/'
   systemctl --quiet disable --now digitalocean-swarm-guard.service
   systemctl stop docker.socket docker.service containerd.service 2>/dev/null || true
-  # Hosts with the same engine ID would be mistaken for one another.
+  # Delete Docker's data, which includes the engine ID. Otherwise all droplets created from the image would share one ID.
   find /var/lib/docker /var/lib/containerd -mindepth 1 -delete 2>/dev/null || true
   rm -rf /etc/docker/daemon.json /etc/docker/key.json /etc/systemd/system/digitalocean-swarm-*.service \
     /var/lib/digitalocean-swarm /usr/local/sbin/digitalocean-swarm-* /var/log/digitalocean-swarm-prepare.log \

@@ -2,7 +2,7 @@
 # Prints the state of a host or of the swarm. Each line has a name, a tab and a value. JSON values are Docker API responses,
 # joined into one line. inspect.ts prepends the scripts that define what_is_lacking and volume_inventory.
 #
-# $1: "host" for the host itself, or "swarm" for the swarm, which only a manager knows.
+# $1: "host" to print the host's state, or "swarm" to print the swarm's state, which works only on a manager.
 
 ask() {
   curl --silent --max-time 25 --unix-socket /var/run/docker.sock "http://docker$1" | tr -d '\n'
@@ -40,7 +40,8 @@ tell_host() {
   local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
   root=${root:-/var/lib/docker}
-  # containerd's image store, the default from Docker 29 on, does not follow `data-root`.
+  # containerd's image store, the default from Docker 29 on, ignores `data-root`. If the engine uses that store, measure
+  # containerd's directory for the images.
   images=$root
   [[ $1 != *io.containerd.snapshotter* ]] || images=${CONTAINERD_ROOT:-/var/lib/containerd}
   # Sizes are in KiB. If the data root and the images are on different file systems, report the fuller file system.
@@ -54,12 +55,13 @@ tell_host() {
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
-# Prints when a backup or snapshot timer counts as overdue: at its second scheduled run after the last success. $1: the
-# Docker API's response to /nodes. $2: backup or snapshots.
+# Prints the time at which the next backup or snapshot becomes overdue, which is the timer's second scheduled run after the
+# last success. $1: the Docker API's response to /nodes. $2: backup or snapshots.
 tell_due() {
   local timer=${UNITS:-/etc/systemd/system}/digitalocean-swarm-$2.timer since
   [ -e "$timer" ] || return 0
-  # Count from the timer file's modification time if that is later, because the schedule was changed or enabled then.
+  # Start from the last success or from the timer file's modification time, whichever is later. The file is modified when the
+  # schedule is changed or enabled.
   since=$(
     {
       date --utc --reference="$timer" '+%F %T'

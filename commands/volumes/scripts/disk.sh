@@ -40,7 +40,7 @@ running_mounts() {
   local ids
   local -r mounts='{{range .Mounts}}{{printf "%s\t%t\t%s\t%s\n" (or .Name .Source) .RW $.Name (index $.Config.Labels "com.docker.swarm.service.name")}}{{end}}'
   ids=$(docker ps --quiet) || return
-  # A container may be gone before it is inspected.
+  # Ignore errors, because a container may be removed between listing and inspecting it.
   xargs -r docker inspect --format "$mounts" <<<"$ids" 2>/dev/null || true
 }
 
@@ -76,7 +76,8 @@ inspect() {
   done
 }
 
-# await_stop SECONDS SERVICES NAME...: waits until no container writes to the data, and none of the services reads it.
+# await_stop SECONDS SERVICES NAME...: waits until no container writes to the data, and no container of SERVICES has it
+# mounted for reading.
 await_stop() {
   local name busy
   for name in "${@:3}"; do
@@ -89,7 +90,7 @@ await_stop() {
   done
 }
 
-# send NAME: prints the content as tar.
+# send NAME: writes the content of the volume or path to stdout, as a tar archive.
 send() {
   local folder status=0
   folder=$(folder_of "$1")

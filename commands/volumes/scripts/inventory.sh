@@ -6,7 +6,7 @@
 anonymous_volumes() {
   local name folder details
   local -r mounts='{{range .Mounts}}{{if and (eq .Type "volume") .RW}}{{printf "%s\t%s\t%.12s\t%s\t%s\t%s\n" .Name .Source $.ID $.State.Status (index $.Config.Labels "com.docker.swarm.service.name") .Destination}}{{end}}{{end}}'
-  # A container may be gone before it is inspected.
+  # Errors are ignored, because a container may be removed between listing and inspecting it.
   timeout 25 docker ps --all --quiet --filter label=com.docker.swarm.service.name |
     { xargs -r timeout 25 docker inspect --format "$mounts" 2>/dev/null || true; } |
     while IFS=$'\t' read -r name folder details; do

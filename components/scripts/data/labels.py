@@ -17,12 +17,12 @@ from shared.placement import constraints_of
 from shared.swarm import NAME_LABEL, labels_of
 
 PREFIX = "digitalocean-swarm.data."
-# Node label: the data that survives the node's droplet, separated by spaces. Each entry is a path or
-# ALL_VOLUMES.
+# Node label: a space-separated list of the data that survives the deletion of the node's droplet. Each entry
+# is a path or ALL_VOLUMES.
 LASTING_LABEL = f"{PREFIX}lasting"
 ALL_VOLUMES = "volumes"
-# Node label: the values of swarm.generation and swarm.reconcile at the last join whose report of data on disk
-# was recorded.
+# Node label: the values that swarm.generation and swarm.reconcile had when the node's list of volumes and
+# paths was last recorded. The label prevents the same list from being recorded twice.
 REPORTED_LABEL = f"{PREFIX}reported"
 # Node label: the node was removed from the Pulumi program, and is about to leave the swarm.
 RETIRING_LABEL = f"{PREFIX}retiring"
@@ -33,17 +33,17 @@ DELETE_LABEL = f"{PREFIX}delete"
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 
-# The record value (mark) for the first copy of a volume or path. Further copies are marked with their node's
-# name.
+# The value of the node label that records the first copy of a volume or path. For further copies, the value
+# is the node's name.
 HERE = "here"
-# The record value (mark) for a tmpfs volume that services share. It places those services on the same node,
-# but does not count as data.
+# The value of the node label for a tmpfs volume that several services share. The label places those services
+# on the same node, but does not count as data.
 MEMORY = "in-memory"
-# A prefix for a record's value while the data is being copied. The value then matches no service's
-# constraint, so the swarm stops the services that use the data.
+# A prefix that is added to the value of a node's data label while the data is being copied. The value then
+# matches no service's constraint, so the swarm stops the services that use the data.
 HELD = "held:"
-# Record values for copies that no service may use. INCOMING: the copy is incomplete. MOVED: a newer copy is
-# on another node.
+# The values of a node's data label for copies that no service may use. INCOMING: the copy is incomplete.
+# MOVED: a newer copy is on another node.
 INCOMING, MOVED = "incoming", "moved"
 
 
@@ -68,8 +68,8 @@ def records_of(node: Json) -> dict[str, str]:
 
 
 def mark_of(node: Json, name: str) -> Optional[str]:
-    """Returns the mark that identifies a node's copy of a volume or path, or None if the node has no copy
-    that a service may use."""
+    """Returns the label value (mark) that identifies a node's copy of a volume or path, or None if the node
+    has no copy that a service may use."""
     return mark_in(labels_of(node["Spec"]).get(key_of(name)))
 
 

@@ -15,13 +15,14 @@ from shared.tasks import services_on
 
 
 def protected_data(survey: Survey, node: Json) -> list[str]:
-    """Returns the data that would be lost with a node, and that deleteData does not name."""
+    """Returns the volumes and paths that would be lost if the node were removed, except those listed in
+    `deleteData`."""
     return [name for name in survey.at_stake(node) if name not in survey.may_be_deleted]
 
 
 def data_in_the_way(survey: Survey, node: Json, leaves_first: bool = False) -> str:
-    """Returns the text that follows "stays in the swarm, as" in an error: the data that would be lost with
-    the node, and the possible fixes. Returns an empty string if the node may leave."""
+    """Returns the end of the error message "NODE stays in the swarm, as ...". The text lists the data that
+    would be lost with the node, and the possible fixes. Returns an empty string if the node may leave."""
     names = protected_data(survey, node)
     if not names:
         return ""

@@ -22,7 +22,7 @@ SYSTEM = re.compile(
 
 
 def data_of(spec: Json) -> set[str]:
-    """Returns the data of a service: the local volumes and the paths that its replicas write to."""
+    """Returns the local volumes and host paths that a service's replicas write to."""
     if not may_have_data(spec):
         return set()
     return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_cache(mount)])
@@ -43,7 +43,7 @@ def marked_disposable(spec: Json) -> set[str]:
 
 
 def mounted_by(spec: Json) -> set[str]:
-    """Returns all local volumes and paths of a service, also those that it only reads."""
+    """Returns all local volumes and paths of a service, including read-only mounts."""
     return names_of(mounts_of(spec))
 
 

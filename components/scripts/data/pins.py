@@ -138,8 +138,8 @@ def with_data(survey: Survey, node_ids: Optional[set[str]]) -> list[Json]:
 
 
 def best_of(survey: Survey, nodes: Iterable[Json]) -> Optional[Json]:
-    """Chooses the node for new data: among the nodes with the best `rank_of`, the node with the fewest
-    recorded volumes and paths."""
+    """Chooses the node for new data: the node that `rank_of` ranks best. A tie goes to the node with the
+    fewest recorded volumes and paths."""
     return min(
         filter(takes_tasks, nodes),
         key=lambda node: (rank_of(survey, node), len(records_of(node)), title_of(node)),
@@ -169,8 +169,8 @@ def nodes_for(survey: Survey, waiting: list[Json]) -> list[Json]:
 
 
 def start_anew(survey: Survey) -> None:
-    """Assigns a new, empty volume to the services whose volume was lost with its node, if deleteData names
-    that volume or it is a tmpfs volume."""
+    """Gives services a new, empty volume in place of a volume that was lost with its node. Applies only to
+    volumes listed in `deleteData`, and to tmpfs volumes."""
     for (name, mark), waiting in survey.missing_data().items():
         if mark != labels.MEMORY and name not in survey.may_be_deleted:
             continue

@@ -40,8 +40,8 @@ class Survey:
         self.known_tasks: dict[str, list[Json]] = {}
 
     def record_services(self) -> "Survey":
-        """Records each service's volumes and paths in labels of the node that the service runs on, and of
-        other nodes that have run it."""
+        """Adds a node label for each volume and path of each service. The labels go on the service's current
+        node, and on other nodes that have run the service."""
         for service in self.services:
             spec = service["Spec"]
             names = data_of(spec)
@@ -83,7 +83,7 @@ class Survey:
         return any(map(runs, self.tasks(service)))
 
     def data_node_of(self, service: Json) -> Optional[Json]:
-        """Returns the node that a service is pinned to, or else the one that has run it last."""
+        """Returns the node that a service is pinned to, or else the node of its most recent task."""
         spec = service["Spec"]
         if pins_of(spec):
             return next(filter(None, (self.holder(*pin) for pin in pins_of(spec).items())), None)
@@ -138,17 +138,19 @@ class Survey:
         return not self.writers(name) and any(name in marked_disposable(spec) for spec in specs)
 
     def needs_no_record(self, name: str) -> bool:
-        """Returns whether only global services, or disposable mounts, write to a volume or path."""
+        """Returns whether a volume or path needs no node label, because it is written only by global services
+        or through mounts that are labelled as disposable."""
         return not self.writers(name) and any(
             name in disposable_of(service["Spec"]) for service in self.services
         )
 
     def at_stake(self, node: Json) -> list[str]:
-        """Returns the data that would be lost with a node's droplet."""
+        """Returns the volumes and paths that would be lost if a node's droplet were deleted."""
 
         def counts(name: str, value: str) -> bool:
             if value == MOVED:
-                # After a move, the old copy is still needed until a service is running with the new copy.
+                # After a move, the old copy still counts as data to protect until a service is running with
+                # the new copy.
                 writers = self.writers(name)
                 return not self.holders(name) or (bool(writers) and not any(map(self.is_running, writers)))
             return labels.mark_in(value) not in (None, labels.MEMORY) and not self.is_disposable(name)

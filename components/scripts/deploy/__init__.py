@@ -3,5 +3,5 @@
 inspect  reads the swarm and the registries into the typed values of `model`, and changes no stack.
 plan     is a pure function from the request and those values to operations, warnings and refusals.
 apply    carries the operations out in stages, monitors the tasks, and rolls back after a failure.
-verify   checks what runs. The command `status` uses the same checks.
+verify   checks the running services. The command `status` uses the same checks.
 """

@@ -81,7 +81,7 @@ class Deployment:
         return failures
 
     def verify(self) -> list[str]:
-        """Checks the deployed stack. Returns errors for what the plan promised but the swarm does not show,
+        """Checks the deployed stack. Returns an error wherever the running services do not match the plan,
         and prints warnings for other problems."""
         errors = self.route_check.errors(self.monitor, self.hand_over_if_asked)
         if errors:
@@ -106,7 +106,7 @@ class Deployment:
                     f"{name} is unchanged, and fails as it did before: see 'docker service ps {name}'"
                 )
             elif violation.rule is Rule.SCALED_TO_ZERO:
-                # The plan has already warned that the service is scaled to 0.
+                # Skip this violation, because the plan has already warned that the service is scaled to 0.
                 continue
             elif name not in explained or violation.rule not in (Rule.CO_LOCATION, Rule.ONE_COPY):
                 self.console.warn(f"{violation.what}. {violation.todo}")

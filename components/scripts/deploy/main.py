@@ -57,7 +57,8 @@ def main() -> None:
 
 
 class Preparation:
-    """Inspects the swarm, plans, and reserves the plan's volumes and names before other stacks plan."""
+    """Inspects the swarm and computes the plan. Then reserves the plan's volumes, aliases and Traefik names,
+    so that concurrent deployments of other stacks see them."""
 
     def __init__(self, client: StackClient, lock: DeploymentLock) -> None:
         self.client = client
@@ -102,8 +103,8 @@ class Preparation:
         running = swarm.services_of(self.request.name)
         specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
         claim({name for spec in specs for name in spec.owned}, plan.exposures)
-        # Pin the running services before changing them, so that the specs that a rollback restores also keep
-        # them with their data.
+        # Pin the running services to their nodes before changing them. A rollback then restores specs that
+        # include the pins, so the services stay on the nodes that have their data.
         pin_running_services(survey, self.request.name)
         save_records(survey, plan.records)
 

@@ -38,8 +38,8 @@ is_served() {
   [[ -e $API_DIR/served && $(<"$API_DIR/served") == "$(served_with "$CA" "$CERTIFICATE" "$KEY")" ]] && answers "127.0.0.1:$API_PORT"
 }
 
-# Detects an engine that already serves the API although the file `served` is missing, as on a manager of an upgraded
-# cluster. The engine serves the API if it was started after the certificates and the drop-in were written.
+# Succeeds if the engine already serves the API although the marker file `served` is missing, which can happen after this
+# package was upgraded. The engine serves the API if it was started after the certificates and the drop-in were written.
 was_served_before() {
   local file since
   has_text "$API_DIR/ca.pem" "$CA" && has_text "$API_DIR/cert.pem" "$CERTIFICATE" && has_text "$API_DIR/key.pem" "$KEY" || return

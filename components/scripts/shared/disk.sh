@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# For join.sh: reports which volumes and paths have data on this host. The swarm records that in node labels, which are lost
-# when the host rejoins as a new node.
+# For join.sh: reports which volumes and paths have data on this host. The report is used to restore the node labels that
+# record this data, which are lost when the host rejoins as a new node.
 
 FSTAB=${FSTAB:-/etc/fstab}
 

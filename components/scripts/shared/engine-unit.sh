@@ -3,7 +3,7 @@
 # api-server.sh), and waits until the engine is back in the swarm.
 . shared/host.sh
 
-# The cloud firewall opens this port. Tests use another one.
+# The port of the Docker API over TLS, which is open in the cloud firewall. Tests override it.
 API_PORT=${API_PORT:-2376}
 API_DIR=${API_DIR:-/etc/docker/digitalocean-swarm-api}
 DROP_IN=${DROP_IN:-/etc/systemd/system/docker.service.d/50-digitalocean-swarm-api.conf}
@@ -33,8 +33,8 @@ unit_command() {
     END { print command }'
 }
 
-# record_served CA CERTIFICATE KEY: records a hash of the settings that the engine serves its API with. Call it only once the
-# API is up, so that an interrupted run is repeated.
+# record_served CA CERTIFICATE KEY: stores a hash of the TLS settings of the engine's API. Call it only once the API is up,
+# so that an interrupted run is repeated.
 record_served() { put "$API_DIR/served" "$(served_with "$@")"; }
 served_with() { printf '%s\n' "$(api_command)" "$@" | sha256sum; }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For scripts that need a host's engine: checks whether the host is prepared and its engine answers.
+# Functions that wait until a host is provisioned and its Docker engine responds.
 . shared/lib.sh
 . shared/engine.sh
 . shared/whole.sh

@@ -61,8 +61,9 @@ read_swarm_state() {
   local reason=
   # shellcheck disable=SC2034 # the scripts that source this file read these variables
   read -r SWARM_STATE SWARM_MANAGER SWARM_NODE SWARM_CLUSTER reason < <(docker info --format "$view" 2>/dev/null) || true
-  # After an engine has automatically restarted its swarm component, it reports the state "error" without a reason, although
-  # the node works: https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/noderunner.go (cancelReconnect)
+  # Treat the state "error" as "active" if no reason is given. A working node reports that state after its engine has
+  # automatically restarted the swarm component: https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/noderunner.go
+  # (cancelReconnect)
   [[ $SWARM_STATE != error || $SWARM_NODE == - || $reason ]] || SWARM_STATE=active
 }
 # swarm_field FIELD: prints a field of `docker info` that read_swarm_state does not read.

@@ -4,8 +4,8 @@
 . shared/lib.sh
 
 ROUTES=${ROUTES:-/proc/net/route}
-# DigitalOcean routes all private ranges towards peered VPCs, whatever ranges those VPCs use. These routes do not count as
-# overlaps.
+# The overlap check ignores routes to these ranges. DigitalOcean adds them for VPC peering, whatever ranges the peered VPCs
+# actually use.
 PEERED='10.0.0.0/8 172.16.0.0/12 192.168.0.0/16'
 
 # refuse_overlapping_pools POOLS: fails if one of these space-separated IPv4 ranges overlaps a route.

@@ -3,7 +3,7 @@
 . shared/lib.sh
 
 # Waits until the other managers have a quorum without this manager, so that it can be restarted. Dead nodes that still count
-# as managers can prevent that. The swarm would then have no leader until this manager is back.
+# as managers can prevent that quorum. A restart would then leave the swarm without a leader until this manager is back.
 wait_for_quorum_margin() {
   local count=0 dead=
   wait_until "$WAIT_SECONDS" "the managers to have a quorum without this one" may_stop && return

@@ -15,8 +15,8 @@ SERVICES_LABEL = "digitalocean-swarm.services"
 VERSION_LABEL = "digitalocean-swarm.version"
 # The image reference as it is written in the compose file.
 IMAGE_LABEL = "digitalocean-swarm.image"
-# Records who set the number of replicas, as a value of the enum `Scale`. If the label is absent, a deployment
-# keeps a number that was set by hand.
+# The reason for the service's replica count, as a value of the enum `Scale`. If the label is absent, a
+# deployment keeps a number that was set by hand.
 SCALE_LABEL = "digitalocean-swarm.scale"
 # Whether the service is a long-running server or a one-off, as a value of the enum `Lifecycle`. Users may set
 # this label.
@@ -36,8 +36,8 @@ UNMOUNT_LABEL = "digitalocean-swarm.unmount"
 # separated by spaces.
 EXPLICIT_ALIASES_LABEL = "digitalocean-swarm.explicit-aliases"
 
-# These labels are also defined in components/network/ingress.ts. They hold the form of the ingress, a
-# service's URLs, and the IDs of the services that may respond at those URLs.
+# These labels are also defined in components/network/ingress.ts. They hold the ingress's type (such as
+# `loadBalancer`), a service's URLs, and the IDs of the services that may respond at those URLs.
 INGRESS_LABEL = "digitalocean-swarm.ingress"
 ROUTES_LABEL = "digitalocean-swarm.routes"
 ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids"

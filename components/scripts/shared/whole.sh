@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checks whether a host is fully provisioned: its first boot has completed all steps of its user data, and firewall rules
-# keep its containers from the swarm's ports. Scripts on the host source this file, and the `status` command sends it over
-# SSH.
+# block its containers from reaching the swarm's ports. This file is sourced by scripts on the host, and is sent over SSH by
+# the `status` command.
 
 MARKER=${MARKER:-/var/lib/digitalocean-swarm/prepared}
 PROGRESS=${PROGRESS:-/var/lib/digitalocean-swarm/preparing}
@@ -26,8 +26,8 @@ is_guarded() {
     iptables -w -t mangle -C FORWARD -d 169.254.169.254 -j DROP 2>/dev/null
 }
 
-# what_is_lacking: prints what is wrong with the host, as text to follow the host's name. Prints nothing if the host is fully
-# provisioned.
+# what_is_lacking: prints a description of the host's incomplete provisioning, which messages append to the host's name.
+# Prints nothing if the host is fully provisioned.
 what_is_lacking() {
   local result
   result=$(preparation)

@@ -100,8 +100,8 @@ def receive(name: str, to: str) -> None:
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
         replaced = replaced_records(survey, swarm, name)
-        # Changes the labels only in memory until the import is complete. The services of the replaced copies
-        # then count as waiting, and get the imported copy.
+        # Change the old copies' labels only in memory; they are saved once the import is complete. The
+        # services that used those copies then count as waiting for data, and are assigned the imported copy.
         for node, value in replaced.items():
             survey.label(listed(survey, node), key_of(name), value)
         waiting = [mark for other, mark in survey.missing_data() if other == name]

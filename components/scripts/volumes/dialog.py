@@ -62,7 +62,8 @@ class OnDisk:
 
     @property
     def is_vacant(self) -> bool:
-        """Whether there is nothing to lose: no files, and no container that may write some."""
+        """Whether the volume or path can be overwritten safely: it has no files, and no container may write
+        to it."""
         return self.content in (Content.MISSING, Content.EMPTY) and not self.writers
 
     @property

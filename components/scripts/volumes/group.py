@@ -1,4 +1,4 @@
-"""Finds the services that must stop while some data of a node is copied."""
+"""Finds the services that must be stopped while a node's volume or path is copied."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -19,7 +19,7 @@ class Group:
 
     @property
     def data(self) -> list[str]:
-        """The volumes and paths that have their files on a disk."""
+        """The group's volumes and paths, without its tmpfs volumes."""
         return [name for name, mark in self.marks.items() if mark != MEMORY]
 
     @property

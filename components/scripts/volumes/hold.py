@@ -24,7 +24,7 @@ class Hold:
     # The message for the CLI: the services that are being stopped, how many seconds they may take to stop,
     # and the one-offs that were scaled to 0.
     announcement: Json
-    # Whether the data stays on its node.
+    # Whether the data stays on its original node, in which case the node's labels are restored afterwards.
     stays: bool = True
 
 

@@ -89,8 +89,9 @@ def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
 
 
 def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
-    """Makes a node's copy of `name` the copy that waiting services and new services use. Also removes a
-    leftover HELD prefix from the node's labels, which remains if the manager was lost during a move."""
+    """Selects this node's copy of `name` for new services, and for services that are waiting for that data.
+    Also removes a leftover HELD prefix from the node's labels, which remains if the manager was lost during a
+    move."""
     marks = dict(group_to_move(survey, swarm, node, name).marks)
     missed = [mark for other, mark in survey.missing_data() if other == name]
     if not is_in_use(swarm, node, name):
@@ -102,8 +103,8 @@ def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
 
 
 def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
-    """Refuses a move that could not finish. Returns the volumes and paths to copy, without those that are
-    recorded in labels but do not exist on disk yet."""
+    """Runs the preflight checks of a move, and raises a Refusal if any fails. Returns the volumes and paths
+    to copy, without those that are recorded in labels but do not exist on disk yet."""
     obstacles.refuse(
         obstacles.against_moving(group),
         obstacles.against_stopping(swarm, group),

@@ -64,7 +64,7 @@ const installSequentially: Contender["install"] = async (hosts, mirror) => {
 
 /** This project's Pulumi program, timed from the start of its first SSH operation to the end of its last. */
 const program: Contender = {
-  name: "this program",
+  name: "the Swarm component",
   async run({ dir }) {
     const state = path.join(dir, "stack");
     await rm(state, { recursive: true, force: true });

@@ -50,7 +50,7 @@ export async function measureReadiness(
       }
     const ours = (nodes: number) => trials.find(trial => trial.nodes === nodes)?.seconds ?? [];
     return markdownTable(
-      ["from ready hosts to a swarm", "nodes", "time, s", "speed relative to this program"],
+      ["tool", "nodes", "time, s", "speed relative to the Swarm component"],
       trials.map(({ nodes, contender, seconds }) => [
         contender.name,
         nodes,

@@ -40,8 +40,8 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
 def update(
     client: StackClient, swarm: Swarm, service: Service, removals: Sequence[AliasRemoval]
 ) -> list[str]:
-    """Updates a service to remove its aliases, and returns the errors. If the service was already failing, it
-    is enough that its old tasks stop."""
+    """Updates a service to remove its aliases, and returns the errors. If the service was already failing,
+    the update counts as successful as soon as the old tasks have stopped."""
     name, seconds = service.name, client.request.seconds
     monitor = Monitor(client.who, service.spec.stack)
     current = monitor.services[name]

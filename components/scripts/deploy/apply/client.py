@@ -37,8 +37,8 @@ class StackClient:
         return retry(self.who, lambda: ask(method, path, body, headers)) or {}
 
     def deploy(self, service: ServicePlan) -> None:
-        """Creates or updates a service with its complete spec. An update carries over the service's
-        ForceUpdate counter, which would otherwise restart the tasks."""
+        """Creates or updates a service with its complete spec. An update keeps the service's current
+        ForceUpdate counter, because a changed counter would restart the tasks."""
         spec = self.with_content_ids(service.spec)
         login = auth_header(spec.template.image, self.request.registries) if service.gets_login else None
 
@@ -89,8 +89,8 @@ class StackClient:
     def create_contents(
         self, contents: Iterable[Content], external: Mapping[ContentKind, Mapping[str, str]]
     ) -> None:
-        """Creates the configs and secrets that the swarm lacks. external: the IDs of the external configs and
-        secrets."""
+        """Creates the configs and secrets that do not exist in the swarm yet. external: the IDs of the
+        external configs and secrets."""
         for kind in CONTENT_KINDS:
             own = list_of_stack(self.who, kind, self.request.name)
             self.content_ids[kind] = {
@@ -114,8 +114,8 @@ class StackClient:
         return spec.with_template(template)
 
     def remove_unused_contents(self) -> None:
-        """Removes the stack's unused configs and secrets. It tries all of them, because the swarm refuses to
-        remove those that a service uses."""
+        """Removes the stack's unused configs and secrets. Trying to remove all of them is safe, because the
+        swarm refuses to remove any that a service uses."""
         for kind in CONTENT_KINDS:
             for version in list_of_stack(self.who, kind, self.request.name):
                 try:

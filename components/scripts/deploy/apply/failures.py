@@ -14,7 +14,8 @@ from deploy.model.swarm import Availability, Node
 from shared.tasks import MOST_REJECTIONS, NO_NODE_SECONDS
 
 MOST_EXITS = 5
-# How long a service without a health check may still be starting after it counts as healthy.
+# A service without a health check counts as healthy once it runs, but its program is assumed to need this
+# many more seconds to start.
 WARM_UP_SECONDS = 15
 
 
@@ -55,10 +56,10 @@ class FailureDetector:
     def __init__(self, monitor: Monitor, seconds: float) -> None:
         self.monitor = monitor
         self.deadline = time.monotonic() + seconds
-        # The blame for each exit, keyed by task ID.
+        # For each exited task, by ID: whether its own service or another service caused the exit.
         self.blame: dict[str, Blame] = {}
-        # The time since which each task has had no node, while nothing was in progress that could make a node
-        # available.
+        # For each task that cannot be scheduled: the time since which it has been waiting with no other
+        # update in progress that could free a node.
         self.stuck_since: dict[str, float] = {}
 
     @property
@@ -75,8 +76,9 @@ class FailureDetector:
         self.track_stuck_tasks(pending, early)
         failures = []
         for name in pending:
-            # A service that may need a later stage does not time out while other services are delaying that
-            # stage.
+            # A service in `early` may depend on a service that is not deployed yet. It times out only when
+            # all pending services are in `early`, because until then other services are delaying that
+            # dependency.
             is_late = self.is_late and (name not in early or len(early) == len(pending))
             reason = self.reason(name) or (self.timeout(name) if is_late else None)
             if reason:

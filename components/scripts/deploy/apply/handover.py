@@ -1,5 +1,5 @@
 """Makes services release their ports and volumes before other tasks get them. An old and a new task never
-write to the same volume or path at once, unless the file asks for `start-first`."""
+write to the same volume or path at once, unless the compose file sets `start-first`."""
 
 from collections.abc import Mapping, Sequence
 from typing import Optional
@@ -30,7 +30,7 @@ def release_for(
     for name, service in monitor.services.items():
         kept = final.get(name)
         lost_ports = (ports & port_names(service.spec)) - port_names(kept)
-        # A service that marks its mounts as disposable shares them on purpose.
+        # Mounts that are labelled as disposable may be shared, so the service is not stopped to release them.
         passing[name] = data - (kept.mounted if kept else frozenset()) - service.spec.disposable
         if name in replaced and may_overlap_new_task(service.spec, replaced[name]):
             passing[name] |= service.spec.data & replaced[name].data

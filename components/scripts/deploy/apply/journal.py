@@ -1,5 +1,5 @@
-"""The lists of services that a deployment stores in the stack's folder for the next deployment. The class
-`Facts` explains each list."""
+"""Stores lists of service names in the stack's folder on the manager, for the next deployment to read. The
+class `Facts` explains each list."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,5 +1,5 @@
-"""Locks that allow only one deployment per stack at a time, and only one stack at a time to choose its nodes
-and aliases.
+"""File locks for deployments. They ensure that each stack has only one deployment at a time, and that only
+one stack at a time chooses nodes and network aliases.
 
 A deployment runs in the folder `swarm-stacks/STACK`. If its `pulumi up` is interrupted, the deployment keeps
 running on the manager until it finishes or the next deployment takes over.
@@ -20,8 +20,8 @@ from deploy.model.exposure import Exposure
 from deploy.model.spec import ServiceSpec
 from shared.progress import wait_until
 
-# The file that lists the volumes and names that a stack has reserved. The list is valid only while the
-# stack's deployment holds a lock on the file.
+# The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.
+# The list is valid only while the stack's deployment holds a lock on the file.
 CLAIMS = "claims"
 
 Specs = Mapping[str, ServiceSpec]
@@ -121,8 +121,9 @@ class SwarmLock:
 
 
 def claim(volumes: Iterable[str], exposures: Iterable[Exposure]) -> None:
-    """Reserves volumes and names for this stack. Other stacks cannot see them in the swarm while the services
-    do not exist yet, or are still stopping."""
+    """Writes this stack's volumes, network aliases and Traefik names to the claims file. Concurrent
+    deployments read that file, because the swarm does not show them while the services do not exist yet or
+    are still stopping."""
     file = os.open(CLAIMS, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     fcntl.flock(file, fcntl.LOCK_EX)
     with open(file, "w", encoding="utf-8", closefd=False) as stream:
@@ -130,8 +131,8 @@ def claim(volumes: Iterable[str], exposures: Iterable[Exposure]) -> None:
 
 
 def claims_of_others() -> tuple[Mapping[str, str], Sequence[Exposure]]:
-    """Returns the stack that claims each volume, and the claimed names. Call it, like `claim`, within the
-    placement lock."""
+    """Returns the reservations of concurrent deployments: the stack that has reserved each volume, and the
+    reserved aliases and Traefik names. The caller must hold the placement lock, as for `claim`."""
     volumes: dict[str, str] = {}
     exposures: list[Exposure] = []
     for path in Path("..").glob(f"*/{CLAIMS}"):

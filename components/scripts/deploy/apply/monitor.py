@@ -43,7 +43,7 @@ class Health(Enum):
 
 @dataclass
 class Watched:
-    """A service that has been sent to the swarm."""
+    """A service that this deployment has created or updated, and is now monitoring."""
 
     plan: ServicePlan
     # The spec as the swarm has stored it.
@@ -68,7 +68,7 @@ class Monitor:
         self.stack = stack
         self.pause = SHORTEST_PAUSE
         self.watched: dict[str, Watched] = {}
-        # When each task was first seen to run.
+        # The time at which each task was first seen running, keyed by task ID.
         self.running_since: dict[str, float] = {}
         # Pairs of a node ID and a volume or path that a container has mounted on that node.
         self.mounted: set[tuple[str, str]] = set()
@@ -119,7 +119,7 @@ class Monitor:
             watched.healthy_since = time.monotonic()
 
     def watch(self, plans: Iterable[ServicePlan]) -> None:
-        """Begins to watch services that were sent after the last poll."""
+        """Starts monitoring the services that were created or updated since the last poll."""
         before = self.services
         self.swarm, self.orphans = poll_stack(self.who, self.stack)
         for plan in plans:
@@ -150,7 +150,8 @@ class Monitor:
         return Health.HEALTHY if service.update.is_over and steady >= service.wanted else Health.STARTED
 
     def has_old_tasks(self, service: Service, watched: Watched) -> bool:
-        """Returns whether tasks that look current may still be replaced."""
+        """Returns whether the swarm may still replace some of the service's tasks, although they appear to be
+        up to date."""
         ids = {task.id for task in service.replicas}
         is_updating = service.update is UpdateState.UPDATING and watched.plan.action.changes_tasks
         return (

@@ -132,6 +132,7 @@ def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping
 
 
 def routes_output(address: str, routes: Sequence[Route]) -> Mapping[str, object]:
-    """Returns what components/stack/urls.ts needs to request the URLs from outside."""
+    """Returns the ingress's address and the stack's routes. components/stack/urls.ts uses them to test the
+    URLs from the machine that runs Pulumi."""
     listed = [{"url": f"https://{route.url}", "service": route.service, "ids": route.ids} for route in routes]
     return {"routes": listed, "address": address}

@@ -25,7 +25,7 @@ from shared.service_labels import STEP_LABEL
 class Outcome:
     is_healthy: bool
     lines: Sequence[str]
-    # The services that keep the spec of the failed deployment.
+    # The services that are not rolled back, and so keep the spec from the failed deployment.
     kept: frozenset[str] = frozenset()
 
 
@@ -53,7 +53,7 @@ class Rollback:
     failures: Sequence[Failure]
     # The last healthy spec of each service, which the rollback restores.
     fallback: Mapping[str, ServiceSpec]
-    # The services that were failing before. The rollback does not wait for them.
+    # The services that were already failing before the deployment. The rollback does not wait for them.
     were_failing: Collection[str]
     # The running one-offs and the services that they depend on. The rollback leaves them unchanged.
     protected: frozenset[str]
@@ -122,8 +122,9 @@ class Rollback:
         return errors
 
     def is_changed(self, spec: ServiceSpec) -> bool:
-        """Returns whether a service needs an update to get `spec` back. A difference in labels alone is
-        ignored while a task waits for a node: see `Unscheduled` in plan/actions.py."""
+        """Returns whether a service needs an update to get `spec` back. While a task is waiting for a node, a
+        difference in labels alone is ignored, because the update would leave that task pending for good. See
+        `Unscheduled` in plan/actions.py."""
         service = self.failed.services[spec.name]
         has_same_tasks = self.as_plan(spec, service.spec).action is Action.KEEP
         return spec != service.spec and not (has_same_tasks and service.has_unscheduled_task)

@@ -70,8 +70,8 @@ class Stages:
         )
 
     def next_stage(self) -> list[ServicePlan]:
-        """Returns the services that can be sent to the swarm now. A service that keeps its tasks delays
-        nothing, so it is sent in the same stage as the services that depend on it."""
+        """Returns the services that can be sent to the swarm now. A service whose tasks are not replaced does
+        not have to be waited for, so it is sent in the same stage as the services that depend on it."""
         stage: dict[str, ServicePlan] = {}
 
         def is_due(service: ServicePlan) -> bool:
@@ -95,8 +95,8 @@ class Stages:
         )
         if condition is Condition.COMPLETED:
             return health is Health.COMPLETED or service.spec.replicas == 0
-        # A dependency that was already failing does not block a hotfix. The exception is a migration that
-        # needs it healthy, because the migration gets only one attempt.
+        # Do not wait for a dependency that was already failing, so that a hotfix can be deployed. A one-off
+        # such as a migration still waits for the dependency to be healthy, because it gets only one attempt.
         is_migration = dependent.lifecycle is Lifecycle.ONE_OFF and dependent.action.changes_tasks
         return health.is_started or (
             service.was_failing and not (is_migration and condition is Condition.HEALTHY)
@@ -187,8 +187,9 @@ class Stages:
                 self.label(name, Lifecycle.ONE_OFF)
 
     def label_servers(self) -> None:
-        """Labels the services that turned out to be servers. Call this only when no rollback can follow,
-        because the update overwrites the single previous spec that the swarm stores."""
+        """Sets the lifecycle label of the services that turned out to be long-running servers. Call this only
+        when no rollback can follow, because the update overwrites the single previous spec that the swarm
+        stores."""
         for name, watched in self.monitor.watched.items():
             if watched.lifecycle is Lifecycle.SERVER:
                 self.label(name, Lifecycle.SERVER)
@@ -203,7 +204,8 @@ class Stages:
 def check_and_resume(
     client: StackClient, detector: FailureDetector, pending: Sequence[str], early: Collection[str] = ()
 ) -> list[Failure]:
-    """Returns the failures. If there are none, it resumes the updates that the swarm has paused."""
+    """Returns the services that have failed permanently. If there are none, resumes the updates that the
+    swarm has paused."""
     failures = detector.failures(pending, early)
     for name in [] if failures else pending:
         if detector.may_resume(name, pending, early):

@@ -1,4 +1,4 @@
-"""Finds out what the health check of a task runs, and what it has printed."""
+"""Reads the command and the latest output of a task's health check."""
 
 import shlex
 from dataclasses import dataclass
@@ -25,8 +25,8 @@ def health_check_of(task: Task) -> HealthCheck:
     except EngineError:
         return HealthCheck(command_of(task.template.container))
     runs = (container["State"].get("Health") or {}).get("Log") or [{}]
-    # Prefers the last run that has output, because Docker kills a check that is running when it stops the
-    # container.
+    # Use the last health check run that has output. The very last run may have none, because Docker kills a
+    # running check when it stops the container.
     last = next((run for run in reversed(runs) if run.get("Output")), runs[-1])
     return HealthCheck(command_of(container["Config"]), last.get("ExitCode"), last.get("Output", ""))
 

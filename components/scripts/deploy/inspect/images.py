@@ -1,4 +1,4 @@
-"""Looks up the digests of tags, and the volumes that images declare."""
+"""Resolves image tags to digests, and reads the VOLUME paths of images."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor

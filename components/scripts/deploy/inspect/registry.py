@@ -1,4 +1,4 @@
-"""Reads the config of an image from its registry, for which the Engine API has no request:
+"""Reads the config of an image directly from its registry, because the Engine API cannot do that:
 https://github.com/opencontainers/distribution-spec/blob/v1.1.0/spec.md#pull"""
 
 import base64
@@ -120,8 +120,8 @@ class Repository:
     def fetch(self, url: str, authorization: str) -> Json:
         request = Request(url, headers={"Accept": ", ".join(MANIFEST_TYPES)})
         if authorization:
-            # A request for a blob is redirected to a storage service, which must not receive the registry
-            # credentials.
+            # Do not send the Authorization header after a redirect. Registries redirect blob requests to a
+            # storage service, which must not receive the credentials.
             request.add_unredirected_header("Authorization", authorization)
         with urlopen(request, timeout=REQUEST_SECONDS, context=self.context) as response:
             body = json.loads(response.read(LARGEST_ANSWER))

@@ -62,7 +62,8 @@ def inspect_for_plan(survey: Survey, request: Request) -> Swarm:
 
 
 def poll_stack(who: str, stack: str) -> tuple[Swarm, Sequence[Task]]:
-    """Returns the nodes and the services of one stack, and the tasks that removed services still have."""
+    """Returns the nodes and the services of one stack, and any remaining tasks of services that have been
+    removed."""
     services, tasks = list_of_stack(who, "services", stack), list_of_stack(who, "tasks", stack)
     nodes = [parse_node(node) for node in list_objects(who, "nodes")]
     ids = {service["ID"] for service in services}
@@ -94,8 +95,8 @@ def external_contents(who: str, request: Request, kind: ContentKind) -> Mapping[
 
 
 def reserved_ports(nodes: Iterable[Json], settings: Json) -> Mapping[str, str]:
-    """Returns the configurable ports that the nodes themselves use, each with its purpose.
-    components/stack/ports.ts checks the fixed ports."""
+    """Returns the ports that services must not publish because the nodes use them, each with its purpose.
+    Only configurable ports, such as SSH's, are included. components/stack/ports.ts checks the fixed ports."""
     addresses = [node["ManagerStatus"]["Addr"] for node in nodes if node.get("ManagerStatus")]
     return {
         **{f"{address.rpartition(':')[2]}/tcp": "the swarm's managers" for address in addresses},

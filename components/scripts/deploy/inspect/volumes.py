@@ -43,8 +43,8 @@ def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
         return VolumeSearch(is_remote=True)
     folder = f"{ask('GET', '/info')['DockerRootDir']}/volumes"
     answers = ask_nodes(who, request, swarm, name, [folder, f"{folder}/{name}"])
-    # On a node with a different data-root, the error names the first mount instead. Whether that node has the
-    # volume stays unknown.
+    # On a node with a different data-root, the error names the first mount instead. Such a node is reported
+    # as unknown, not as lacking the volume.
     lacking = {
         node for node, task in answers.items() if task.lacks_a_path and f"{folder}/{name}" in task.error
     }
@@ -80,7 +80,7 @@ def nodes_with(answers: Mapping[str, Task]) -> frozenset[str]:
 
 
 def is_remote(name: str) -> bool:
-    """Returns whether the manager has a volume whose files are not on its own disk."""
+    """Returns whether this volume exists on the manager and stores its files remotely, for example on NFS."""
     try:
         volume = ask("GET", f"/volumes/{quote(name, safe='')}")
     except EngineError as error:

@@ -1,4 +1,5 @@
-"""The compose file as components/stack/compose sends it: merged, checked, and with long forms only."""
+"""Types for the compose file that components/stack/compose sends. The file is already merged and validated,
+and uses only the long syntax."""
 
 from typing import TypedDict, Union
 

@@ -1,4 +1,5 @@
-"""The names of a service that other stacks can see: in the DNS of shared networks, and in Traefik."""
+"""Collects the names of a service that are visible to other stacks: its DNS names on shared networks, and the
+names of its Traefik objects."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -24,7 +25,8 @@ class Exposure:
     # For each network outside the service's stack: the implicit aliases, which the compose file does not list
     # under `aliases`.
     short_names: Mapping[str, Sequence[str]]
-    # Docker resolves a container's hostname on all its networks.
+    # The container's hostname. It acts like an alias, because Docker resolves it on all of the container's
+    # networks.
     hostname: str
     # Whether the service accepts requests. False for a one-off.
     answers: bool
@@ -102,7 +104,8 @@ def short_names(spec: ServiceSpec, network: str, aliases: Sequence[str]) -> list
     if not spec.label(OWNER_LABEL):
         return []
     # This service has no EXPLICIT_ALIASES_LABEL, so the implicit aliases are inferred. With `x-ports`, all
-    # its aliases on the ingress's network are implicit. Elsewhere, only its compose name is.
+    # its aliases on the ingress's network are implicit. On other networks, only its compose service name is
+    # implicit.
     if network == INGRESS_NETWORK and traefik.urls_of(spec):
         return list(aliases)
     key = key_of(spec.name, spec.stack)

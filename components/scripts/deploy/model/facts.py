@@ -16,8 +16,8 @@ class Lookup:
 
 @dataclass(frozen=True)
 class VolumeSearch:
-    """The result of searching the nodes for an external volume that no node label records. The sets contain
-    node IDs."""
+    """The result of searching the nodes for an external volume that is not recorded in any node label. The
+    sets contain node IDs."""
 
     found_on: frozenset[str] = frozenset()
     unanswered: frozenset[str] = frozenset()
@@ -36,8 +36,8 @@ class Facts:
     unfinished: frozenset[str] = frozenset()
     # For each volume that a concurrent deployment will write to: the name of that deployment's stack.
     claims: Mapping[str, str] = field(default_factory=dict)
-    # The names that the services of concurrent deployments will expose once they are deployed.
+    # The network aliases and Traefik names that concurrent deployments of other stacks have reserved.
     claimed_names: Sequence[Exposure] = ()
-    # For each host path that an earlier planning round asked to search for: the IDs of the nodes that have
-    # the path.
+    # The results of searching the nodes for host paths: the IDs of the nodes that have each path. An earlier
+    # planning round requests the search.
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)

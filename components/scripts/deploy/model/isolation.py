@@ -30,7 +30,7 @@ class Leak:
 
 
 class NameIndex:
-    """Which stacks use which names and networks."""
+    """An index of the service names and networks that each stack uses."""
 
     def __init__(self, exposures: Iterable[Exposure]) -> None:
         self.exposures = list(exposures)
@@ -49,8 +49,8 @@ class NameIndex:
 
     def rivals(self, exposure: Exposure, network: str, name: str) -> set[str]:
         """Returns the other stacks that also use the alias `name`, and so force this service to drop it. On
-        the ingress's network, every stack with that name counts. A user-defined network exists for calls
-        between stacks, so there only services on that same network count."""
+        the ingress's network, these are all stacks that use the name anywhere. On a user-defined network,
+        which exists for calls between stacks, they are only the stacks that use the name on that network."""
         is_ingress = network == INGRESS_NETWORK
         stacks = self.stacks_with_name[name] if is_ingress else self.stacks_with_name_on[name, network]
         return stacks - {exposure.stack}
@@ -74,7 +74,8 @@ class NameIndex:
         return is_implicit and leak.caller in self.rivals(exposure, leak.network, leak.name)
 
     def leaks(self) -> Iterator[tuple[Exposure, Leak]]:
-        """Yields each leak, together with the service that would wrongly receive the requests."""
+        """Yields each name that wrongly resolves to another stack's service (a leak), together with the
+        service that would wrongly receive the requests."""
         for exposure in (exposure for exposure in self.exposures if exposure.answers):
             for network, aliases in exposure.aliases.items():
                 for name in sorted({*aliases, exposure.hostname} - {""}):

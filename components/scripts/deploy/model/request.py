@@ -1,4 +1,4 @@
-"""What a SwarmStack asks for. components/stack/deploy.ts writes it."""
+"""The deployment request of a SwarmStack, which components/stack/deploy.ts sends to this script as JSON."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -29,7 +29,7 @@ class Release(TypedDict, total=False):
 
 
 class FilledFolder(TypedDict):
-    """A local folder with files that the stack mounts as a volume."""
+    """A non-empty folder on the user's machine whose mount becomes a named volume in the swarm."""
 
     key: str
     at: str
@@ -83,14 +83,14 @@ class Request:
     uploaded: Sequence[UploadedMount] = ()
     # The images that were built for this stack, and are in their registry.
     built: Sequence[str] = ()
-    # Messages mask the values in `hidden`, except those that are also in `plain`.
+    # The secret values to mask in messages. A value that is also in `plain` is not masked.
     hidden: Sequence[str] = ()
     plain: Sequence[str] = ()
     # The stacks that the same `pulumi up` removes, after it has deployed this stack.
     removed_stacks: Sequence[str] = ()
 
     def scoped(self, key: str) -> str:
-        """Returns the name in the swarm for a key of the compose file."""
+        """Returns the swarm name for a key of the compose file, by adding the stack's name as a prefix."""
         return f"{self.name}_{key}"
 
     def name_of(self, key: str, declaration: Declaration) -> str:

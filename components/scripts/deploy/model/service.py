@@ -58,7 +58,8 @@ class Lifecycle(Enum):
     SERVER = "server"
     # A service that is done once it has exited with status 0.
     ONE_OFF = "one-off"
-    # Neither the compose file nor its tasks have shown whether the service is a server or a one-off.
+    # Neither the compose file nor the service's tasks have shown whether the service is a server or a
+    # one-off.
     UNDECIDED = "undecided"
 
 
@@ -95,8 +96,9 @@ class Task:
 
     @property
     def is_running(self) -> bool:
-        """Whether the task is running and should be. A task with a health check counts only after it has
-        passed the check. A job's task never counts, because its desired state is `complete`."""
+        """Whether both the task's state and its desired state are `running`. A task with a health check
+        counts only after it has passed the check. A job's task never counts, because its desired state is
+        `complete`."""
         return self.state is self.desired_state is State.RUNNING
 
     @property
@@ -154,7 +156,8 @@ class Service:
         return list({**final, **{task.replica: task for task in tasks if task.is_wanted}}.values())
 
     def is_final(self, last: Task) -> bool:
-        """Returns whether the restart policy may leave a replica without a task after the task `last`."""
+        """Returns whether `last` may be a replica's final task, because the restart policy may not replace
+        it."""
         if self.spec.template.always_restarts and not self.spec.mode.is_job:
             return False
         return last.has_exited or (self.spec.mode is Mode.REPLICATED and not last.is_wanted)
@@ -195,7 +198,7 @@ class Service:
 
     @property
     def stopped_replicas(self) -> Sequence[Task]:
-        """The last tasks of the replicas that the swarm does not start again."""
+        """The last task of each replica that the swarm has stopped restarting."""
         is_short = sum(task.is_wanted for task in self.replicas) < self.wanted
         return [task for task in self.replicas if is_short and not task.is_wanted]
 
@@ -210,8 +213,8 @@ class Service:
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
 
     def is_failing(self, lifecycle: Lifecycle, now: float) -> bool:
-        """Returns whether the service lacks a running task for another reason than a normal start, or has one
-        only briefly between failures."""
+        """Returns whether the service is failing: a task is not running although it is past a normal start,
+        or a task runs only briefly between crashes."""
 
         def is_sound(task: Task) -> bool:
             if self.is_serving(task, lifecycle):
@@ -238,8 +241,8 @@ class Service:
         spec, label = self.spec, self.spec.label(LIFECYCLE_LABEL)
         if spec.mode.is_job or spec.is_step or label == Lifecycle.ONE_OFF.value:
             return Lifecycle.ONE_OFF
-        # A service without the lifecycle label has this failure action only if other services waited for it
-        # to complete, so it is a one-off.
+        # Without a lifecycle label, FailureAction "continue" identifies a one-off: a deployment sets that
+        # action only on a service whose completion other services wait for.
         if not label and self.may_exit and spec.update_config.get("FailureAction") == "continue":
             return Lifecycle.ONE_OFF
         has_clients = spec.has_ports or bool(spec.label(ROUTES_LABEL))

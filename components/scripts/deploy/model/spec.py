@@ -43,7 +43,7 @@ class Restart(Enum):
 
 
 class Scale(Enum):
-    """Why a service has its number of replicas."""
+    """The reason for a service's current replica count."""
 
     FILE = "file"
     # The service was scaled to 0 so that another service's task can write to its data.
@@ -86,7 +86,7 @@ class Port:
 
 @dataclass(frozen=True)
 class TaskTemplate:
-    """The settings of a task, or those that a service gives to its tasks."""
+    """The Engine API's TaskSpec: the settings of one task, or a service's template for its tasks."""
 
     body: Json
 
@@ -161,7 +161,7 @@ class TaskTemplate:
         return self.changed(ContainerSpec={**self.container, **fields})
 
     def with_restart(self, restart: Restart) -> "TaskTemplate":
-        """Returns the template with another restart condition, and no limit of attempts."""
+        """Returns the template with another restart condition, and no limit on restart attempts."""
         policy = self.body.get("RestartPolicy") or {}
         return self.changed(RestartPolicy={**policy, "Condition": restart.value, "MaxAttempts": 0})
 
@@ -199,7 +199,7 @@ class ServiceSpec:
 
     @property
     def replicas(self) -> int:
-        """The number of tasks. For a global service it is the number on each node."""
+        """The desired number of tasks. For a global service, this is the number per node."""
         if self.is_parked:
             return 0
         settings = self.body["Mode"][self.mode.value]

@@ -1,4 +1,5 @@
-"""The swarm at one moment. data/labels.py explains records, marks and pins."""
+"""An immutable snapshot of the swarm's nodes, services and networks. data/labels.py explains records, marks
+and pins."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -27,7 +28,7 @@ class Node:
     hostname: str
     is_ready: bool = True
     availability: Availability = Availability.ACTIVE
-    # The values that constraints refer to: `node.role`, `node.labels.tier`.
+    # The node attributes that placement constraints can test, such as `node.role`, `node.labels.tier`.
     facts: Mapping[str, str] = field(default_factory=dict)
     # The values of the node's data labels (records), keyed by volume name or path.
     records: Mapping[str, str] = field(default_factory=dict)
@@ -82,11 +83,12 @@ class Swarm:
     nodes: Sequence[Node]
     services: Mapping[str, Service] = field(default_factory=dict)
     networks: Mapping[str, Network] = field(default_factory=dict)
-    # The IDs of the external configs and secrets that the request names and the swarm has, by their names.
+    # The IDs of the external configs and secrets in the compose file, keyed by name. Those that do not exist
+    # in the swarm are absent.
     external_contents: Mapping[ContentKind, Mapping[str, str]] = field(default_factory=dict)
     # The cluster's `deleteData`.
     may_be_deleted: frozenset[str] = frozenset()
-    # What the nodes themselves use each port for: `{"22/tcp": "SSH"}`.
+    # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
     # When the swarm was created, in the engine's timestamp format.
     created_at: str = ""
@@ -132,7 +134,7 @@ class Swarm:
         return [service for service in self.users(name) if name in service.spec.data]
 
     def nodes_used(self, service: Service, name: str) -> Sequence[Node]:
-        """Returns the nodes whose copy of a volume or path a service uses."""
+        """Returns the nodes on which `service` uses the volume or path `name`."""
         spec = service.spec
         if name in spec.pins:
             nodes = [self.holder(name, spec.pins[name])]

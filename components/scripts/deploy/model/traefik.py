@@ -13,13 +13,13 @@ from shared.service_labels import ROUTE_IDS_LABEL, ROUTES_LABEL
 INGRESS_NETWORK = "zz-ingress"
 # The response header that identifies the service whose router matched the request.
 ID_HEADER = "X-Route-Id"
-# A request with a route's token in this header reaches the service without the user's middlewares.
+# The header for the deployment's test requests. If it contains the route's token, Traefik skips the user's
+# middlewares and passes the request straight to the service.
 CHECK_HEADER = "X-Route-Check"
 
 HTTP_ROUTER, HTTP_MIDDLEWARE = "http.routers", "http.middlewares"
 LABEL = re.compile(r"traefik\.((?:http|tcp|udp)\.\w+)\.([^.]+)\.(.+)", re.IGNORECASE)
-# The Traefik options whose values refer to other Traefik objects, with the kind of object that each refers
-# to.
+# Maps each Traefik option that refers to another Traefik object to the kind of that object.
 REFERENCES = {
     "middlewares": re.compile(r"(chain\.)?middlewares(\[\d+\])?"),
     "services": re.compile(r"(errors\.|mirroring\.|failover\.)?service|failover\.fallback|.+\[\d+\]\.name"),

@@ -99,8 +99,8 @@ def handle_unscheduled(
         return Unscheduled.NOT_AFFECTED
     if spec.template.constraints != running.spec.template.constraints:
         return Unscheduled.NOT_AFFECTED
-    # If a suitable node exists and the task is still pending, an earlier update may have made the scheduler
-    # forget the task.
+    # If a suitable node exists but no task is running, replace the pending task: an earlier update may have
+    # made Docker's scheduler forget it.
     could_run = any(node.takes_tasks for node in swarm.fitting(spec.template.constraints))
     if not swarm.active_tasks(running) and (could_run or action is Action.SCALE):
         return Unscheduled.REPLACE
@@ -110,8 +110,8 @@ def handle_unscheduled(
 def misplaced_tasks(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], node: Optional[Node]
 ) -> frozenset[str]:
-    """Returns the tasks whose node does not meet the new constraints. node: the node that the service is
-    pinned to."""
+    """Returns the IDs of the tasks whose node does not meet the new constraints. node: the node that the
+    service is pinned to."""
     if running is None or spec.mode.is_job or spec.template.constraints == running.spec.template.constraints:
         return frozenset()
     allowed = {"", *(other.id for other in ([node] if node else swarm.fitting(spec.own_constraints)))}

@@ -37,8 +37,8 @@ def isolate(
 
 
 def with_explicit_aliases(request: Request, swarm: Swarm, key: str, spec: ServiceSpec) -> ServiceSpec:
-    """Records in a label which aliases the compose file lists explicitly. The service's compose name and its
-    `container_name` are implicit aliases, and are left out."""
+    """Adds a service label with the network aliases that are listed explicitly in the compose file. The
+    service's compose name and its `container_name` are implicit aliases, and are left out."""
     shared = {
         network: list(aliases)
         for network, aliases in aliases_of(swarm, spec).items()

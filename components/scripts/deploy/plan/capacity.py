@@ -12,7 +12,7 @@ RESOURCES = {"NanoCPUs": "cpus", "MemoryBytes": "memory"}
 
 
 def reservations(specs: Iterable[ServiceSpec]) -> Counter[str]:
-    """Returns what all replicas of some services reserve together."""
+    """Returns the total CPU and memory reservations of all replicas of these services."""
     total: Counter[str] = Counter()
     for spec in specs:
         total.update({resource: spec.replicas * spec.template.reserved(resource) for resource in RESOURCES})
@@ -20,13 +20,14 @@ def reservations(specs: Iterable[ServiceSpec]) -> Counter[str]:
 
 
 def exceeded(reserved: Mapping[str, int], node: Node) -> Sequence[str]:
-    """Returns the resources of which a node has too little, by their names in a compose file."""
+    """Returns the compose names of the resources (CPU, memory) whose reservations exceed the node's
+    capacity."""
     return [word for key, word in RESOURCES.items() if 0 < node.resources.get(key, 0) < reserved.get(key, 0)]
 
 
 def shortage(drafts: Sequence[Draft], node: Node) -> str:
     """Returns why the tasks of some services cannot all run on a node; empty if they can. One-offs are
-    ignored, because they can take turns."""
+    ignored, because they can run one after another."""
     specs = [draft.spec for draft in drafts if draft.lifecycle is not Lifecycle.ONE_OFF]
     ports: Counter[str] = Counter()
     for spec in specs:

@@ -1,5 +1,5 @@
-"""Compares a spec that the swarm has returned with a spec translated from the compose file. The engine adds
-defaults and IDs."""
+"""Compares a spec that the swarm has returned with a spec translated from the compose file. The defaults and
+IDs that the engine adds are ignored."""
 
 import json
 from collections.abc import Mapping
@@ -9,7 +9,8 @@ from deploy.plan.translate import PREDEFINED_NETWORKS, familiar
 
 IDS = ("SecretID", "ConfigID")
 DEFAULTS = {"Isolation": "default", "Runtime": "container", "Condition": "any"}
-# The list fields of a spec whose order is irrelevant, and depends on which client wrote the spec.
+# The spec fields whose lists are compared without regard to order, because the order depends on which client
+# wrote the spec.
 UNORDERED = ("Mounts", "Networks", "Secrets", "Configs", "Aliases", "Ports")
 
 
@@ -23,8 +24,8 @@ def same_tasks(running: TaskTemplate, wanted: TaskTemplate, network_names: Mappi
         plain = template.with_container(Image=familiar(template.image))
         return normal(plain.changed(Networks=networks, Placement=None, ForceUpdate=None).body)
 
-    # The engine does not list the swarm IDs of predefined networks such as `host`, so their names are unknown
-    # here.
+    # The engine does not list the swarm IDs of predefined networks such as `host`, so both sides use an empty
+    # name for those networks in the comparison.
     known = [network_names.get(target, "") for target in running.networks]
     asked = ["" if name in PREDEFINED_NETWORKS else name for name in wanted.networks]
     return comparable(running, known) == comparable(wanted, asked)

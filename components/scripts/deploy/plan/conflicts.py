@@ -1,4 +1,4 @@
-"""Finds the services that this swarm cannot run, and the changes that it cannot make."""
+"""Finds the services that cannot run in this swarm, and the changes that Docker cannot apply."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -157,7 +157,8 @@ def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iter
 def redeclared_volumes(
     request: Request, swarm: Swarm, drafts: Sequence[Draft]
 ) -> Iterator[tuple[str, VolumeDeclaration, VolumeDeclaration]]:
-    """Yields each volume that the stack has declared and still declares, with both declarations."""
+    """Yields each volume that is declared both in the deployed stack and in the new compose file, with both
+    declarations."""
 
     def declarations(specs: Iterable[ServiceSpec]) -> Mapping[str, VolumeDeclaration]:
         mounts = (mount for spec in specs for mount in spec.template.mounts)

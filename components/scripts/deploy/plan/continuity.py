@@ -1,4 +1,4 @@
-"""The rule of continuity: a service that wrote to a volume or host path still mounts it afterwards.
+"""Refuses a deployment after which a service would no longer mount a volume or host path with its data.
 
 Each service is compared with its own previous version. A service that is removed is fine, because its volume
 stays, unless the same edit adds an empty volume: then both were probably renamed.
@@ -31,8 +31,8 @@ def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft])
 
 
 def is_protected(swarm: Swarm, name: str) -> bool:
-    """Returns whether a volume or path has data that `deleteData` does not list. Data on a lost node counts
-    too, while a service is pinned to it."""
+    """Returns whether a volume or path contains data and is not listed in `deleteData`. Data on a lost node
+    counts too, while a service is pinned to it."""
     is_awaited = any(name in service.spec.pins for service in swarm.writers(name))
     return (swarm.has_data(name) or is_awaited) and name not in swarm.may_be_deleted
 
@@ -50,7 +50,8 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, before: Service
     dropped = before.mounted - draft.spec.mounted - may_unmount(request, draft.spec)
     for name, mount in {mount.name or "": mount for mount in before.template.mounts}.items():
         successor = successors.get(mount.target)
-        # An uploaded folder is a tmpfs with configs in it.
+        # Detect a volume that is being replaced by an uploaded local folder. Such a folder is mounted as a
+        # tmpfs with configs in it.
         is_uploaded = successor is not None and successor.kind == "tmpfs" and not is_path(name)
         if name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name):
             yield (
@@ -100,8 +101,8 @@ def renamed_with_service(
 
 
 def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], former: str) -> Iterator[str]:
-    """Refuses a new stack that looks like a renamed stack with data. former: a stack that this `pulumi up`
-    removes after deploying the new stack."""
+    """Refuses a new stack that appears to be `former` under a new name, if `former` has data. former: a stack
+    that this `pulumi up` removes after deploying the new stack."""
     advice = (
         f'If this is {former} under a new name, give the SwarmStack `name: "{former}"`. Otherwise remove'
         f" {former} in a `pulumi up` of its own"

@@ -1,4 +1,5 @@
-"""Finds the copy of each volume and host path that a service must use, or exempts the service.
+"""For each volume and host path of a service, decides which node's copy the service must use, or that the
+service need not be pinned to a node.
 
 Some mounts never pin a service to a node: those of global and disposable services, volumes with network
 drivers, and volumes that no service writes to and no node has. A service is also left unpinned, with a
@@ -55,8 +56,8 @@ class Requirement:
 
 
 def is_per_node(name: str) -> bool:
-    """Returns whether a name may refer to different data on each node, as a host path or a templated volume
-    name does."""
+    """Returns whether a name may refer to different data on each node. That is true of a host path, and of a
+    volume name with a placeholder such as `{{.Task.Slot}}`."""
     return is_path(name) or "{{" in name
 
 
@@ -66,9 +67,9 @@ class CopyFinder:
     swarm: Swarm
     drafts: Sequence[Draft]
     searches: Mapping[str, VolumeSearch]
-    # The volumes and paths that some service writes to as data, and those that are only labelled as
-    # disposable.
+    # The volumes and paths in which some service stores data.
     written: set[str] = field(init=False)
+    # The volumes and paths that are only labelled as disposable, and so do not count as data.
     disposable: set[str] = field(init=False)
     # The tmpfs volumes that two services share.
     shared_memory: set[str] = field(init=False)
@@ -203,8 +204,8 @@ class CopyFinder:
         return Copy(name, Whereabouts.AMBIGUOUS)
 
     def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[Notice]]:
-        """Drops the copies whose nodes the service cannot run on, if the service already runs elsewhere or
-        does not need them. Returns the remaining copies, and warnings."""
+        """Drops each copy that is on a node where the service cannot run, provided that the service already
+        runs elsewhere or does not need the copy. Returns the remaining copies, and warnings."""
         kept, warnings = [], []
         main_node = self.main_node_of(draft, copies)
         for copy in copies:
@@ -243,8 +244,9 @@ class CopyFinder:
             return True
         if not is_per_node(name) or self.is_pinned_to(draft, name):
             return False
-        # Nodes can have different data at the same path. But a service that replaces a removed service needs
-        # the removed service's copy.
+        # Each node can have its own data at the same path, so a service need not follow another service's
+        # copy. The exception is a service that replaces a removed service, which must use the removed
+        # service's copy.
         users = [user for user in self.swarm.writers(name) if user is not running]
         stay = (self.is_foreign(user) or self.is_wanted(user) for user in users)
         return name not in draft.spec.data or (not had_it and any(stay))

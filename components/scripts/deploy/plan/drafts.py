@@ -1,5 +1,5 @@
-"""Drafts the spec of each service, and finds out whether its running tasks can be kept. Placement comes
-afterwards."""
+"""Builds a draft spec for each service, and decides whether its running tasks can be kept. Nodes are chosen
+later, in placement.py."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -52,8 +52,8 @@ class Draft:
 
     @property
     def is_edited(self) -> bool:
-        """Whether the compose file changes the service's tasks. Scaling to 0 does not count, because that is
-        always possible."""
+        """Whether the compose file changes the service's tasks. Scaling to 0 does not count as a change, so
+        that it is never refused."""
         if self.spec.replicas == 0 or self.is_settled:
             return False
         if self.running is None or not self.is_unchanged or self.spec.mode.is_job:
@@ -109,8 +109,8 @@ def draft_services(
 def is_same(
     running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
 ) -> bool:
-    """Returns whether a service runs as the compose file defines it, apart from the settings of its
-    lifecycle."""
+    """Returns whether a service runs as the compose file defines it, ignoring the settings that depend on
+    whether it is a server or a one-off."""
     if running.label(VERSION_LABEL) not in ("", written.label(VERSION_LABEL)):
         return False
     if running.is_parked and lifecycle is Lifecycle.SERVER:
@@ -132,8 +132,8 @@ def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecy
 
 
 def with_scale(spec: ServiceSpec, service: compose.Service, running: Optional[Service]) -> ServiceSpec:
-    """Keeps a number of replicas that was set by hand, unless the current or the previously deployed compose
-    file sets `replicas`."""
+    """Preserves a replica count that was set manually, for example with `docker service scale`, unless the
+    current or the previously deployed compose file sets `replicas`."""
     if "replicas" in service.get("deploy", {}):
         return spec.with_labels({SCALE_LABEL: Scale.FILE.value})
     if running and is_scaled_by_hand(spec, running.spec):
@@ -159,7 +159,8 @@ def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
 
 
 def could_start_first(spec: ServiceSpec) -> bool:
-    """Returns whether a service without an `order` accepts requests, and two of its tasks can run at once."""
+    """Returns whether a service could be updated with `start-first`: it sets no update `order`, it accepts
+    requests, and two of its tasks can run at the same time."""
     template = spec.template
     ports = (spec.body.get("EndpointSpec") or {}).get("Ports") or []
     is_exclusive = (

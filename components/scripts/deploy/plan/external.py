@@ -1,5 +1,5 @@
-"""Checks that external volumes exist. No node label records a volume that was created by hand, so the nodes
-are searched for it before the deployment is planned."""
+"""Checks that external volumes exist. A volume that was created by hand is not recorded in any node label, so
+the nodes are searched for it before the deployment is planned."""
 
 from deploy.model.request import Request
 from deploy.model.swarm import Swarm
@@ -8,7 +8,7 @@ from deploy.plan.translate import translate
 
 
 def volumes_to_search(request: Request, swarm: Swarm) -> frozenset[str]:
-    """Returns the external volumes that a service begins to mount, and that no node label records."""
+    """Returns the newly mounted external volumes that are not recorded in any node label."""
     file = request.compose
     external = {
         request.name_of(key, volume) for key, volume in file["volumes"].items() if volume.get("external")

@@ -1,5 +1,5 @@
-"""Groups the services that share a volume or path, directly or through other services. All services of a
-group run on the same node."""
+"""Builds groups of services that share a volume or path, directly or through other services. All services of
+a group run on the same node."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
@@ -63,8 +63,8 @@ def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Gro
         leaders.update({member.draft.key: large for member in members[small]})
         members[large] += members.pop(small)
 
-    # A new host path puts services in one group only if they can run on the same node. That depends on their
-    # other volumes, so new paths are handled last.
+    # Handle new host paths last. Services that share a new path are grouped only if they can run on the same
+    # node, which depends on their other volumes.
     for copy, keys in sorted(users.items(), key=lambda entry: is_optional_link(entry[0])):
         for key in keys[1:]:
             join(key, keys[0], is_optional_link(copy))

@@ -1,4 +1,4 @@
-"""Decides whether a service is a server or a one-off, and gives it the settings that follow from that.
+"""Decides whether a service is a server or a one-off, and sets its restart and update policy to match.
 
 1. The compose file decides if it can: components/stack/compose/translate/release.ts.
 2. Otherwise the tasks decide. A task that passes a health check means a server. A task that exits with 0
@@ -21,7 +21,8 @@ def decide(release: Release, spec: ServiceSpec, running: Optional[Service]) -> L
     if running is None:
         return Lifecycle.UNDECIDED
     if running.lifecycle is Lifecycle.SERVER and not spec.template.has_health_check:
-        # The service counted as a server because of its health check, which the compose file no longer has.
+        # The service was classified as a server because of its health check. The compose file no longer has
+        # that check, so the service must be classified again.
         return Lifecycle.UNDECIDED
     return running.lifecycle
 

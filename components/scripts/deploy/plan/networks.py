@@ -1,4 +1,5 @@
-"""Compares the networks of a compose file with those of the swarm, which cannot change a network."""
+"""Compares the networks in a compose file with the existing networks. Docker cannot change a network's
+settings after creating it."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Finds out why a group of services cannot run on the node of its volumes, and what the user can do."""
+"""Finds out why a group of services cannot run on the node of its volumes, and suggests a fix."""
 
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
@@ -32,7 +32,7 @@ class Obstacles:
     request: Request
     swarm: Swarm
     searches: Mapping[str, VolumeSearch]
-    # The drafts of all services of the stack, by name.
+    # The draft specs of all services of the stack, keyed by service name.
     specs: Mapping[str, ServiceSpec]
 
     def of(self, group: Group) -> Sequence[Obstacle]:
@@ -137,7 +137,8 @@ class Obstacles:
     def excluded(self, group: Group) -> Iterator[Obstacle]:
         if not group.nodes and not self.common_nodes(group):
             constrained = [draft for draft in group.drafts if draft.spec.own_constraints]
-            # If only one service has constraints, conflicts.py already reports that no node meets them.
+            # Report the conflict only if several services have constraints. For a single service,
+            # conflicts.py already reports that no node meets them.
             if len(constrained) > 1:
                 yield Obstacle(
                     f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"

@@ -1,4 +1,4 @@
-"""The plan: what a deployment does, warns of, or refuses."""
+"""The types that make up a deployment plan: its operations, warnings and refusals."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -65,7 +65,7 @@ class ServicePlan:
     # Whether the service has data and other services depend on it. A rollback does not downgrade such a
     # service.
     is_database: bool = False
-    # The IDs of the service's tasks that run on a node without their volume.
+    # The IDs of the service's tasks that are running on a node that does not have the service's volume.
     misplaced: frozenset[str] = frozenset()
 
     @property
@@ -103,7 +103,7 @@ class AliasRemoval:
     service: str
     network: str
     name: str
-    # Whether this deployment is what makes the alias ambiguous. If so, the deployment fails if the alias
+    # Whether the alias becomes ambiguous because of this deployment. If so, the deployment fails if the alias
     # cannot be removed.
     is_required: bool
 
@@ -139,7 +139,8 @@ class Plan:
     records: Sequence[Record] = ()
     # The nodes that have, or will have, each volume and path.
     locations: Mapping[str, Sequence[Node]] = field(default_factory=dict)
-    # The host paths to search the nodes for. After the search, the deployment is planned again.
+    # The host paths whose location is unknown, and must be searched for on the nodes. After the search, the
+    # deployment is planned again.
     paths_to_search: frozenset[str] = frozenset()
     # The aliases to remove from running services before anything else. After that, the deployment is planned
     # again.

@@ -10,8 +10,8 @@ from deploy.model.spec import NANOSECONDS, Mode, ServiceSpec
 from deploy.model.swarm import Swarm
 from deploy.plan.operations import Condition, Needs, Notice, ServicePlan
 
-# The most that the services' settings can add to `timeoutSeconds`. components/stack/deploy.ts includes this
-# in the script's time limit.
+# The maximum number of seconds by which the services' settings can extend `timeoutSeconds`.
+# components/stack/deploy.ts includes this in the script's time limit.
 MOST_EXTRA_SECONDS = 3600
 # The swarm starts a new task after a minute, even if the old one has not stopped:
 # https://github.com/moby/swarmkit/blob/v2.0.0/manager/orchestrator/restart/restart.go
@@ -39,7 +39,8 @@ def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[Notice]]:
 
 
 def components(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
-    """Returns the strongly connected components, each after those that it has edges to (Kosaraju)."""
+    """Returns the graph's strongly connected components, using Kosaraju's algorithm. Each component is listed
+    after the components that it has edges to."""
     reverse: dict[str, list[str]] = {key: [] for key in graph}
     for key, others in graph.items():
         for other in others:
@@ -84,7 +85,8 @@ def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: S
 
 
 def releases_data(before: ServiceSpec, after: ServiceSpec) -> bool:
-    """Returns whether a service may have to stop before a new task gets its data: apply/handover.py."""
+    """Returns whether a service may have to stop before a new task may write to its volumes. See
+    apply/handover.py."""
     return bool(before.data if may_overlap_new_task(before, after) else before.data - after.mounted)
 
 
@@ -96,7 +98,8 @@ def may_overlap_new_task(before: ServiceSpec, after: ServiceSpec) -> bool:
 
 
 def known_wait(spec: ServiceSpec, before: Optional[ServiceSpec], nodes: int) -> float:
-    """Returns how long an update may take because of its settings alone, with tasks that are healthy."""
+    """Returns how many seconds the service's settings, such as delays and grace periods, can add to an update
+    in which no task fails."""
     starting = spec.template.first_check_seconds
     if before is None:
         return starting + spec.monitor_seconds

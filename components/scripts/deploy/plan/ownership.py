@@ -1,4 +1,5 @@
-"""The rule of one owner: a second stack writes to a volume only if it marks the volume as external."""
+"""Refuses to let a stack write to another stack's volume, unless its compose file declares the volume as
+external."""
 
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -49,9 +50,10 @@ def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
 
 
 def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[list[str], list[Notice]]:
-    """Returns refusals and warnings for a service that begins to write where another stack does, on its node.
-    A host path cannot be marked as external. Sharing one is refused only between two instances of one
-    program, such as the databases of staging and production."""
+    """Returns refusals and warnings for a service that starts writing to a volume or path that another stack
+    writes to on the same node. A shared host path is refused only if both services have the same image and
+    mount point, like the databases of staging and production. Other cases get a warning, because a host path
+    cannot be declared as external."""
     refusals, warnings = [], []
     for name, other in added_writers(swarm, draft):
         if other.spec.stack == draft.spec.stack or node not in swarm.nodes_used(other, name):

@@ -1,6 +1,6 @@
-"""The rule of co-location: every task that mounts a local volume runs on the node that has it.
+"""Places services so that every task that mounts a local volume runs on the node that has the volume.
 
-1. copies.py finds the copy that each service must use, and has the exemptions.
+1. copies.py finds the copy that each service must use, and decides which services need no pin.
 2. groups.py links the services that share copies.
 3. obstacles.py finds out whether a group can run on one node. If not, the deployment is refused. If it
    changes none of the group's services, they stay as they are, with a warning.
@@ -127,7 +127,8 @@ class Scheduler:
         nodes = (
             [node for node in active if not exceeded(needed + self.reserved[node], node)] or active or fitting
         )
-        # Services that need only a tmpfs volume stay where they run.
+        # A group that shares only tmpfs volumes has no data on disk, so its services stay on their current
+        # node.
         is_data = any(copy.name not in self.in_memory for copy in group.copies)
         running = (draft.running for draft in group.drafts if draft.running and not is_data)
         tasks = Counter(node_id for service in running for node_id in service.node_ids)
@@ -138,7 +139,7 @@ class Scheduler:
         )
 
     def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
-        """Narrows `nodes` to those that are known to have the host paths that a group newly mounts."""
+        """Filters `nodes` to those that are known to have the group's newly mounted host paths."""
         paths = [copy.name for copy in group.copies if is_path(copy.name)]
         active = [node for node in nodes if node.takes_tasks] or nodes
         if not paths or len(active) == 1:
@@ -213,7 +214,7 @@ class Scheduler:
 
 
 def as_placed(draft: Draft) -> ServiceSpec:
-    """Returns a service's spec with the pins that it has now."""
+    """Returns a service's draft spec with the same node pins as the running service."""
     if draft.running is None:
         return draft.spec
     before = draft.running.spec

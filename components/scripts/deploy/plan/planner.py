@@ -163,7 +163,8 @@ def running_one_offs(
 def blocked_one_offs(
     request: Request, swarm: Swarm, services: Mapping[str, ServicePlan], placement: Placement
 ) -> Iterator[str]:
-    """Finds the one-offs that would wait until the timeout for a service whose node is not available."""
+    """Refuses each one-off that depends on a service whose node is unavailable, because the one-off would
+    only wait until the deployment times out."""
     blocked = {request.scoped(key) for key in placement.blocked}
     for service in services.values():
         if service.lifecycle is Lifecycle.ONE_OFF and service.action.changes_tasks and service.spec.replicas:

@@ -1,4 +1,5 @@
-"""The steps of `pre_start` run before the first task of each version, each as a temporary service."""
+"""Plans a service's `pre_start` steps. Each step runs as a temporary service, before the first task of each
+new version of the service."""
 
 import hashlib
 from collections.abc import Mapping, Sequence
@@ -25,14 +26,15 @@ NOT_INHERITED = ("command", "entrypoint", "hostname", "labels", "ports", "tty", 
 
 
 def has_pending_steps(file: compose.File, draft: Draft) -> bool:
-    """Returns whether a service has steps that have not run for the version that it gets."""
+    """Returns whether a service has `pre_start` steps that have not yet run for the version being
+    deployed."""
     if not file["services"][draft.key].get("pre_start"):
         return False
     if draft.running is None:
         return True
     before = draft.running.spec
-    # A service with 0 replicas and no lifecycle label may have skipped its steps without getting
-    # PRE_START_PENDING_LABEL.
+    # Treat the steps as pending for a service with 0 replicas and no lifecycle label. Such a service may have
+    # skipped its steps without getting PRE_START_PENDING_LABEL.
     may_have_skipped = before.replicas == 0 and not before.label(LIFECYCLE_LABEL)
     is_other = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
     return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))

@@ -66,8 +66,8 @@ def certificate_names(ingress: ServiceSpec) -> Sequence[str]:
 
 
 def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> Iterator[str]:
-    """Finds routers whose rule another stack already uses. rules: the service that has each rule, keyed by
-    the rule's hash."""
+    """Finds the Traefik routers that have the same rule as a router of another stack. rules: the service that
+    has each rule, keyed by the rule's hash."""
     for name, options in custom_routers(spec).items() if is_enabled(spec) else ():
         owner = rules.get(rule_hash(swarm, options))
         if owner and option(options, "rule"):
@@ -80,7 +80,8 @@ def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> It
 def withdrawn_definitions(
     request: Request, own: Sequence[Exposure], running: Sequence[Exposure], others: Sequence[Exposure]
 ) -> Iterator[str]:
-    """Finds the middlewares and services that another stack needs, and that this deployment would remove."""
+    """Finds the Traefik middlewares and services that this deployment would remove although another stack
+    refers to them."""
     planned = {exposure.service for exposure in own}
     unpruned = [] if request.prune else [exposure for exposure in running if exposure.service not in planned]
     staying = {name for exposure in (*own, *unpruned, *others) for name in exposure.definitions}

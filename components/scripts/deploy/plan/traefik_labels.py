@@ -47,8 +47,8 @@ def publish(
     objects = {name: without_unmatched_routers(spec) for name, spec in sorted(enabled.items())}
     namespace = Namespace(swarm, existing, frozenset(spec.name for spec in specs.values()))
     renames = namespace.rename_shared(objects)
-    # Routers that the user has defined in labels may match requests for the URLs in `x-ports`, so their
-    # services may respond too.
+    # Routers that the user has defined in labels may match requests for the URLs in `x-ports`, so the
+    # services of those routers are accepted as valid responders too.
     custom = [name for name, spec in enabled.items() if custom_routers(spec).keys() & objects[name].keys()]
     published = {}
     for name, own in objects.items():
@@ -56,7 +56,8 @@ def publish(
         final = with_checks(spec, namespace.outranking(spec, own), token_of(swarm, spec))
         final = renamed(final, {**renames, **routers})
         ids = " ".join(map(route_id, dict.fromkeys([name, *custom])))
-        # Traefik ignores the case of this label, but the proxy's filter finds it only in lower case.
+        # Write this label's key in lower case. Traefik accepts any case, but the proxy's label filter matches
+        # only lower case.
         enable = {"traefik.enable": option(spec.labels, "traefik.enable")}
         published[name] = with_objects(spec, final).with_labels({ROUTE_IDS_LABEL: ids, **enable})
     return {key: published.get(spec.name, spec) for key, spec in specs.items()}
@@ -90,9 +91,10 @@ class Namespace:
         return renames
 
     def rename_shared(self, objects: Mapping[str, Objects]) -> Renames:
-        """Renames the Traefik objects other than routers whose names are taken. Any service of the stack may
-        refer to them. Repeats until nothing changes, because renaming a middleware changes the definition of
-        each chain that contains it."""
+        """Renames each middleware, Traefik service and transport whose name is already taken. The new names
+        apply to the whole stack, because any of its services may refer to these objects. Repeats until
+        nothing changes, because renaming a middleware changes the definition of each chain that contains
+        it."""
         renames: dict[Name, Name] = {}
         while True:
             more = {
@@ -114,8 +116,9 @@ class Namespace:
         return bool(others - {definition_hash(self.swarm, options)})
 
     def outranking(self, spec: ServiceSpec, objects: Objects) -> Objects:
-        """Gives a service's router a higher priority than the router of the service whose URL it takes over.
-        The old service handles the URL until the new router exists, and again after a rollback."""
+        """When a service takes over a URL from another service, gives the new router a higher priority than
+        the old router. The old service handles the URL until the new router exists, and again after a
+        rollback."""
         changed = dict(objects)
         for url in urls_of(spec):
             former = [priority for name, priority in self.priorities[url].items() if name != spec.name]

@@ -1,5 +1,5 @@
 """Translates a service of a compose file into the spec that `docker stack deploy` would send:
-https://github.com/docker/cli/tree/v28.5.2/cli/compose/convert. A scenario compares the two on real engines.
+https://github.com/docker/cli/tree/v28.5.2/cli/compose/convert. An end-to-end test compares both specs.
 """
 
 import re
@@ -93,14 +93,15 @@ def container(request: Request, file: compose.File, service: compose.Service) ->
 
 
 def familiar(image: str) -> str:
-    """Returns an image's name as Docker's client writes it: short, and with a tag unless it has a digest."""
+    """Normalises an image name as the docker CLI does: without the default registry, and with a tag unless it
+    has a digest."""
     short = re.sub(r"^(?:(?:index\.)?docker\.io/)?(?:library/(?=[^/]+$))?", "", image)
     return short if ":" in short.rpartition("/")[2] else f"{short}:latest"
 
 
 def words(command: Optional[compose.Command]) -> Optional[list[str]]:
-    """Splits a command string into arguments. Commands that shlex would split differently from Docker arrive
-    as lists, already split by the compose reader."""
+    """Splits a command string into arguments. Using shlex is safe: if shlex would split a command differently
+    from Docker, the compose reader has already turned it into a list."""
     return shlex.split(command) if isinstance(command, str) else command
 
 

@@ -1,8 +1,8 @@
 """Resolves a compose file's image tags to digests, and its configs and secrets to versioned names. Also
 computes a version hash for each service.
 
-Running services have these hashes in their labels and in the names of their configs and secrets. A change of
-what is hashed would restart every task and rerun every migration.
+Running services have these hashes in their labels and in the names of their configs and secrets. Do not
+change the inputs of the hashes: that would restart every task and rerun every migration.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -73,7 +73,8 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
 
 
 def tags_to_look_up(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
-    """Returns the tags that need a digest. A service keeps the digest that it has for its tag."""
+    """Returns the image tags to resolve in their registries. A deployed service whose tag is unchanged
+    normally keeps its digest, so its tag is left out."""
     again = looked_up_again(request, running)
     tags = set()
     for key, service in request.compose["services"].items():

@@ -1,4 +1,5 @@
-"""Finds the rules that a running swarm violates. A deployment and the command `status` both call this."""
+"""Checks a running swarm for problems, such as missing tasks or a task on a node without its volume. The
+checks run after each deployment, and for the `status` command."""
 
 import shlex
 from collections.abc import Iterator, Sequence
@@ -28,21 +29,21 @@ IF_A_CACHE = (
 class Rule(Enum):
     # A task runs on a node that does not have its volume.
     CO_LOCATION = "co-location"
-    # Services write to copies of one volume on several nodes.
+    # Services are writing to separate copies of the same volume on different nodes.
     ONE_COPY = "one-copy"
     ONE_OWNER = "one-owner"
-    # A service lacks tasks.
+    # A service has fewer running tasks than desired.
     RUNNING = "running"
     # A deployment has stopped a service, and has neither removed it nor started it again.
     HANDED_OVER = "handed-over"
     # A server was scaled to 0 by hand.
     SCALED_TO_ZERO = "scaled-to-zero"
-    # A service has exited with 0, and may have been a server.
+    # A service has exited with status 0, and it is unknown whether it was meant to keep running.
     UNKNOWN_LIFECYCLE = "unknown-lifecycle"
     # A server has a restart policy that can leave it stopped.
     RESTART_POLICY = "restart-policy"
     PRE_START = "pre-start"
-    # A stack's calls to one of its own names can reach another stack.
+    # A stack's requests to one of its own service names can reach a service of another stack.
     ISOLATION = "isolation"
 
 
@@ -54,7 +55,7 @@ class Violation:
     # `what` describes the problem and `todo` the fix, each as a sentence without a final full stop.
     what: str
     todo: str
-    # The volume or path that a task lacks.
+    # The volume or path that is missing on the task's node.
     volume: str = ""
 
 
@@ -80,7 +81,7 @@ def isolation_violations(swarm: Swarm) -> Iterator[Violation]:
 
 
 def scaled_to_zero(_: Swarm, service: Service) -> Iterator[Violation]:
-    """Finds the services without replicas whose compose file does not ask for that."""
+    """Reports a service that has 0 replicas although its compose file does not set `replicas: 0`."""
     spec, scale = service.spec, service.spec.label(SCALE_LABEL)
     if spec.replicas:
         return
@@ -129,8 +130,8 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
-    """Returns a service's numbers of running and desired tasks. Only for a one-off do completed tasks reduce
-    the desired number."""
+    """Returns a service's numbers of running and desired tasks. For a one-off, completed tasks are subtracted
+    from the desired number."""
     if service.spec.mode.is_job or service.spec.is_step:
         active = len(swarm.active_tasks(service))
         return active, active

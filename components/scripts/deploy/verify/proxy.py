@@ -1,4 +1,5 @@
-"""Requests URLs from the proxy on this manager. components/network/url-check.ts does it from outside."""
+"""Tests a stack's URLs by sending requests to the Traefik proxy on this manager.
+components/network/url-check.ts tests the same URLs from outside the cluster."""
 
 import http.client
 import socket
@@ -56,9 +57,9 @@ class Proxy:
             return {route: problem for route, problem in found if problem}
 
     def problem_of(self, route: Route) -> Optional[Problem]:
-        """Requests a route, and returns the problem if there is one. Any response from the service counts as
-        success, because not every application has a page at `/`. A middleware may respond instead of the
-        service, so a route with a token is also requested without its middlewares."""
+        """Sends a test request to a route, and returns the problem if there is one. Any response from the
+        service counts as success, because not every application has a page at `/`. A middleware may respond
+        instead of the service, so a route with a token is also requested without its middlewares."""
         try:
             responses = [self.request("HEAD", route, {CHECK_HEADER: route.token})] if route.token else []
             responses.append(self.request("GET", route, {}))

@@ -1,4 +1,4 @@
-"""Verifies that the URLs of a stack reach its services, and that those of other stacks still reach theirs."""
+"""Verifies that the URLs of a stack reach its services, and that other stacks' URLs still work."""
 
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -61,7 +61,7 @@ class RouteCheck:
         return [route for route in routes if route not in broken]
 
     def errors(self, monitor: Monitor, before_poll: Callable[[], None]) -> list[str]:
-        """Waits until each URL leads to its service. Returns why some do not."""
+        """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
         if self.proxy is None:
             return []
         start, pending = time.monotonic(), list(self.routes)
