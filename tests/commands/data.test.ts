@@ -49,7 +49,7 @@ test.each([
     found({ data: checked({ missed: [{ name: "shop_rows", services: ["shop_db"] }] }) }),
     /waits for shop_rows.*volumes import/,
   ],
-  [found({ data: { fault: "no Python" } }), /could not check the services and their data: no Python/],
+  [found({ data: { error: "no Python" } }), /could not check the services and their data: no Python/],
   [
     found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
     /has data: shop_rows.*volumes move shop_rows/,

@@ -115,7 +115,7 @@ export function found(
     hosts: new Map(
       names.map(name => {
         const host = hosts[name] ?? HOST;
-        return [name, typeof host === "string" ? { fault: host } : { view: host }];
+        return [name, typeof host === "string" ? { error: host } : { view: host }];
       }),
     ),
   };

@@ -156,7 +156,7 @@ test.each([
   ],
   [
     "a control endpoint that leads nowhere",
-    { ...found(), controlFault: "Connection refused" },
+    { ...found(), controlError: "Connection refused" },
     "swarm",
     /198\.51\.100\.1, does not lead to a manager that works: Connection refused/,
     /first manager/,
@@ -198,11 +198,11 @@ test("the table and the picture count tasks as the checks do; without the checks
     disposablePaths: [],
   };
   expect(counts(checked({ services: [done] }))).toEqual([0, 0, true]);
-  expect(counts({ fault: "no Python" })).toEqual([1, 1, false]);
+  expect(counts({ error: "no Python" })).toEqual([1, 1, false]);
 });
 
 test("a swarm without a leader is reported with the managers that are down; if no host answers, `looked` is false", () => {
-  const swarm = { fault: "the swarm has no leader" };
+  const swarm = { error: "the swarm has no leader" };
   const names = CLUSTER.nodes.map(({ name }) => name);
   const two = { "manager-1": "No route to host", "manager-2": "No route to host" };
   const report = reportOn(CLUSTER, { ...found({}, two), swarm }, NOW);
@@ -214,7 +214,7 @@ test("a swarm without a leader is reported with the managers that are down; if n
 
 test("after a power cut the advice is to unlock the managers, not to give them up", () => {
   const all = Object.fromEntries([0, 1, 2].map(i => [`manager-${i}`, inSwarm("locked")]));
-  const findings = diagnose(CLUSTER, { ...found({}, all), swarm: { fault: "it is locked" } }, NOW);
+  const findings = diagnose(CLUSTER, { ...found({}, all), swarm: { error: "it is locked" } }, NOW);
   expect(findings.map(({ about }) => about)).toEqual(["swarm", "manager-0", "manager-1", "manager-2"]);
   for (const { todo } of findings) expect(todo).toMatch(/`digitalocean-swarm unlock`$/);
 });
@@ -306,7 +306,7 @@ test.each([
 
 test("a sound first manager is not blamed if the control endpoint does not lead to it", () => {
   const engine = { ServerVersion: "28.5.2", Swarm: { LocalNodeState: "active", ControlAvailable: true } };
-  const look = { ...found({}, { "manager-0": { ...HOST, engine } }), controlFault: "timed out" };
+  const look = { ...found({}, { "manager-0": { ...HOST, engine } }), controlError: "timed out" };
   expect(diagnose(CLUSTER, look, NOW).map(({ todo }) => todo)).toEqual([
     expect.stringMatching(/^The first manager works/),
   ]);
@@ -315,6 +315,6 @@ test("a sound first manager is not blamed if the control endpoint does not lead 
 });
 
 test("nobody is told to replace a node while no manager can say whether it has data", () => {
-  const look = { ...found({}, { "manager-0": "timed out" }), swarm: { fault: "the swarm has no leader" } };
+  const look = { ...found({}, { "manager-0": "timed out" }), swarm: { error: "the swarm has no leader" } };
   expect(JSON.stringify(diagnose(CLUSTER, look, NOW))).not.toContain("digitalocean-swarm replace");
 });

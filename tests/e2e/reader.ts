@@ -86,7 +86,7 @@ export class Reader {
     const answers: Answers = [
       [/Logged in to/, PASSPHRASE],
       [/value: /, this.world.lab.token],
-      [/Do you want to perform this \w+\?|Go on\?/, "yes"],
+      [/Do you want to perform this \w+\?|Continue\? \(yes\/no\)/, "yes"],
     ];
     return this.terminal.paste(commands, answers, LONGEST);
   }

@@ -99,7 +99,7 @@ export const DATA: readonly Scenario[] = [
       const revised = cluster({ revision: "r2" });
       const log = await world.upFails({ ...revised, ...app("worker-0") });
       assert.match(log, REFUSED);
-      assert.match(log, /shop_web \(.* == worker-1\) fits worker-1 .* alone/);
+      assert.match(log, /shop_web \(.* == worker-1\) can run only on worker-1 /);
       assert.match(
         await world.upFails({ ...revised, ...app("worker-0-r2") }),
         /its shop_rows is on worker-0 .*, which its constraints exclude/,
