@@ -73,8 +73,8 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
     await sleep(1000);
     firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");
   }
-  // A firewall that is not applied yet causes a warning, not an error. A powered-off droplet can delay the firewall, and the
-  // deployment that needs SSH access may be about to replace that droplet.
+  // Only warn, and do not fail, if DigitalOcean has not applied the firewall to every droplet yet. A powered-off droplet can
+  // cause that delay, and the deployment that needs SSH access may be about to replace that very droplet.
   if (firewall.status !== "succeeded")
     process.stderr.write(
       `warning: DigitalOcean has not applied the firewall ${firewall.name} to all nodes (its status is "${firewall.status}"), so SSH to some nodes may fail\n`,

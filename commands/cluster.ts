@@ -108,8 +108,8 @@ export function readCluster(outputs: Values): Cluster {
 }
 
 /**
- * Finds the bastion in the stack's outputs, by output name or else as any object with the fields of an SSH login. The output
- * `access` has those fields too, so an object whose host is the control endpoint is skipped.
+ * Finds the bastion in the stack's outputs. Looks for its output name first, and then for any object with the fields of an
+ * SSH login. The cluster's `access` output is such an object too, so objects whose host is the control endpoint are skipped.
  */
 function bastionIn(objects: readonly object[], controlEndpoint: string): Bastion | undefined {
   const named: readonly object[] = objectsIn(

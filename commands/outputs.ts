@@ -38,7 +38,7 @@ export async function readFileOrStdin(file: string): Promise<string> {
   }
 }
 
-/** Runs a command of the Pulumi CLI for the stack and returns its output. @throws CommandFailed with its stderr if it fails. */
+/** Runs a Pulumi CLI command on the stack and returns its stdout. @throws CommandFailed with stderr if the command fails. */
 export async function pulumi(
   { stack }: Pick<Source, "stack">,
   args: readonly string[],

@@ -31,8 +31,8 @@ export interface Plan {
 }
 
 /**
- * Returns the remainder of an unfinished plan for this target, or a new plan. `all` includes the nodes that are already
- * replaced.
+ * Returns the plan for replacing the pool or node `target`. If an earlier run was interrupted, resumes its plan: `nodes`
+ * then lists only the nodes that remain to be replaced, and `all` lists every node of the plan.
  * @throws CommandFailed if a plan for another target or stack is not finished.
  */
 export async function planOf(
@@ -125,8 +125,8 @@ export async function replace(
   const which = stack === undefined ? [] : ["--stack", stack];
   const up = async (what: string, batch: readonly Replacement[]): Promise<void> => {
     const flags = batch.flatMap(({ urn }) => ["--replace", urn]);
-    // The Pulumi program cannot see `--replace` flags, so pass it the droplet IDs. Before any droplet is deleted, the
-    // program checks that the account can create the replacement droplets.
+    // The Pulumi program cannot see `--replace` flags, so pass it the IDs of the droplets to replace. It needs them to check,
+    // before any droplet is deleted, that the account can create the replacements.
     const env = { [REPLACED_DROPLETS]: batch.map(({ dropletId }) => dropletId).join(" ") };
     // Ctrl-C also reaches Pulumi, which finishes its running operations before it exits. Keep this process alive until
     // then.

@@ -47,7 +47,7 @@ export class Ssh {
   /**
    * Runs a bash script on a host, as root.
    *
-   * @param host - A node's name, or `CONTROL`.
+   * @param host - A node's name, or `CONTROL` for the manager behind the control endpoint.
    * @param args - The script's arguments, `$1` and so on.
    * @param options - `stdin` is sent after the script, which can read it.
    * @throws Error if the connection fails or the script times out. The message is the last line of stderr.

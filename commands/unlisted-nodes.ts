@@ -1,14 +1,14 @@
 /**
- * Finds droplets that are in the stack's state but not in its outputs. After a refused `pulumi up`, the outputs list only
- * one of a replaced node's two droplets.
+ * Finds droplets that are in the stack's state but not in its outputs. For example, if `pulumi up` fails while replacing a
+ * node, the state has both the old and the new droplet, but the outputs list only one of them.
  */
 import type { NodeOutput } from "../components/nodes/node";
 import type { Cluster } from "./cluster";
 import { DROPLET, type StateResource } from "./state";
 
 /**
- * Returns the cluster with `unlisted` filled in. If an unlisted droplet has the same node name as a node in the outputs, the
- * droplet's hostname is used as its name instead.
+ * Returns the cluster with `unlisted` set to the droplets that are in the state but not in the outputs. Such a droplet is
+ * named after its node, or after its hostname if a node in the outputs already has that name.
  */
 export function withUnlisted(cluster: Cluster, state: readonly StateResource[]): Cluster {
   const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));

@@ -13,14 +13,15 @@ import type { LastCluster } from "./last-state/cluster";
  * 1. The cluster waits for the preflight checks. But the checks query DigitalOcean through the cluster's provider, so they
  *    need the constructed cluster.
  * 2. A droplet with volumes waits until `deleteData` is recorded in the swarm. But the swarm is constructed from the
- *    droplets. This is no real cycle, because the record is written on a manager, and managers have no volumes.
+ *    droplets. This is no real cycle: `deleteData` is recorded on a manager, and managers never wait, because they
+ *    have no volumes.
  */
 export class ClusterGates {
   /** Resolves when the preflight checks have passed. Rejects if a check refuses the update. */
   public readonly preflight: Promise<PreflightResult>;
   /** The last Pulumi state and the account's droplets, as read by the preflight checks. */
   public readonly found: Promise<Findings>;
-  /** The cluster as the last Pulumi state records it. Resolves with {@link preflight}. */
+  /** The cluster as the last Pulumi state records it. Resolves once the preflight checks have passed. */
   public readonly last: Promise<LastCluster>;
   /** Resolves when the Command that records `deleteData` in the swarm has run. */
   public readonly deleteDataRecorded: Promise<unknown>;

@@ -87,7 +87,8 @@ async function checkPlaces(api: Api, { region, sizes, images }: Wanted): Promise
   const ofImages = images.map(async name => {
     const path = `images/${encodeURIComponent(name)}`;
     const image = await api.find<{ regions: string[]; min_disk_size: number }>(path, "image");
-    // If the region or a size is invalid, check only that the image exists, to avoid a second error about the same region.
+    // If the size checks failed, the region itself may be wrong. In that case, do not also check that the image is available
+    // in the region, because one wrong region would be reported twice.
     const where = ofSizes.some(({ todo }) => todo) ? undefined : region;
     return checkImage(name, image && { regions: image.regions, minDiskSize: image.min_disk_size }, where);
   });
@@ -114,8 +115,8 @@ async function checkLimits(
 
 async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> {
   const { publicKey, privateKey, existingKey } = ssh;
-  // Skip the checks if no private key is configured, or if the cluster exists: its public key is then already in the
-  // account.
+  // Skip the SSH key checks if no private key is configured. Also skip them if the cluster already exists and has a
+  // configured public key, because that key has already been added to the account.
   if (privateKey === undefined || (publicKey !== undefined && droplets === 0)) return [];
   const errors = keyErrors(ssh);
   if (errors.length > 0)

@@ -28,7 +28,7 @@ export async function doctor(source: Source, options: DoctorOptions): Promise<Ch
     return [...machine, ...(await checkStack(source, options))];
   } catch (error) {
     if (!(error instanceof CommandFailed)) throw error;
-    // Return the finished checks of the local machine together with the error, because they may explain it.
+    // Return the results of the local machine's checks together with the error, because a failed check may explain the error.
     return [...machine, { what: "the remaining checks could not run", todo: error.message }];
   }
 }

@@ -58,8 +58,8 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
     (pool): pool is Pool => typeof pool === "object" && pool !== null,
   );
   const firewall = own.firewall as { readonly sshFrom?: readonly string[] } | undefined;
-  // A `managers` key means that the configuration is for the package's own program, which treats a missing `sshFrom` as
-  // empty. Other programs may set the addresses in code, so for them `sshFrom` is unknown.
+  // Only the Pulumi program that ships with this package has a `managers` config key, and it treats a missing `sshFrom` as
+  // an empty list. Other programs may set the addresses in code, so for them a missing `sshFrom` means "unknown".
   const sshFrom = firewall?.sshFrom ?? own.sshFrom ?? (own.managers === undefined ? undefined : []);
   return {
     token:

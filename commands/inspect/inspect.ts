@@ -29,7 +29,7 @@ const AT_A_TIME = 24;
 
 /** The state of the swarm, as one of its managers knows it. */
 export interface SwarmView {
-  /** The name of the manager that responded, or `CONTROL`. */
+  /** The name of the manager that responded, or `CONTROL` if the query went through the control endpoint. */
   readonly from: string;
   readonly clusterId: string;
   readonly nodes: readonly EngineNode[];
@@ -41,8 +41,8 @@ export interface SwarmView {
   /** The locations of the services' volumes and host paths, and the results of the post-deployment checks. */
   readonly data: Inspected<DataView>;
   /**
-   * The time at which a backup becomes overdue, which is the second scheduled run after the last successful backup. Missing
-   * if backups are off.
+   * The time at which the swarm's backup becomes overdue: when two scheduled backup times have passed since the last
+   * successful backup. Missing if backups are off.
    */
   readonly backupDue?: Date;
   /** The time at which the next snapshots of the block volumes become overdue. Missing if snapshots are off. */
@@ -65,8 +65,8 @@ export interface HostView {
   readonly tasks: readonly TaskView[];
   readonly inventory: Inventory;
   /**
-   * A description of the host's incomplete provisioning, which messages print after the node's name. Empty if the host is
-   * fully provisioned.
+   * What is wrong with the host's provisioning, worded to follow the node's name in a message: "has not finished its first
+   * boot ...". Empty if the host is fully provisioned.
    */
   readonly lacking: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */

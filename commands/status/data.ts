@@ -12,7 +12,7 @@ import type { Finding } from "./finding";
 /** A block volume is reported as a problem if less than this fraction of it is free. */
 const MIN_FREE = 0.1;
 
-/** Returns each node's copy of each volume and host path, or an empty list if the manager could not report them. */
+/** Lists the volumes and host paths, with one entry per node that has them. Empty if the manager could not report them. */
 export function copiesOf({ data }: SwarmView): readonly Copy[] {
   return "view" in data ? data.view.copies : [];
 }

@@ -16,8 +16,8 @@ const MIN_FRACTION = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 }
 /**
  * Returns all problems of the cluster. Problems of the swarm as a whole come first.
  *
- * @param ofAccount - The problems already found in the DigitalOcean account, such as a deleted droplet. Their symptoms on
- * the same node or address are not reported again.
+ * @param ofAccount - The problems already found in the DigitalOcean account, such as a deleted droplet. Their consequences,
+ * such as that droplet's node being down, are not reported as separate problems.
  */
 export function diagnose(
   cluster: Cluster,
@@ -244,7 +244,7 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
   return findings;
 }
 
-/** Finds managers for which the swarm shows another node's description: https://github.com/moby/moby/issues/46167. */
+/** Finds managers that the swarm lists with another node's hostname: https://github.com/moby/moby/issues/46167. */
 function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
     const shown = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;

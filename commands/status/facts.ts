@@ -11,7 +11,10 @@ export interface Raft {
   readonly mayFail: number;
 }
 
-/** @param removed - The number of {@link removedVoters}. They count as unreachable, as their droplets are deleted. */
+/**
+ * @param removed - The number of removed managers that are still members of the Raft group (see {@link removedVoters}). They
+ * count as unreachable, because their droplets are deleted.
+ */
 export function raftOf({ nodes }: SwarmView, removed: number): Raft {
   const managers = nodes.flatMap(({ ManagerStatus }) => ManagerStatus ?? []);
   const voters = managers.length + removed;
@@ -20,8 +23,8 @@ export function raftOf({ nodes }: SwarmView, removed: number): Raft {
 }
 
 /**
- * Returns the managers that were removed from the swarm but have rejoined the Raft group. `leader` names the swarm's leader,
- * which still lists them as members.
+ * Returns the managers that were removed from the swarm, but that the leader still lists as members of the Raft group. Each
+ * entry has the removed manager's address and the leader's node name.
  */
 export function removedVoters(
   { nodes }: Cluster,

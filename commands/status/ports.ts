@@ -132,7 +132,7 @@ function causesOf(
     note(true, "is open only to the sources in `firewall.inbound`", open);
 
   if (taskCounts(service, swarm).running === 0)
-    // Report this as a note and not as a problem, because a service with missing tasks is already reported as a problem.
+    // Report the silent port only as a note. Its cause, the service's missing tasks, is already reported as a problem.
     note(
       true,
       "does not respond, because the service has no running task",
@@ -149,7 +149,7 @@ function causesOf(
   const listenerProblems = tasks
     .filter(task => task.serviceId === service.ID)
     .map(task => listenerProblem(published, task.listeners));
-  // Report a problem only if no task listens, because a single task may still be starting.
+  // Report a problem only if none of the tasks listens on the target port. If only some do not, they may still be starting.
   if (!answersOn?.length && listenerProblems[0] && listenerProblems.every(Boolean))
     note(false, ...listenerProblems[0]);
 

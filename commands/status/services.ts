@@ -26,8 +26,8 @@ export function ofStacks({ services }: SwarmView): Finding[] {
       .filter(service => stackOf(service) === stack)
       .flatMap(({ Spec }) => Spec.Labels?.["digitalocean-swarm.services"] ?? [])
       .map(label => label.split(" ").map(key => `${stack}_${key}`));
-    // Report a missing service only if the labels of all remaining services name it. After a rollback, or without `prune`,
-    // the labels come from different versions of the compose file.
+    // Each service has a label that lists all services of its stack. These lists can differ after a rollback or without
+    // `prune`, so report a service as missing only if it is in every list.
     return (lists[0] ?? [])
       .filter(name => !names.includes(name) && lists.every(list => list.includes(name)))
       .map(name => ({

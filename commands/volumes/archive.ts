@@ -19,7 +19,7 @@ const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Options of `volumes export`. */
 export interface ExportOptions {
-  /** The node to export from, if several nodes have a copy. */
+  /** The node to export from, if the volume or path exists on several nodes. */
   readonly from?: string;
   /** Whether to stop the services that use the data during the export. */
   readonly stop?: boolean;

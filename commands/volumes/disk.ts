@@ -51,7 +51,7 @@ export interface Running {
  * connection if the host stops responding.
  */
 export class Disk {
-  /** The node's name, or its hostname while two nodes have that name. */
+  /** The node's name. During a replacement, the old and the new droplet share that name, so one uses its hostname instead. */
   public readonly name: string;
 
   public constructor(

@@ -45,7 +45,8 @@ export function inventoryIn(printed: string): Inventory {
 }
 
 /**
- * Returns the anonymous volumes whose files may be worth keeping. For each path, the volumes of running tasks come first.
+ * Returns the anonymous volumes whose files may be worth keeping. They are sorted by service, then by mount path, and then
+ * with the volumes of running tasks first.
  */
 export function anonymousVolumes(
   { services, copies }: DataView,

@@ -23,8 +23,8 @@ interface Outcome {
 /**
  * Moves a volume or host path to another node. All other volumes and paths of the services that use it are moved too.
  *
- * @param from - The node to move from, if several nodes have a copy.
- * @throws CommandFailed if the move fails. The message says which copy the services now use.
+ * @param from - The node to move from, if the volume or path exists on several nodes.
+ * @throws CommandFailed if the move fails. The message says whether the services now use the old or the new node's data.
  */
 export async function move(session: Session, name: string, to: string, from?: string): Promise<void> {
   const { cluster, report } = session;
@@ -86,7 +86,7 @@ async function copy({ report }: Session, name: string, origin: Disk, target: Dis
 }
 
 /**
- * Reports the outcome of a move, and returns whether the old copy can be removed.
+ * Reports the outcome of a move, and returns whether the data can now be removed from the old node.
  * @throws CommandFailed if a service failed.
  */
 function reportOutcome(
@@ -113,8 +113,8 @@ function reportOutcome(
 }
 
 /**
- * Removes the old copy of a volume. An old host path is kept, because other programs on the host may use it. A copy that is
- * left behind does not prevent `pulumi up` from removing the old node.
+ * After a move, removes the volume from the old node. A host path is not removed, because other programs on the host may use
+ * it. Data that remains on the old node after a move does not prevent `pulumi up` from removing that node.
  */
 async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
   const { report } = session;

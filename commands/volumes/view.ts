@@ -9,15 +9,15 @@ export interface Copy {
   /** The services that write to the volume or path on this node. */
   readonly services: readonly string[];
   /**
-   * `held`: its services are stopped while the data is copied. `old`: the data was moved to another node. `incomplete`: a
-   * move or an import has not finished.
+   * The state of the data on this node. `current`: in normal use. `held`: being copied, with its services stopped. `old`:
+   * left over after a move to another node. `incomplete`: written by a move or an import that has not finished.
    */
   readonly state: "current" | "held" | "old" | "incomplete";
-  /** Whether every service that uses this copy has a placement constraint that keeps it on the copy's node. */
+  /** Whether every service that uses this volume or path has a placement constraint that keeps the service on this node. */
   readonly isPinned: boolean;
-  /** Whether the copy is on a block volume, and so survives the loss of its node. */
+  /** Whether the data is stored on a block volume, and so survives the loss of its node. */
   readonly outlivesNode: boolean;
-  /** Whether `pulumi up` refuses to remove the node because this copy would be lost. */
+  /** Whether `pulumi up` refuses to remove the node because the data in this volume or path would be lost. */
   readonly holdsNode: boolean;
   /** Whether `deleteData` lists this volume or path. */
   readonly mayBeDeleted: boolean;
@@ -31,7 +31,7 @@ export interface Copy {
 /** A service, as the post-deployment checks report it. */
 export interface CheckedService {
   readonly name: string;
-  /** The running and desired task counts. Only the tasks of a one-off service can count as completed. */
+  /** The running and desired task counts. For a service that runs only once, `desired` excludes its completed tasks. */
   readonly running: number;
   readonly desired: number;
   /**
@@ -41,7 +41,7 @@ export interface CheckedService {
   readonly keepsFiles: boolean;
   /** The paths in the service's containers where a named volume or a host path is mounted. */
   readonly namedPaths: readonly string[];
-  /** The paths in the service's containers where a tmpfs or a disposable volume is mounted. */
+  /** The paths in the service's containers whose files need not be kept: tmpfs mounts, and volumes marked as disposable. */
   readonly disposablePaths: readonly string[];
 }
 

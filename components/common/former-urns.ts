@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 /**
- * The last part of the type in the URNs that release 6a7ebbe gave these resources. The URNs differ today because each
- * resource has since moved into a child component.
+ * How the type path in each resource's URN ended in release 6a7ebbe. Each resource has since moved into a child component,
+ * which changed its URN.
  */
 const FORMER_TYPES = {
   reservedIp: "ControlEndpoint$digitalocean:index/reservedIp:ReservedIp",

@@ -45,7 +45,7 @@ export const keys = (table: Table): Argument => ({ kind: "keys", keys: table, ac
 /** Declares that an argument must be a plain value, not an Output. */
 export const plain = (argument: Argument): Argument => ({ ...argument, acceptsOutput: false });
 export const required = (argument: Argument, hint: string): Argument => ({ ...argument, required: hint });
-/** Returns a table in which all the named arguments have the same type. */
+/** Declares several arguments at once: returns a table that gives each name in `which` the type `argument`. */
 export const all = <Key extends string>(argument: Argument, ...which: readonly Key[]) =>
   Object.fromEntries(which.map(key => [key, argument])) as Record<Key, Argument>;
 

@@ -78,8 +78,8 @@ export function map<T, R>(value: pulumi.Input<T>, change: (value: pulumi.Unwrap<
 }
 
 /**
- * Validates an argument such as `maintenance`, whose change triggers an action. The value is used in scripts and
- * labels.
+ * Validates an argument such as `maintenance`, whose change triggers an action. Its length and characters are restricted,
+ * because the value is used in scripts and labels.
  */
 export function checkTrigger(text: string, report: Report): string {
   if (!/^[\w.:-]{1,64}$/.test(text))

@@ -17,8 +17,8 @@ export interface CheckedVolumes {
   /** The names in `deleteData` that match no block volume in the last state. */
   readonly unmatched: string[];
   /**
-   * Volumes that the cluster created, but that are now configured as `existing` volumes of another pool or under
-   * another name. Pulumi must stop managing them without deleting them.
+   * Volumes that the cluster created, and that the arguments now reference through `existing`, either in another pool or
+   * under another name. Pulumi must stop managing them without deleting them.
    */
   readonly released: { readonly name: string; readonly id: string }[];
 }
@@ -42,8 +42,9 @@ export async function checkVolumes(
       const names = volumeNames(cluster, node, key).slice(0, volume.existing === undefined ? undefined : 1);
       const name = names.find(candidate => last.volumes.has(candidate));
       kept.add(name);
-      // To restore a deleted volume, the user sets `snapshot` for the whole pool. The volumes of the pool's other nodes
-      // are not replaced by that edit, so skip the replacement check.
+      // Setting `snapshot` is normally refused, because it would replace a volume. But it is also how the user restores one
+      // node's deleted volume, and it can only be set for the whole pool. In that case the volumes of the pool's other nodes
+      // are not replaced, so skip the check.
       const isRestored = missing.some(
         gone => gone.isDeleted && gone.node.pool === node.pool && gone.key === key,
       );

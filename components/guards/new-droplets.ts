@@ -50,9 +50,9 @@ export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise
 }
 
 /**
- * Returns the droplet that this update may create for a node, or an empty list. A node with volumes counts as replaced
- * whenever its size, image or `revision` has changed. The user may be running `pulumi up --replace`, which a program
- * cannot detect, and which would delete the old droplet before creating the new one.
+ * Returns the droplet that this update may create for a node, or an empty list. For a node with volumes, any change of size,
+ * image or `revision` is assumed to replace the droplet. This is a precaution: a program cannot detect `pulumi up --replace`,
+ * which deletes such a node's old droplet before it creates the new one.
  */
 async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promise<NewDroplet[]> {
   const had = ofNode(last.droplets, cluster, node);

@@ -14,7 +14,7 @@ export const CHECK_PATH = "/.well-known/ingress-ping";
  */
 const DRAIN_SECONDS = 25;
 const LAST_REQUESTS_SECONDS = 10;
-/** The delay between proxy updates, so that the load balancer detects one new proxy before the next proxy stops. */
+/** The pause between updating one proxy and the next. It lets the load balancer start using the updated proxy first. */
 const UPDATE_DELAY_SECONDS = 10;
 
 /**

@@ -18,14 +18,15 @@ const FACTS = [
 ] as const satisfies readonly (keyof ClusterSite)[];
 
 /**
- * Each property is a separate Output. One unknown value therefore does not make the others unknown in a preview, and
- * each resource depends only on the properties that it uses.
+ * The cluster properties that an ingress needs, each as a separate Output. One unknown value therefore does not make the
+ * others unknown in a preview, and each resource depends only on the properties that it uses.
  */
 export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.Unwrap<ClusterSite[Key]>> };
 
 /** Returns the cluster's region, tag, VPC and other DigitalOcean properties. Fails if no active node could run the proxy. */
 export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean, subject: string): Site {
-  // In a preview of a program in another language, `access` may still be unknown. This check is then skipped.
+  // Rejects a `cluster` argument that does not come from this program. The error is thrown inside `apply`, so that it is
+  // skipped while `access` is still unknown, as in a preview of a program written in another language.
   const refusal = () =>
     pulumi.output(access).apply((): never => {
       throw new InvalidArgsError(subject, [
@@ -43,7 +44,8 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
     const reason = `the proxy runs on ${isBalanced ? "the managers, but none is active" : "the first manager, which is not active"}; set \`managers.availability: active\`. To keep your services off the managers, give them the constraint \`node.role == worker\``;
     raise(subject, [{ path: "cluster", reason }]);
   });
-  // Every resource of the ingress depends on one of these four Outputs, so none is created if the availability check fails.
+  // Make the four Outputs below wait for the check that an active manager can run the proxy. Every resource of the ingress
+  // depends on one of them, so no resource is created if the check fails.
   return {
     ...site,
     tag: checked.apply(() => site.tag),

@@ -31,8 +31,8 @@ export function runningSettings(
   outputs: Endpoint,
 ): RunningSettings {
   const commands: Commands = state.byName("Command");
-  // Prefer the `docker-api` Command: it reruns whenever its connection changes, so it holds the last connection that
-  // worked.
+  // Read each manager's SSH port and user from its `docker-api` Command, or else from its join Command. The `docker-api`
+  // Command reruns whenever the SSH settings change, so it has the most recent settings that worked.
   const logins = managers.flatMap(
     name =>
       (commands.get(`${cluster}-${name}-docker-api`) ?? commands.get(`${cluster}-${name}-join`))
@@ -58,8 +58,8 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
   const kindOf = (address?: string | number) =>
     address === bootstrap?.connection?.host ? "public" : "private";
   const [listening] = String(began.listen).split(":");
-  // A restored swarm uses the ports from its backup, so ignore the ports that were passed to the bootstrap Command.
-  // Prefer the ports in the input of the reconcile Command, which has verified them against the running swarm.
+  // Take the swarm's ports from the managers' reconcile Command, which has verified them against the running swarm. Fall back
+  // to the bootstrap Command's ports, unless the swarm was restored from a backup, in which case it uses the backup's ports.
   const own = began.restore ? {} : { listenPort, dataPathPort: began.data_path_port };
   const compared = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
   return {
@@ -75,9 +75,8 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
 }
 
 /**
- * Returns two values, each `reservedIp` or `firstManager`: the current kind of control endpoint, and the kind in use
- * when the first manager joined. The earlier endpoint is read from the manager's join Command, where it is the last
- * peer address.
+ * Returns the kind of control endpoint (`reservedIp` or `firstManager`) at two times: now, and when the first manager joined
+ * the swarm. The endpoint at that earlier time is the last peer address in the input of the manager's join Command.
  */
 function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
   const [first] = managers ?? [];

@@ -54,7 +54,7 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   const [copiedFor = "#0"] =
     state.byName<CommandOutputs>("CopyToRemote").get(`${stem}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${stem}-stack-deploy`)?.triggers;
-  // The settings are the second trigger of the deploy Command: see `triggers` in stack/deploy.ts.
+  // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   return {
     isKnown: state.readError === undefined,

@@ -15,8 +15,8 @@ export interface CommandOutputs {
 /** The Commands that ran on one node, as recorded in the last Pulumi state. */
 export interface LastNode {
   /**
-   * The node's join Command. `asked` holds the values of `generation` and `reconcile`. Earlier releases recorded no
-   * `imageDays`.
+   * The inputs of the Command that joined the node to the swarm. `asked` is the arguments `swarm.generation` and
+   * `swarm.reconcile`, separated by a space. `imageDays` is missing if an earlier release ran the Command.
    */
   readonly join?: { readonly identity?: string; readonly asked: string; readonly imageDays?: number };
   /** The Command that most recently changed the node's `imageCleanup` setting, if it was changed after the node joined. */
@@ -37,7 +37,7 @@ export interface LastLeave {
    * for data loss.
    */
   readonly isUnguarded: boolean;
-  /** Whether the Command belongs to an earlier, abandoned swarm. That swarm's records of which nodes hold data are lost. */
+  /** Whether the Command belongs to an earlier, abandoned swarm. It is no longer known which of its nodes have data. */
   readonly isOfAnotherSwarm: boolean;
 }
 
@@ -103,7 +103,7 @@ export class LastSwarm {
     });
   }
 
-  /** The IDs of the nodes whose hosts the last update reported as permanently deleted. */
+  /** The IDs of the swarm nodes whose droplets were known to be deleted at the time of the last `pulumi up`. */
   public get goneNodes(): string[] {
     return this.triggersOf("data")?.[1]?.split(" ").filter(Boolean) ?? [];
   }

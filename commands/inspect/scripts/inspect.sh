@@ -55,20 +55,21 @@ tell_host() {
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
-# Prints the time at which the next backup or snapshot becomes overdue, which is the timer's second scheduled run after the
-# last success. $1: the Docker API's response to /nodes. $2: backup or snapshots.
+# Prints the time at which backups or snapshots become overdue: when their systemd timer is due for the second time since the
+# last successful run. $1: the Docker API's response to /nodes. $2: "backup" or "snapshots".
 tell_due() {
   local timer=${UNITS:-/etc/systemd/system}/digitalocean-swarm-$2.timer since
   [ -e "$timer" ] || return 0
-  # Start from the last success or from the timer file's modification time, whichever is later. The file is modified when the
-  # schedule is changed or enabled.
+  # Count the scheduled runs from the last successful run. If the timer file was modified later, count from that time instead,
+  # because the schedule was changed or enabled then.
   since=$(
     {
       date --utc --reference="$timer" '+%F %T'
       grep -o "\"digitalocean-swarm.$2\":\"[-0-9T:]*" <<<"$1" | cut -d '"' -f 4 | tr T ' '
     } | sort | tail -n 1
   )
-  # Skip the "form:" lines of systemd-analyze. It prints each scheduled run once in UTC, whatever the host's time zone is.
+  # systemd-analyze prints the time of each scheduled run in UTC, whatever the host's time zone is. Skip its "form:" lines,
+  # which only repeat the schedule.
   tell "$2-due" "$(
     systemd-analyze calendar --base-time="$since UTC" --iterations=2 "$(sed -n 's/^OnCalendar=//p' "$timer")" |
       grep -v form: | grep -o '[-0-9]* [:0-9]* UTC$' | sed -n 2p
