@@ -22,7 +22,7 @@ import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { Swarm } from "./swarm/swarm";
 
-/** A Docker Swarm on DigitalOcean. A stack that you deploy from a clone of this repository exports the same outputs. */
+/** A Docker Swarm on DigitalOcean. This repository's own Pulumi program exports this component's outputs as stack outputs. */
 export class SwarmCluster extends pulumi.ComponentResource {
   /** The swarm's own ID. */
   public readonly clusterId: pulumi.Output<string>;

@@ -15,8 +15,8 @@ import { loginsIn } from "./logins";
 import type { Plan } from "./plan";
 
 /**
- * The maximum number of seconds that is added to `timeoutSeconds` for waits such as `stop_grace_period`. See
- * scripts/deploy/plan/order.py.
+ * The deployment script extends `timeoutSeconds` by the waits that the compose file asks for, such as `stop_grace_period`.
+ * This is the upper limit of that extension, in seconds. See scripts/deploy/plan/order.py.
  */
 const MAX_EXTRA_SECONDS = 3600;
 
@@ -54,14 +54,16 @@ export function deploy(
     hidden: real.hidden,
     registries,
   };
-  // These values are left out of the triggers, because they only affect how a change is applied. Editing only `depends_on`,
-  // or the local files of a folder that became a volume, does not redeploy the stack.
+  // `release`, `plain`, `built` and the local folders are sent on stdin but left out of the triggers, because they only
+  // affect how a change is applied. For example, editing only `depends_on` does not redeploy the stack. Neither does
+  // editing the files in a local folder whose bind mount was replaced by a volume.
   const { release, plain, built } = real;
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose))])
     .apply(([values, folders]) => pulumi.jsonStringify({ ...values, ...folders, release, plain, built }));
-  // If the cluster is in this program, take the SSH key from the cluster and not from `access`. The key is used to
-  // compute the triggers, and `access` depends on the node pools, so every change to a pool would redeploy the stack.
+  // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly
+  // from the cluster. The cluster's `access` output also has the key, but depends on the node pools, so using `access`
+  // would redeploy the stack whenever a pool changes.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
     pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(known => {
@@ -129,7 +131,8 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
   );
   const folders = Object.entries(real.folders).map(([key, { path }]) => [key, path] as const);
   return mapValues<Record<string, unknown>, object>(
-    // The next `pulumi up` reads `folders` from the state to learn which local folders are already volumes.
+    // The next `pulumi up` reads `folders` from Pulumi's state, to learn which bind mounts of local folders have already
+    // been replaced by volumes.
     {
       ...real.contents,
       services: Object.fromEntries(services),
@@ -140,9 +143,10 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
 }
 
 /**
- * Returns the value for `replaceOnChanges`, so that a stack is redeployed when it moves to another swarm. For a cluster
- * in another program, a changed `connection` signals the move. For a cluster in this program, `connection` also changes
- * whenever a pool changes, so the move is detected by the hash of the SSH key in the triggers instead.
+ * Returns the value for `replaceOnChanges` that redeploys a stack when the user points it at another swarm. If the cluster
+ * is in another program, the value is `["connection"]`. If it is in this program, the value is empty, because
+ * `connection` would also change with every node pool. Another swarm is then detected by its different SSH key, which
+ * changes the hashes in the triggers.
  */
 const onMove = (cluster?: OwnCluster): string[] => (cluster ? [] : ["connection"]);
 

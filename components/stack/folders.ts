@@ -1,12 +1,13 @@
 /**
- * Describes the local folders that become volumes, for the preview and for the deployment script. Only that script, on the
- * manager, can see which volumes already exist.
+ * A writable bind mount of a local folder cannot work on a swarm, so it is replaced by a named volume. This file
+ * describes those replacements for the preview and for the deployment script. Only that script, which runs on the manager,
+ * can see which of the volumes already exist.
  */
 import { quote } from "../swarm/commands/script";
 import type { Compose } from "./compose/compose";
 
 /**
- * Returns the preview's messages about local folders that become volumes.
+ * Returns the preview's messages about the bind mounts of local folders that are replaced by named volumes.
  * @param former - The keys of the volumes that the last deployment mounted in place of local folders.
  */
 export function describeFolders(

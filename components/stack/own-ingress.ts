@@ -1,4 +1,4 @@
-/** A registry through which a `SwarmStack` finds the `SwarmIngress` of its cluster in the same program. */
+/** Lets a `SwarmStack` look up its cluster's `SwarmIngress`, if both are defined in the same Pulumi program. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { oncePerRun } from "../common/run";

@@ -54,7 +54,8 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const folders = describeFolders(name, real, last.folders);
     for (const note of [...real.notes, ...folders.notes]) void pulumi.log.info(note, parent);
     for (const warning of [...real.warnings, ...folders.warnings]) void pulumi.log.warn(warning, parent);
-    // Read the stack a third time, with the secret variables masked but the values from env files visible.
+    // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it
+    // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const passwords = real.passwords.map(([, value]) => value);
     const building = {
@@ -67,8 +68,8 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     };
     const built =
       repository === undefined ? [] : await provideImages(real, shown, { ...building, repository });
-    // Do not mask values that are part of a service or image name: with `POSTGRES_USER=postgres`, messages must still show
-    // the image `postgres`.
+    // Values from env files are normally masked in messages. Exempt those that are part of a service or image name: with
+    // `POSTGRES_USER=postgres`, for example, messages must still show the image `postgres`.
     const namesIn = ({ file }: Compose) =>
       Object.entries(file.services)
         .map(([key, { image }]) => `${name}_${key} ${String(image)}`)
@@ -82,8 +83,8 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
   pulumi.all([both.shown, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);
   });
-  // If the cluster is in another project, check for a conflict with its SSH port in a separate step. That port may be
-  // unknown in a preview, and waiting for it would keep the preview from reporting the other errors.
+  // No service may publish the cluster's SSH port. If the cluster is in another project, check this in a separate `apply`:
+  // the port may be unknown in a preview, and waiting for it would keep the preview from reporting other validation errors.
   const real = cluster
     ? both.real
     : pulumi.all([both.real, args.cluster]).apply(([compose, { port = 22 }]) => {

@@ -43,8 +43,8 @@ export function removal(context: StackContext): pulumi.Resource {
         ...(name === resourceName ? [formerAlias(context)] : []),
         ...(args.formerCommand ? [pulumi.createUrn(args.formerCommand, "command:remote:Command")] : []),
       ],
-      // Ignore changes to `triggers`, which a Command adopted through `formerCommand` may have. Such a change would
-      // replace this Command, and deleting the old Command would remove the stack.
+      // The `formerCommand` argument lets this resource take over a Command that the user wrote, which may have `triggers`.
+      // Ignore that difference. Otherwise Pulumi would replace the Command, and deleting the old one would remove the stack.
       ignoreChanges: ["triggers"],
     },
   );
@@ -53,8 +53,9 @@ export function removal(context: StackContext): pulumi.Resource {
 }
 
 /**
- * Returns an alias for the name that release 730d06d gave the removal Command. If the stack was renamed, returns an
- * alias that matches nothing, so that Pulumi deletes the old Command and thereby removes the old stack.
+ * Returns an alias for the name that the removal Command had in release 730d06d, so that upgrading this package keeps the
+ * Command. If the stack was renamed, returns an alias that matches nothing. Pulumi then deletes the old Command, which
+ * removes the stack with the old name from the swarm.
  */
 async function formerAlias({ resourceName, name, history }: StackContext): Promise<pulumi.Alias> {
   const { isNew, removed } = await history;
@@ -76,8 +77,8 @@ function refuseRemovalOfVolumes({ resourceName, history }: StackContext): pulumi
 }
 
 /**
- * Makes `pulumi destroy` print advice if the cluster is unreachable. The removal cannot simply be skipped: a deleted cluster
- * looks the same as one behind a firewall, whose services would keep running.
+ * Makes `pulumi destroy` print advice if the cluster is unreachable. Skipping the stack's removal in that case would be
+ * unsafe: the cluster may only be blocked by a firewall rather than deleted, and the services would keep running.
  */
 function adviseIfUnreachable(
   { resourceName, name, parent, connection }: StackContext,

@@ -22,8 +22,8 @@ export async function unservedUrls(
   stack: string,
   urls: Readonly<Record<string, string>>,
 ): Promise<Fault[]> {
-  // A missing ingress is not always an error: a program in another language, or one that uses `await`, may create it after
-  // its stacks.
+  // The ingress may not have been constructed yet, which is not an error. A Pulumi program that is not written for Node.js,
+  // or that uses `await`, may construct its `SwarmIngress` after its `SwarmStack`s.
   const mayComeLater = isPlugin() || (await hadIngress());
   const ingress = ingressOf(cluster);
   const taken = owners().get(cluster) ?? new Map<string, string>();

@@ -68,8 +68,8 @@ export class SwarmStack extends pulumi.ComponentResource {
       history: historyOf(name, inSwarm),
       args: read,
       parent: this,
-      // Copy the URN into an Output without dependencies. Using `this.urn` directly would make each child wait for all the
-      // others.
+      // Copy the URN into an Output without dependencies. An input that depends on a component depends on all of its
+      // children, so passing `this.urn` directly would make each child wait for all the others.
       owner: pulumi.output(new Promise<string>(resolve => this.urn.apply(resolve))),
       connection: connectionTo(read.cluster),
       seconds: read.timeoutSeconds ?? 600,

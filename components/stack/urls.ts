@@ -34,8 +34,8 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   const recorded = routesOf(deployed);
   if (recorded.routes.length === 0 || pulumi.runtime.isDryRun() || !hasEngine()) return;
   const own = cluster && ingressOf(cluster.resource);
-  // Use the ingress address that the deployment reported only if the deployment just ran. An older address may be out
-  // of date, because an ingress in another project can change its address.
+  // The deployment script prints the ingress's address. Trust that address only if the script ran in this `pulumi up`,
+  // because an ingress in another project may have changed its address since an earlier run.
   const fresh = deployed.isNew && recorded.address ? recorded.address : undefined;
   const address = own ? await known(own.address) : fresh;
   const deadline = Date.now() + (deployed.isNew ? RETRY_TIMEOUT_MS : 0);

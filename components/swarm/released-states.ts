@@ -1,6 +1,7 @@
 /**
- * Compatibility with clusters created by the released commits 6a7ebbe and 05cfbd2, whose Pulumi states have a partly
- * different format. These clusters are adopted without changes. tests/upgrade contains states from both commits.
+ * Supports clusters that were created by two earlier releases of this package, commits 6a7ebbe and 05cfbd2. Their Pulumi
+ * states have a partly different format, and upgrading the package must not change those clusters. tests/upgrade contains
+ * states from both commits.
  */
 import { isDeepStrictEqual } from "node:util";
 
@@ -31,7 +32,7 @@ export function joinsAgainFor(
  *
  * @param first - The name of the first manager. If no scripts were ever uploaded to that manager, commit 05cfbd2
  * created the cluster.
- * @param others - The other software settings that the program requests now.
+ * @param others - The Docker version and `maintenance` value that the program requests now, as one string.
  */
 export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
   const { join, copiedTo } = last.node(first);
@@ -48,8 +49,8 @@ export function cameWithDaemon(last: LastSwarm, first: string, others: string): 
  * node is down.
  *
  * @param sent - The old Command's stdin: a script with its parameters in the second-to-last line.
- * @param noted - The settings that the last update requested. If that update failed, the nodes may have only some of
- * these settings. The first successful `pulumi up` deletes this record from the state.
+ * @param noted - The pool settings that commit 05cfbd2 saved in Pulumi's state before applying them. If applying them
+ * failed, the nodes may have only some of them. Undefined after the first successful `pulumi up` with this version.
  */
 export function sentBefore(
   sent: string | undefined,

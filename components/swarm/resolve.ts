@@ -36,8 +36,8 @@ export interface SwarmSettings {
 }
 
 /**
- * The defaults of `timeouts`. Commands that run only on updates always use the default `ssh` timeout, whatever the user
- * sets.
+ * The defaults of `timeouts`. Commands with only an `update` script always use the default `ssh` timeout, because otherwise
+ * changing `timeouts.ssh` would change their input and make them run.
  */
 export const DEFAULT_TIMEOUTS: Required<Timeouts> = { ssh: 300, boot: 600, join: 300, drain: 120 };
 const ANY_NUMBER = [0, 1e9] as const;

@@ -44,7 +44,8 @@ interface ClusterFacts {
   readonly withPersistentVolumes: readonly string[];
   /**
    * A callback that receives the Command that stores `deleteData` in the swarm. The cluster must wait for that Command
-   * before it replaces a node with volumes, because such a node leaves the swarm first.
+   * before it replaces a node that has block volumes. Such a node leaves the swarm before its replacement is created, and
+   * the data-loss check on leaving reads `deleteData`.
    */
   readonly onPermitted: (command: pulumi.Resource) => void;
   /** Called with the resource that assigns the reserved IP to the first manager. */
@@ -55,7 +56,7 @@ interface ClusterFacts {
 export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly ssh: SshSettings & { readonly privateKey: pulumi.Input<string> };
   readonly settings: SwarmSettings;
-  /** The software to apply to running hosts, without replacing them. @default none */
+  /** The Docker version, daemon settings and maintenance to apply in place to running hosts. @default none */
   readonly rollout?: RolloutSettings;
   readonly backup?: BackupSettings;
   readonly snapshots?: Snapshots;

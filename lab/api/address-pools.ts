@@ -74,7 +74,7 @@ export class AddressPools {
     this.store.changed();
   }
 
-  /** Forgets the pool of a VPC that was deleted. */
+  /** Discards the list of freed addresses of a VPC that was deleted. */
   public forget(pool: string): void {
     if (this.store.pools.delete(pool)) this.store.changed();
   }

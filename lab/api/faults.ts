@@ -63,7 +63,10 @@ export class Faults {
     return this.armed.length;
   }
 
-  /** Returns the injected failure for this request, if any. If several match, only the oldest one counts the request. */
+  /**
+   * Returns the injected failure for this request, if any. If several failures match, only the oldest is used, and only its
+   * `after` and `times` counters advance.
+   */
   public hit(method: string, url: string): Fault | undefined {
     const fault = this.armed.find(
       armed => (armed.method === "*" || armed.method === method) && armed.pattern.test(url),

@@ -40,7 +40,7 @@ export class FirewallSync {
     private readonly hosts: Hosts,
     private readonly lanes: Lanes,
     private readonly log: (line: string) => void,
-    /** A callback that runs once per batch of changes, because load balancers also depend on droplets and tags. */
+    /** Called after each batch of changes to update the load balancers, whose targets also depend on droplets and tags. */
     private readonly onBatch: () => void,
   ) {}
 

@@ -1,7 +1,7 @@
 /**
  * Keeps the droplets' machines in sync with the API's droplet records. Operations on one droplet run sequentially, in the
- * background. Only a request that deletes an assigned reserved IP waits for its operation. If an operation fails, the error
- * is logged and the action gets the status `errored`.
+ * background. API requests do not wait for these operations, except that deleting a reserved IP waits until the IP is
+ * unassigned. If an operation fails, the error is logged and the action gets the status `errored`.
  */
 import { messageOf } from "../engine/errors";
 import type { Hosts, HostSpec } from "../hosts/hosts";

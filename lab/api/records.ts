@@ -83,7 +83,7 @@ export interface DropletRecord {
    * `/v2` routes do not report that address.
    */
   readonly isPrivate?: boolean;
-  /** Whether the droplet is only a record, with no machine behind it. Seeded droplets are like this. */
+  /** Whether the droplet exists only in the API, without a machine. True for the dummy droplets that `seed.ts` creates. */
   readonly hostless?: boolean;
   /** The droplet's project. In every kind of record, a missing `project` means the account's initial project. */
   project?: Assignment;
@@ -183,7 +183,7 @@ export interface ActionRecord {
   readonly startedAt: string;
   completedAt: string | null;
   readonly resourceType: "droplet" | "reserved_ip" | "volume";
-  /** The droplet's id, the volume's id, or the reserved IP as a number, which is its id at DigitalOcean. */
+  /** The id of the droplet, volume or reserved IP. DigitalOcean's id for a reserved IP is its address as an integer. */
   readonly resourceId: number | string;
   readonly region: string;
   /** A droplet that is also locked during the operation, such as the droplet that a volume is being attached to. */

@@ -6,8 +6,8 @@ import { snapshotValues } from "./snapshots";
 
 /**
  * Turns scheduled backups and volume snapshots on or off. Each manager always has a Command whose input says `on` or `off`,
- * so turning backups off updates that Command. Deleting the Command instead would need a connection to its host, which may
- * no longer exist.
+ * so turning backups off updates that Command. A delete script is not used for this, because it would also run when the
+ * manager is removed, and would fail if the host no longer exists.
  *
  * @param change - Changing this value makes the Commands run again.
  * @param after - The resources that promote the hosts to managers.

@@ -15,7 +15,7 @@ import { copyScripts } from "./script-copy";
 /** The resources that upload the scripts to a host. Empty if no upload is needed. */
 export type Copies = pulumi.Output<pulumi.Resource[]>;
 
-/** Calls `copy` if a node's host needs the scripts. Changing the triggers uploads the scripts again. */
+/** Calls `copy` to upload the scripts to a node's host, if needed. The upload is repeated whenever `triggers` changes. */
 export type CopyOf = (node: SwarmNode, copy: (triggers: pulumi.Input<string>[]) => pulumi.Resource) => Copies;
 
 /** A script to run on a host. */
@@ -31,8 +31,8 @@ export interface Run {
    */
   readonly at?: "create" | "update" | "delete";
   /**
-   * An Output that decides whether the script also runs when the Command is created. Use it if that is not known in
-   * advance. @default determined by `at`
+   * Whether the script runs when the Command is created. This overrides `at`, for callers that can only make the decision
+   * from an Output. @default determined by `at`
    */
   readonly alsoOnCreate?: pulumi.Output<boolean>;
   /** The prefix of the script's log messages, such as the name of a node or a pool. */
@@ -64,7 +64,7 @@ export class SwarmContext {
   public readonly settings: SwarmSettings;
   /** An address that always points to a manager. */
   public readonly controlAddress: pulumi.Input<string>;
-  /** Whether the swarm is known to have no host yet. */
+  /** True if none of the swarm's hosts existed before this `pulumi up`. False if some did, or if that is unknown. */
   public readonly isNew: pulumi.Output<boolean>;
   /** The swarm's Commands as recorded in the state by the last `pulumi up`. */
   public readonly last: Promise<LastSwarm>;
@@ -107,9 +107,9 @@ export class SwarmContext {
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     const ofManagers = new Map(this.managers.map(node => [node, this.copyTo(node)]));
     this.copiesOfManagers = pulumi.all([...ofManagers.values()]).apply(all => all.flat());
-    // Register the uploads to workers only after the upload to the first manager has finished. Pulumi runs only a few
-    // steps at a time, in registration order, so registering them earlier would delay the swarm's initialisation. This
-    // way they run in parallel with it.
+    // Register the script uploads to workers only after the upload to the first manager has finished. Pulumi runs only a few
+    // steps at a time, in registration order, so earlier uploads to workers would delay the swarm's initialisation.
+    // Registered later, the uploads run while the swarm is being initialised.
     const isFirstCopied = pulumi.output(ofManagers.get(first)).apply(([copy] = []) => copy?.urn);
     this.copies = new Map(
       args.nodes.map(node => [node, ofManagers.get(node) ?? isFirstCopied.apply(() => this.copyTo(node))]),
@@ -150,15 +150,15 @@ export class SwarmContext {
         ...opts,
       },
     );
-    // This script runs on the first manager, which may have gone down since it joined. Warn if that host does not
-    // respond.
+    // The `reconcile-pool` script runs on the first manager, which may have gone down since it joined. Warn if that host
+    // does not respond.
     if (run.script === "reconcile-pool") this.watch(this.firstManager, made);
     return made;
   }
 
   /**
-   * Creates a Command that changes running hosts. The Command is replaced when its triggers change. If it has no
-   * triggers, it is replaced when its stdin changes. Pulumi then deletes the old Command first, which runs nothing, and
+   * Creates a Command that changes running hosts. The Command is replaced when its triggers change or, if it has no
+   * triggers, when its stdin changes. In both cases Pulumi first deletes the old Command, which runs nothing, and then
    * creates the new one, which runs the script.
    *
    * Pulumi's state contains only Commands that succeeded. If a Command fails, the next `pulumi up` creates and runs it
@@ -217,10 +217,9 @@ export class SwarmContext {
 }
 
 /**
- * Stores settings in a Command that runs nothing, and returns that Command's ID. The settings are thus in the state
- * before other Commands apply them. Every change of the settings gives a new ID, even one that reverts an earlier
- * change. Commands that have the ID in their triggers or stdin then run again. See "Changes that failed" in
- * docs/architecture.md.
+ * Saves settings in Pulumi's state as a Command that runs nothing, and returns that Command's ID. The Commands that apply
+ * the settings have this ID in their triggers or stdin. Every change of the settings gives a new ID, so those Commands run
+ * again even if the user merely reverts a change that failed halfway. See "Changes that failed" in docs/architecture.md.
  */
 export function recordSettings(
   name: string,

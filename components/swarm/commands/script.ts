@@ -188,7 +188,8 @@ export interface Inputs {
 }
 
 /**
- * The swarm-wide settings that can be changed on a running swarm. They are sent only when the manager pool is reconciled.
+ * The swarm-wide settings that can be changed on a running swarm. They are passed to `reconcile-pool.py` only
+ * when it runs for the manager pool.
  */
 export interface SwarmWide {
   /**
@@ -234,7 +235,7 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
 
 /** Time limits for waits in the scripts, in seconds. The scripts have the same defaults. */
 export const BOUNDS = {
-  /** How long to wait for the engine to respond and load its swarm state, and for the managers to agree. */
+  /** How long to wait for the engine to respond and load its swarm state, and for the managers to commit a change. */
   WAIT_SECONDS: 60,
   /** How long to wait for the lock that a script must hold to change the swarm's membership. */
   LOCK_SECONDS: 3600,

@@ -31,8 +31,9 @@ export interface DockerApiServers {
  * Serves the managers' Docker API over TLS on port 2376, for clients with a certificate. A new manager serves the API before
  * it joins the swarm. If the API is turned on, renewed or turned off later, each manager's engine restarts.
  *
- * Each manager always has a Command whose input says `on` or `off`, so turning the API off updates that Command. Deleting
- * the Command instead would need a connection to its host, which may no longer exist.
+ * Each manager always has a Command whose input says `on` or `off`, so turning the API off updates that Command. A delete
+ * script is not used for this, because it would also run when the manager is removed, and would fail if the host no longer
+ * exists.
  */
 export class DockerApi extends pulumi.ComponentResource {
   /** Address and credentials for a client. Undefined if the API is off. */
@@ -85,7 +86,7 @@ export class DockerApi extends pulumi.ComponentResource {
    * @param change - Changing this value makes the Commands run again.
    * @param after - Resources that must be ready before engines are restarted.
    * @param unlockKey - Unlocks a manager after its engine was restarted, if the swarm is locked. Secret.
-   * @returns Resources that must be ready before an engine is restarted for another reason.
+   * @returns The resources that later engine restarts must depend on, so that two restarts never overlap.
    */
   public reconcile(
     change: pulumi.Output<string>,

@@ -46,9 +46,9 @@ const RESTORE_SECONDS = 900;
 export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { firstManager, settings } = context;
   const { timeouts } = settings;
-  // After `generation` was increased, pass the other managers' addresses to the script. It uses them to check that the
-  // old swarm has stopped, because two swarms would conflict. If all managers are new, the old swarm is reachable only
-  // at the control endpoint.
+  // Increasing `generation` recovers a broken swarm by initialising a new one. The script must first check that the old
+  // swarm has stopped, because two swarms would conflict, so it gets the other managers' addresses. If all managers are
+  // being replaced, only the control endpoint still leads to the old swarm.
   const isLater = settings.generation > 0;
   const others = isLater ? context.managers.filter(node => node !== firstManager) : [];
   const hosts = pulumi.all([

@@ -8,7 +8,7 @@ import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Initialised, JoinTokens } from "./bootstrap";
 
-/** Time for all nodes to renew their certificates. */
+/** How long to wait for all nodes to renew their certificates after the root CA is rotated. */
 const ROTATE_SECONDS = 600;
 
 /**
@@ -29,8 +29,8 @@ export function joinTokens(
       found.caRotation === caRotation &&
       found.workerRotation === workerTokenRotation &&
       found.managerRotation === managerTokenRotation &&
-      // After the first rotation, always run the script. It must report an error if the user resets the rotation
-      // numbers to their original values.
+      // Once any token or the CA has been rotated, always run the `rotate` script. The original tokens are no longer valid,
+      // so the script must report an error if the user resets an option such as `caRotation` to its original value.
       !hasRotated,
   );
   const rotation = context.apply({

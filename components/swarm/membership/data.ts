@@ -72,8 +72,8 @@ export function recordData(
       MEMBERS: disks.map(({ id }) => id),
       ASKED: `${settings.generation} ${settings.reconcile}`,
       DISKS: disks.filter(disk => disk.lasting.length + disk.found.length > 0 || disk.former_name),
-      // If no more nodes were deleted, keep the list from the last update. Emptying the list would change the Command's
-      // input, and make it run again needlessly.
+      // `GONE` lists the removed nodes whose droplets no longer exist. If there are none this time, reuse the list from the
+      // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
@@ -107,8 +107,9 @@ export function recordData(
 }
 
 /**
- * @throws UserError if any nodes of a previous swarm are about to be deleted, because the new swarm cannot check their disks
- * for data.
+ * Refuses to delete nodes that belong to the swarm from before `generation` was increased. They never joined the new swarm,
+ * so it cannot check their disks for data.
+ * @throws UserError if `nodes` is not empty.
  */
 function refuseUncheckedNodes(nodes: readonly LastLeave[]): void {
   if (nodes.length === 0) return;

@@ -46,9 +46,9 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const tokens = joinTokens(context, initialised);
   const known = knownMembers(context, clusterId);
   const triggers = joinsAgainFor(settings, bootstrapped);
-  // The original first manager is already a member, because it initialised the swarm. A replacement for it joins like
-  // any other node, with one difference: the managers are not asked whether they know the host. That query would go to
-  // the control endpoint, which is about to point to the replacement itself.
+  // Before other hosts join, the managers may be queried for an existing swarm node of that host. Skip the query for the
+  // first manager. Either it initialised the swarm and is a member already, or it is a replacement host. In the second
+  // case the query would go to the control endpoint, which is about to point to the replacement itself.
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
     known: () => pulumi.output({ KNOWN: "manager" }),

@@ -29,7 +29,7 @@ export interface Admission {
 /** The inputs of a join that differ between nodes. */
 export interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
-  /** Returns a host's entries in the managers' list of swarm nodes. */
+  /** Looks up whether the managers already list a host as a swarm node, and with which ID and role. */
   readonly known: MembershipOf;
   /** Triggers: changing these values makes the host join again. */
   readonly triggers: pulumi.Output<string[]>;
@@ -100,9 +100,8 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
  * down. The control endpoint comes last: if all managers are being replaced and no new one has joined yet, it points to
  * an old manager that is still in the swarm.
  *
- * Waiting for the addresses of all managers costs no time, because a new cluster is not ready before its last manager has a
- * host. Nodes that have joined ignore changes to `peers` (`ignoreChanges` in `join`), so replacing a manager affects no
- * other node.
+ * Waiting for all managers' addresses does not slow down a new cluster, which has to wait for every manager's host anyway.
+ * Replacing a manager changes `peers`, but does not make other nodes join again, because `join` ignores that change.
  */
 export function admission(
   context: SwarmContext,

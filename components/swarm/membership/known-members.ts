@@ -19,12 +19,12 @@ export interface Membership {
 /** Returns the swarm's records about a node's host, as reported by the managers. */
 export type MembershipOf = (node: SwarmNode) => pulumi.Output<Membership>;
 
-/** Time for a replaced first manager to boot and to join again. */
+/** How long to wait for the first manager's replacement to boot and join the swarm. */
 const JOIN_SECONDS = 900;
 
 /**
- * Queries the managers for their list of nodes whenever `generation` or `reconcile` changes. A host itself may not know that
- * its node was removed manually, or that its swarm was abandoned.
+ * Queries the managers for their list of nodes whenever `generation` or `reconcile` changes, to learn which hosts must join
+ * again. A host's own engine may still consider itself a member after `docker node rm`, or after a new swarm was initialised.
  */
 export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<string>): MembershipOf {
   const { generation, reconcile } = context.settings;

@@ -62,9 +62,9 @@ export function reconcilePool(
 }
 
 /**
- * Returns a node's entry for the `managers` or `workers` output. The entry resolves once the node's pool is reconciled.
- * It waits for the reconcile Command's URN rather than its result, because the URN is known in a preview, which can
- * then show the node's unchanged properties.
+ * Returns a node's entry for the `managers` or `workers` output. The entry resolves once the `reconciled` Command has
+ * applied the node's role, labels and availability. The entry waits for that Command's URN rather than its result: the URN
+ * is known in a preview, so the preview can still show the node's unchanged properties.
  */
 export function nodeOutput({ node, id }: Member, reconciled: remote.Command): pulumi.Output<NodeOutput> {
   return reconciled.urn.apply(() =>

@@ -43,9 +43,9 @@ export async function cleanupOf(
   return pulumi.all([node.identity, node.host]).apply(async ([identity, host]) => {
     if (identity !== had.identity) return undefined;
     if (days === wanted.days) return kept;
-    // Behind a bastion, the program cannot check whether a node is down. So a node created before `imageCleanup`
-    // existed is updated only if the user sets `imageCleanup.days`. Otherwise one unreachable node would make the first
-    // `pulumi up` after a package upgrade fail.
+    // Behind a bastion, the program cannot check whether a node is down, and running the Command on such a node would fail.
+    // Merely upgrading this package must not cause that failure. So a node created before `imageCleanup` existed gets the
+    // setting only if the user sets `imageCleanup.days` explicitly.
     const runs = ssh.proxy
       ? had.imageDays !== undefined || !wanted.isDefault
       : pulumi.runtime.isDryRun() || (await isPortOpen(loginAddress(host), ssh.port));

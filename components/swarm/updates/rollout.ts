@@ -165,8 +165,8 @@ function unlock(
 }
 
 /**
- * Creates a Command that runs whenever the desired software changes. It also runs on creation if running nodes lack that
- * software. The hosts of a new cluster already have the software from their first boot.
+ * Creates a Command that runs its script whenever the desired Docker version, daemon settings or `maintenance` value
+ * changes. The script is skipped if the hosts are already up to date, as in a new cluster, whose hosts are set up at boot.
  */
 function updateCommand(
   context: SwarmContext,
@@ -189,7 +189,7 @@ function updateCommand(
  * workers.
  *
  * @param parallel - How many workers of a pool are in a batch.
- * @default one, or a twentieth of a pool that is larger than 20
+ * @default a twentieth of the pool's size, rounded up
  */
 export function batches<Item>(
   pools: readonly { readonly role: Role; readonly members: readonly Item[] }[],

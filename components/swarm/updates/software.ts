@@ -80,7 +80,7 @@ function isNothing(wanted: pulumi.Input<Software>): boolean {
   return isPlain(wanted) && softwareText(wanted as Software) === softwareText(NO_SOFTWARE);
 }
 
-/** Returns a hash of the daemon settings of each pool that overrides the cluster's settings, as input for the scripts. */
+/** For each pool that has its own software settings, returns a hash of its daemon.json settings, as script input. */
 export function poolDaemons(
   pools: Readonly<Record<string, Software>>,
 ): Pick<Inputs["rollout"], "POOL_DAEMONS"> {

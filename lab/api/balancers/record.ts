@@ -63,7 +63,7 @@ export interface LoadBalancerRecord {
   /** The address from which the load balancer sends requests to droplets. */
   readonly privateAddress: string;
   status: "new" | "active" | "errored";
-  /** The id of the machine that runs the load balancer. Absent for a seeded load balancer, which is only a record. */
+  /** The id of the machine that runs the load balancer. Absent for the dummy load balancer that `seed.ts` creates. */
   readonly hostId?: number;
   readonly createdAt: string;
   project?: Assignment;

@@ -16,7 +16,7 @@ export function imageRoutes(app: App, { store, hosts }: Context): void {
   });
   app.get("/v2/images", { schema: { querystring: ImagesQuery } }, request => {
     const { type, private: own } = request.query;
-    // All public images are distributions.
+    // Every public image in the lab is a Linux distribution, so `type=distribution` selects exactly the public images.
     const chosen = allImages(store).filter(image => (image.public ? own !== true : type === undefined));
     return paginate(request, "images", chosen);
   });

@@ -20,7 +20,7 @@ const KEY_TYPES = /^(ssh-rsa|ssh-dss|ssh-ed25519|ecdsa-sha2-nistp(256|384|521)|s
 export function fingerprintOf(publicKey: string): string {
   const [type = "", blob = ""] = publicKey.trim().split(/\s+/);
   const bytes = Buffer.from(blob, "base64");
-  // The decoded key begins with the length and name of its type. If that name differs from `type`, the key is corrupt.
+  // The decoded key begins with a four-byte length and the key type, such as `ssh-ed25519`, which must equal `type`.
   const named = bytes.length > 4 + type.length && bytes.subarray(4, 4 + type.length).toString() === type;
   if (!KEY_TYPES.test(type) || !named) {
     throw unprocessable("Key invalid, key should be of the format `type key [comment]`");

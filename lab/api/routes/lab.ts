@@ -9,7 +9,7 @@
  * - `GET /lab/status` lists the account's resources.
  * - `GET /lab/addresses?count=` returns the addresses that will be allocated next.
  * - `POST /lab/seed` creates or restores resources that simulate another user of the account, see `seed.ts`.
- * - `GET /lab/seed` lists the seeded resources that were deleted or changed. `DELETE` resets the account.
+ * - `GET /lab/seed` lists the seeded resources that were deleted or changed. `DELETE /lab/seed` resets the account.
  */
 import { Type } from "@fastify/type-provider-typebox";
 

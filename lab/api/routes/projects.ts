@@ -63,8 +63,8 @@ export function projectRoutes(app: App, context: Context): void {
   app.delete("/v2/projects/:id", { schema: { params } }, (request, reply) => {
     const project = find(request.params.id);
     if (project.isDefault) throw new ApiError(412, "cannot delete the default project");
-    // According to the DigitalOcean provider's authors, DigitalOcean still counts a resource for a while after it has left
-    // the project.
+    // According to the DigitalOcean provider's authors, DigitalOcean refuses to delete a project for a while after its last
+    // resource was moved out.
     const leaving = Date.now() - (project.resourceLeftAt ?? 0) < behaviour.current.membersMs;
     if (leaving || resourcesOf(project).length > 0) {
       throw new ApiError(412, "cannot delete a project with resources. move or remove the resources first");

@@ -127,7 +127,10 @@ function assignable({ store, actions }: Context, id: number, reserved: ReservedI
   return droplet;
 }
 
-/** Returns the address pool for reserved IPs. They come from the top of the public range, so they need no extra route. */
+/**
+ * Returns the address pool for reserved IPs: the top end of the droplets' public range. Sharing that range makes reserved IPs
+ * reachable without an extra network route.
+ */
 export function reservedSource({ publicRange }: Settings): Source {
   return { pool: PUBLIC_POOL, range: publicRange, from: "high" };
 }

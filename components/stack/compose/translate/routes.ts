@@ -49,9 +49,9 @@ export class Routes {
   }
 
   /**
-   * Returns the Traefik labels that configure the service's routes but are under `labels`. The caller copies them to
-   * `deploy.labels`, the only place where Traefik reads labels on a swarm. Other Traefik labels under `labels` only
-   * cause a warning, because they may be meant for local development.
+   * Returns the labels for the service's Traefik routes that the user wrote under `labels` instead of `deploy.labels`. The
+   * caller copies them to `deploy.labels`, the only place where Traefik reads labels on a swarm. Any other Traefik label
+   * is not copied and causes a warning, because it may be meant for local development.
    */
   private misplacedLabels(name: string, service: Service, routes: readonly Route[]): Record<string, string> {
     const routers = routes.map(routerOf);

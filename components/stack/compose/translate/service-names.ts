@@ -1,4 +1,4 @@
-/** Keeps the host names of Compose services resolvable on a swarm. */
+/** Ensures that the DNS names by which services reach each other under Docker Compose also resolve on a swarm. */
 import type { ComposeFile, Service } from "../table";
 import { mapValues, own } from "../tree";
 import type { TranslationContext } from "./context";
@@ -23,8 +23,8 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
     else translation.note(`services.${name}`, `is deployed as ${renamed(name)}, with the alias ${name}`);
   const withAlias = (name: string, { networks = {} }: Service) =>
     mapValues(Object.keys(networks).length > 0 ? networks : { default: {} }, (attachment, key) =>
-      // Do not add the alias on an external network, because a second stack deployed from the same file would get the
-      // same alias.
+      // Do not add the alias on an external network. Other stacks share that network, and a second stack deployed from the
+      // same file would get the same alias, so the name would resolve to the services of both stacks.
       own(file.networks, key)?.external
         ? attachment
         : { ...attachment, aliases: [...(attachment.aliases ?? []), name] },

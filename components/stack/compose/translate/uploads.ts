@@ -55,7 +55,8 @@ export class Uploads {
       bytes.length > 0 ? [{}, bytes] : [{ template_driver: "golang" }, Buffer.from('{{""}}')];
     this.contents[kind].declared[source] = declared;
     this.contents[kind].data[source] = data.toString("base64");
-    // Drop the group and other write bits: they depend on the umask of the checkout, and a config is read-only anyway.
+    // Clear the write permission for group and others. Those bits depend on the user's umask, so they would differ between
+    // machines, and a config is read-only anyway.
     const upload = { kind, source, mode: (statsOf(file)?.mode ?? 0) & 0o755 } as const;
     this.byFile.set(file, upload);
     return upload;

@@ -17,8 +17,8 @@ const ON_EVERY_NODE = new RegExp(
 
 /**
  * Warns about bind mounts of the Docker socket, and of host paths that a node may lack.
- * @param deployed - The last deployed compose file, as JSON. A path that this file already mounts causes no warning,
- * because it must exist on the nodes.
+ * @param deployed - The last deployed compose file, as JSON. A host path that was already mounted in that deployment
+ * causes no warning, because the deployment could only succeed if the path existed.
  */
 export function warnOfHostMounts(
   name: string,
