@@ -170,8 +170,8 @@ export function inboundRules(
 }
 
 /**
- * Returns the firewall's outbound rules. Traffic that no rule allows is dropped. Members can always reach each other's
- * swarm ports.
+ * Returns the firewall's outbound rules. Traffic that no rule allows is dropped. The cluster's nodes can always reach
+ * each other's swarm ports.
  *
  * @param control - The control endpoint as a /32 range, if it is a reserved IP. Nodes connect to that IP to join the
  * swarm.

@@ -15,8 +15,8 @@ export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
 /** The service label that holds the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
 /**
- * The service label that holds a space-separated list of route IDs. They identify the services that are allowed to
- * respond to this service's URLs.
+ * The service label that lists which services may respond to this service's URLs, as route IDs separated by spaces. A
+ * route ID identifies a service, and the proxy returns it in the response header `X-Route-Id`.
  */
 export const ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids";
 

@@ -38,8 +38,8 @@ export class Network extends pulumi.ComponentResource {
   /** ID of the VPC for new droplets. Resolves to `undefined` for a new cluster in the region's default VPC. */
   public readonly vpcId: pulumi.Output<string>;
   /**
-   * The control endpoint's IP; only set with `controlEndpoint: reservedIp`. The IP is reserved early, because many
-   * Commands contain the address, and is assigned to the first manager later.
+   * The control endpoint's IP; only set with `controlEndpoint: reservedIp`. The IP is reserved early, because it is an
+   * input of many `Command` resources. It is assigned to the first manager later.
    */
   public readonly reservedIp?: digitalocean.ReservedIp;
 

@@ -1,4 +1,7 @@
-/** Requests a URL of `x-ports` from this machine, as a visitor would. Both `pulumi up` and `status` use this check. */
+/**
+ * Checks a service's public URL (from `x-ports` in its compose file) by requesting it from this machine, as a visitor
+ * would. Both `pulumi up` and the `status` command use this check.
+ */
 import * as assert from "node:assert/strict";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
@@ -19,8 +22,8 @@ export interface Route {
   readonly url: string;
   readonly service: string;
   /**
-   * The route IDs of the services that may respond. Empty for a service that an earlier version of this package
-   * deployed.
+   * The values that the response header `X-Route-Id` may have; each identifies a service that may respond at this URL.
+   * Empty for a service that an earlier version of this package deployed.
    */
   readonly ids: readonly string[];
 }

@@ -37,8 +37,8 @@ export interface NodePoolArgs extends VolumeSite {
    */
   readonly firewall: pulumi.Resource;
   /**
-   * Resolves once `deleteData` has been recorded in the swarm. Replacing a droplet with volumes must wait for this,
-   * because the old node leaves first and its data-loss check reads that record.
+   * Resolves once the `deleteData` argument has been stored in a swarm label. Replacing a droplet with volumes must wait
+   * for this: the old node leaves the swarm first, and that step reads the label to learn which data may be deleted.
    */
   readonly deletionPermitted: Promise<unknown>;
 }
@@ -201,8 +201,8 @@ export class NodePool extends pulumi.ComponentResource {
 }
 
 /**
- * Returns the dependencies of a droplet with volumes. For an existing node, first waits until `deleteData` is recorded
- * in the swarm, because the data-loss check reads that record when the old droplet leaves the swarm.
+ * Returns the dependencies of a droplet with volumes. For an existing node, first waits until the `deleteData` argument
+ * is stored in a swarm label. When the old droplet leaves the swarm, that label says which of its data may be deleted.
  */
 async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Promise<pulumi.Resource[]> {
   const { isKnown, droplets } = await args.last;
@@ -211,8 +211,8 @@ async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Pr
 }
 
 /**
- * Returns the record of a node's droplet and volumes, which the pool stores in its outputs. The Output fails if a
- * volume was detached or deleted and the droplet is still running without it.
+ * Returns a node's droplet ID, revision and attached volumes, which the pool stores in its outputs. The Output fails if
+ * a volume was detached or deleted and the droplet is still running without it.
  */
 function recordOf(
   node: WantedNode,

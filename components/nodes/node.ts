@@ -20,8 +20,8 @@ export interface NodeSpec {
    */
   readonly name: string;
   /**
-   * Role of the node. A worker is promoted to manager in place. A manager is demoted to worker only if you change
-   * `reconcile` in the same edit; turn off the manager's Docker API and backups beforehand.
+   * Role of the node. A worker is promoted to manager in place. A manager is demoted to worker only if you also change
+   * the value of the option `reconcile` in the same edit; turn off the manager's Docker API and backups beforehand.
    */
   readonly role: Role;
   /** Name of the node's pool. Labels and availability are applied to all nodes of a pool in one step. */

@@ -18,8 +18,8 @@ export interface HostSoftware {
   readonly daemon: pulumi.Input<Daemon>;
   readonly cloudInit: pulumi.Input<Extra>;
   /**
-   * The current value of `maintenance`. A new host stores the value to mark that maintenance as done, so that the host
-   * is not drained and updated for it. @default none
+   * The cluster's `maintenance` argument. A host is drained and updated when this value differs from the value stored on
+   * the host. A new host needs no update, so it stores the current value at its first boot. @default none
    */
   readonly maintenance?: string;
 }

@@ -133,8 +133,8 @@ export function hasPersistentDockerVolumes({ volumes = {} }: WantedNode): boolea
 }
 
 /**
- * The context for creating a node's volumes: the cluster, its region, its last state, and the volumes found to be
- * missing.
+ * The context for creating a node's volumes: the cluster's name and region, its Pulumi state from the last update, and
+ * the volumes that were detached or deleted outside of Pulumi.
  */
 export interface VolumeSite {
   readonly cluster: string;
@@ -228,8 +228,8 @@ function createVolume(
   const sizeFrom = async (id: string): Promise<pulumi.Input<number>> => {
     const { volumes } = await last;
     const had = names.map(candidate => volumes.get(candidate)).find(Boolean);
-    // Reuse the size from the last state if there is one, because the snapshot may have been deleted since the volume
-    // was created.
+    // If the volume already exists, take its size from the Pulumi state instead of looking up the snapshot's size,
+    // because the snapshot may have been deleted since the volume was created.
     const kept = (await missing).some(lost => lost.isDeleted && lost.id === had?.id) ? undefined : had?.size;
     return size ?? kept ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
   };

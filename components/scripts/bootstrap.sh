@@ -84,9 +84,9 @@ refuse_if_others_serve_swarm() {
   await_others
 }
 
-# Waits until the hosts of all other managers are up. Managers that were merely powered off would regain their quorum when
-# they boot, and would run the old swarm alongside the new swarm. A host whose swarm port is closed counts as up. After "up
-# --refresh", deleted droplets have been recreated, so every host should be up.
+# Before this host recovers from a lost quorum, waits until the hosts of all other managers are up. If they were merely
+# powered off, they would regain their quorum when they boot, and would run the old swarm alongside the new swarm. A host whose
+# swarm port is closed counts as up. A deleted droplet does not block the wait, because `pulumi up --refresh` recreates it.
 await_others() {
   local name address
   while read -r -u 3 name address; do

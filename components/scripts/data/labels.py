@@ -21,8 +21,9 @@ PREFIX = "digitalocean-swarm.data."
 # is a path or ALL_VOLUMES.
 LASTING_LABEL = f"{PREFIX}lasting"
 ALL_VOLUMES = "volumes"
-# Node label: the values that swarm.generation and swarm.reconcile had when the node's list of volumes and
-# paths was last recorded. The label prevents the same list from being recorded twice.
+# Node label: set once the list of volumes and paths that the host found on its disk has been turned into node
+# labels. The value is made of the arguments swarm.generation and swarm.reconcile at that time, so the list,
+# which soon becomes outdated, is not used again until one of those arguments changes.
 REPORTED_LABEL = f"{PREFIX}reported"
 # Node label: the node was removed from the Pulumi program, and is about to leave the swarm.
 RETIRING_LABEL = f"{PREFIX}retiring"
@@ -33,8 +34,8 @@ DELETE_LABEL = f"{PREFIX}delete"
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 
-# The value of the node label that records the first copy of a volume or path. For further copies, the value
-# is the node's name.
+# A node label records that a node has a volume or path. On the first node that has it, the label has this
+# value. On further nodes with a volume or path of that name, the value is the node's name.
 HERE = "here"
 # The value of the node label for a tmpfs volume that several services share. The label places those services
 # on the same node, but does not count as data.

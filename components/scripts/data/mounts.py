@@ -35,8 +35,9 @@ def disposable_of(spec: Json) -> set[str]:
 
 
 def marked_disposable(spec: Json) -> set[str]:
-    """Returns the volumes and paths of a service that a label marks as disposable. For a global service, only
-    labels on the volumes themselves count, because its other mounts may be another service's data."""
+    """Returns the volumes and paths of a service that a label marks as disposable (safe to lose). For a
+    global service, a label on the service itself is ignored and only labels on its volumes count, because the
+    service may also mount another service's data."""
     if not is_global(spec):
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])

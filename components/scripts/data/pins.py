@@ -159,8 +159,8 @@ def takes_tasks(node: Json) -> bool:
 
 
 def nodes_for(survey: Survey, waiting: list[Json]) -> list[Json]:
-    """Returns the nodes that meet the constraints of the `waiting` services, ignoring the constraints that
-    require lost data."""
+    """Returns the nodes that meet the placement constraints of the `waiting` services. Ignores the
+    constraints that pin a service to a volume or path that no node has any more."""
     missed = {pin_to_mark(name, mark) for name, mark in survey.missing_data()}
     constraints = {
         constraint for service in waiting for constraint in constraints_of(service["Spec"])

@@ -149,8 +149,8 @@ class Survey:
 
         def counts(name: str, value: str) -> bool:
             if value == MOVED:
-                # After a move, the old copy still counts as data to protect until a service is running with
-                # the new copy.
+                # After data has been moved to another node, the copy on the old node is still protected from
+                # deletion until a service is running with the copy on the new node.
                 writers = self.writers(name)
                 return not self.holders(name) or (bool(writers) and not any(map(self.is_running, writers)))
             return labels.mark_in(value) not in (None, labels.MEMORY) and not self.is_disposable(name)
@@ -159,9 +159,10 @@ class Survey:
         return [name for name, value in records if counts(name, value) and not self.is_persistent(node, name)]
 
     def record(self, node: Json, name: str, is_first: bool = True) -> None:
-        """Labels a node as having a copy of `name`, unless a usable copy is already recorded there. The
-        label's value (mark) differs from those of all other copies and from those that services require.
-        is_first: whether the mark may be HERE, the mark of the first copy."""
+        """Adds a node label saying that the node has the volume or path `name`, unless a label already says
+        so and services may use that data. The label gets a value that no other node has for `name` and that
+        no service's constraint requires, so a constraint on it matches only this node. is_first: whether the
+        value may be HERE, which is meant for the first node that has `name`."""
         if mark_of(node, name):
             return
         taken = {mark_of(other, name) for other in self.nodes}

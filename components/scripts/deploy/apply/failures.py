@@ -76,9 +76,9 @@ class FailureDetector:
         self.track_stuck_tasks(pending, early)
         failures = []
         for name in pending:
-            # A service in `early` may depend on a service that is not deployed yet. It times out only when
-            # all pending services are in `early`, because until then other services are delaying that
-            # dependency.
+            # A service in `early` may be waiting for a service of a later stage, which is not deployed
+            # while other pending services hold it up. So a service in `early` is reported as timed out only
+            # if every pending service is in `early`.
             is_late = self.is_late and (name not in early or len(early) == len(pending))
             reason = self.reason(name) or (self.timeout(name) if is_late else None)
             if reason:
@@ -165,8 +165,8 @@ class FailureDetector:
 
     def is_rejected(self, service: Service, exits: Sequence[Task]) -> bool:
         """Returns whether nodes keep rejecting a service's tasks. Rejections for a missing host path do not
-        count while some nodes are untried, because the swarm tries the same node five times before it prefers
-        another."""
+        count until every eligible node has been tried: another node may have the path, and the swarm tries
+        the same node five times before it moves on."""
         rejected = [task for task in exits if task.state is State.REJECTED]
         if most_of_one_replica(rejected) < MOST_REJECTIONS:
             return False
@@ -174,8 +174,8 @@ class FailureDetector:
         return not (untried and all(task.lacks_a_path for task in rejected))
 
     def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:
-        """Returns whether to resume an update that the swarm has paused or rolled back: the task's exit was
-        caused by another service, and that cause is gone."""
+        """Returns whether to resume an update that the swarm has paused or rolled back after a task exited.
+        That is the case if another service caused the exit, for example by restarting, and has recovered."""
         service, watched = self.monitor.services[name], self.monitor.watched[name]
         is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED
         if not is_rolled_back and not service.update.is_paused:

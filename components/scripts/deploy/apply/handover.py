@@ -20,9 +20,9 @@ def release_for(
     final: Mapping[str, ServiceSpec],
     seconds: float,
 ) -> None:
-    """Stops services, or removes their ports, so that new tasks can have those volumes and ports. takers: the
-    specs that are about to get new tasks. final: each service's spec at the end of the deployment; removed
-    services are absent."""
+    """Frees the volumes and published ports that new tasks need: stops the services that write to those
+    volumes, and removes those ports from the services that publish them. takers: the specs that are about to
+    get new tasks. final: each service's spec at the end of the deployment; removed services are absent."""
     ports = frozenset(port.name for spec in takers for port in spec.ports)
     data = frozenset(name for spec in takers for name in spec.data)
     replaced = {spec.name: spec for spec in takers}

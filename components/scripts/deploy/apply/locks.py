@@ -32,9 +32,10 @@ class DeploymentLock:
 
     def __init__(self, console: Console, owner: str, seconds: int) -> None:
         self.console = console
-        # A new deployment takes over from an earlier one through this named pipe. The name depends on the
-        # Pulumi stack: Pulumi runs one `up` per stack at a time, so an earlier deployment of the same Pulumi
-        # stack must have been interrupted. Unlike a file, a pipe keeps the secrets in the specs off the disk.
+        # Through this named pipe, a deployment that is still running hands its rollback specs to a new one.
+        # The pipe's name is derived from the Pulumi stack, so that only a deployment of the same Pulumi stack
+        # can take over. That is safe: Pulumi runs one `up` per stack at a time, so the earlier `up` must have
+        # been interrupted. Unlike a file, a pipe keeps the secrets in the specs off the disk.
         self.pipe = Path(f"takeover-{hashlib.sha256(repr(owner.split('::')[:2]).encode()).hexdigest()[:12]}")
         # After a takeover: the specs that the earlier deployment would have restored in a rollback.
         self.inherited: Optional[Specs] = None
@@ -121,9 +122,9 @@ class SwarmLock:
 
 
 def claim(volumes: Iterable[str], exposures: Iterable[Exposure]) -> None:
-    """Writes this stack's volumes, network aliases and Traefik names to the claims file. Concurrent
-    deployments read that file, because the swarm does not show them while the services do not exist yet or
-    are still stopping."""
+    """Reserves this stack's volumes, network aliases and Traefik names by writing them to a file that
+    concurrent deployments read. The swarm's service specs do not show these names while the stack's services
+    have not been created yet or are still stopping."""
     file = os.open(CLAIMS, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     fcntl.flock(file, fcntl.LOCK_EX)
     with open(file, "w", encoding="utf-8", closefd=False) as stream:

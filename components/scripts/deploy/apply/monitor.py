@@ -162,8 +162,8 @@ class Monitor:
         )
 
     def is_steady(self, service: Service, task: Task, lifecycle: Lifecycle) -> bool:
-        """Returns whether a task has completed, or has run for `update_config.monitor` and at least as long
-        as the docker CLI waits."""
+        """Returns whether a task has completed, or has run long enough to count as stable: for
+        `update_config.monitor`, but at least for the 5 seconds that the docker CLI waits to verify a task."""
         if not service.is_serving(task, lifecycle):
             return False
         seconds = max(STEADY_SECONDS, service.spec.monitor_seconds)

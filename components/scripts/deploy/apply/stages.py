@@ -162,9 +162,9 @@ class Stages:
                     watched.spec = self.monitor.services[name].spec
 
     def park(self, name: str) -> None:
-        """Scales a completed one-off to 0, and repeats the update until no task is due to run. The swarm
-        fails to remove a replacement task that reports its state at the same moment, and retries only after
-        another update."""
+        """Scales a completed one-off to 0, and repeats that update until no task is due to run. One update
+        may not be enough: if the swarm has already created a task to restart the service, and that task
+        changes state during the update, the swarm fails to remove it until the next update."""
         labels = {LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}
 
         def stop() -> None:

@@ -43,8 +43,9 @@ def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
         return VolumeSearch(is_remote=True)
     folder = f"{ask('GET', '/info')['DockerRootDir']}/volumes"
     answers = ask_nodes(who, request, swarm, name, [folder, f"{folder}/{name}"])
-    # On a node with a different data-root, the error names the first mount instead. Such a node is reported
-    # as unknown, not as lacking the volume.
+    # The probe task mounts Docker's volumes folder, then the volume's own folder. A node lacks the volume
+    # only if its error names the volume's folder. A node with a different data-root already fails on the
+    # first mount, so whether it has the volume is unknown.
     lacking = {
         node for node, task in answers.items() if task.lacks_a_path and f"{folder}/{name}" in task.error
     }

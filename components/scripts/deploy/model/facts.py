@@ -38,6 +38,6 @@ class Facts:
     claims: Mapping[str, str] = field(default_factory=dict)
     # The network aliases and Traefik names that concurrent deployments of other stacks have reserved.
     claimed_names: Sequence[Exposure] = ()
-    # The results of searching the nodes for host paths: the IDs of the nodes that have each path. An earlier
-    # planning round requests the search.
+    # For each host path, the IDs of the nodes that have it. Empty when the planner first runs: the planner
+    # says which paths to search for, and runs again with the results.
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)

@@ -14,8 +14,8 @@ from deploy.model.traefik import INGRESS_NETWORK
 
 @dataclass(frozen=True)
 class Leak:
-    """A case in which a stack's requests to one of its own service names can reach a service of another
-    stack."""
+    """A DNS name clash between stacks: a service calls `db`, meaning the `db` of its own stack, but the name
+    can also resolve to a service of another stack."""
 
     caller: str
     name: str

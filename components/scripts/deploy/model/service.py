@@ -156,8 +156,8 @@ class Service:
         return list({**final, **{task.replica: task for task in tasks if task.is_wanted}}.values())
 
     def is_final(self, last: Task) -> bool:
-        """Returns whether `last` may be a replica's final task, because the restart policy may not replace
-        it."""
+        """Returns whether `last`, a replica's newest task, has ended or been told to stop, and the service's
+        restart policy does not guarantee a replacement task."""
         if self.spec.template.always_restarts and not self.spec.mode.is_job:
             return False
         return last.has_exited or (self.spec.mode is Mode.REPLICATED and not last.is_wanted)
@@ -213,8 +213,8 @@ class Service:
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
 
     def is_failing(self, lifecycle: Lifecycle, now: float) -> bool:
-        """Returns whether the service is failing: a task is not running although it is past a normal start,
-        or a task runs only briefly between crashes."""
+        """Returns whether the service is failing: a replica is neither running nor starting normally, or its
+        task has only just replaced a task that crashed."""
 
         def is_sound(task: Task) -> bool:
             if self.is_serving(task, lifecycle):

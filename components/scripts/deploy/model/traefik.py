@@ -55,8 +55,8 @@ class Route:
     url: str
     # The name of the swarm service that the URL leads to.
     service: str
-    # The route IDs of the services that may respond at this URL. Empty for a service that was deployed
-    # without the route-ids label.
+    # The values that the response header X-Route-Id may have; each identifies a service that may respond at
+    # this URL. Empty for a service that was deployed without the route-ids label.
     ids: tuple[str, ...]
     # The token for CHECK_HEADER. Empty unless this deployment has written the route's labels.
     token: str = ""

@@ -120,8 +120,9 @@ def misplaced_tasks(
 
 def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
     """Returns whether an otherwise unchanged service can get a new registry login without its tasks being
-    replaced. The swarm keeps a task that differs from its service in the login or in the placement, but not
-    in both. A new login also makes the swarm rerun a completed task."""
+    replaced. The swarm keeps a task if only the login or only the placement settings have changed since the
+    task was created, but replaces it if both have. A new login also makes the swarm rerun a completed
+    task."""
     return spec.mode.is_job or all(
         task.state is not State.COMPLETE
         and task.template.constraints == spec.template.constraints

@@ -74,8 +74,8 @@ def plan_isolation(
     running: Sequence[Exposure],
     others: Sequence[Exposure],
 ) -> IsolationPlan:
-    """Plans which aliases to remove from running services. own: the stack's names after the deployment.
-    running: the stack's current names."""
+    """Plans which network aliases to remove from running services. own: the DNS and Traefik names that the
+    stack's services will have after the deployment. running: the names that they have now."""
     before, after = NameIndex([*others, *running]), NameIndex([*others, *own])
     staying = {exposure.service for exposure in own}
     candidates = [*others, *(exposure for exposure in running if exposure.service in staying)]

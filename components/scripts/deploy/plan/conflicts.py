@@ -104,8 +104,9 @@ def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
 
 
 def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
-    """Refuses a `max_replicas_per_node` that leaves too little room for all replicas. The swarm applies the
-    limit only to new tasks, so the update would stop replicas that not even a rollback could start again."""
+    """Refuses a `max_replicas_per_node` that leaves too little room for all replicas. Running tasks may
+    exceed the limit, because the swarm checks it only when it schedules a new task. An update would stop
+    those tasks, and neither the update nor a rollback could schedule their replacements."""
     spec, limit = draft.spec, draft.spec.template.placement.get("MaxReplicas") or 0
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
         return

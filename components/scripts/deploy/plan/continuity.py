@@ -1,7 +1,8 @@
 """Refuses a deployment after which a service would no longer mount a volume or host path with its data.
 
-Each service is compared with its own previous version. A service that is removed is fine, because its volume
-stays, unless the same edit adds an empty volume: then both were probably renamed.
+Each service is compared with its own previous version. Removing a service is allowed, because its volume
+stays on the node. It is refused if the same edit adds an empty volume: the service and its volume were then
+probably renamed, and the renamed service would start without its data.
 """
 
 import re

@@ -1,10 +1,11 @@
-"""For each volume and host path of a service, decides which node's copy the service must use, or that the
-service need not be pinned to a node.
+"""Decides which node a service must run on to find its data. Several nodes can each have a volume or host
+path of the same name; each of these is called a copy. This module chooses the copy that a service uses.
 
 Some mounts never pin a service to a node: those of global and disposable services, volumes with network
 drivers, and volumes that no service writes to and no node has. A service is also left unpinned, with a
-warning, if it asks to be spread or if its replicas already have copies on several nodes. A problem that
-already exists in the swarm causes only a warning, so that it never blocks a hotfix.
+warning, if its placement settings spread it over several nodes, or if its replicas already have data on
+several nodes. A problem that already exists in the swarm causes only a warning, so that it never blocks a
+hotfix.
 """
 
 from collections import Counter
@@ -42,13 +43,13 @@ class Whereabouts(Enum):
 class Copy:
     name: str
     whereabouts: Whereabouts
-    # The node that has the copy. Set only if `whereabouts` is FOUND.
+    # The node that has the volume or path. Set only if `whereabouts` is FOUND.
     node: Optional[Node] = None
 
 
 @dataclass(frozen=True)
 class Requirement:
-    """The copies of volumes and paths that must be on the node where a service runs."""
+    """The volumes and host paths that a service needs on its node, and which node has each of them."""
 
     draft: Draft
     copies: Sequence[Copy]
@@ -69,7 +70,7 @@ class CopyFinder:
     searches: Mapping[str, VolumeSearch]
     # The volumes and paths in which some service stores data.
     written: set[str] = field(init=False)
-    # The volumes and paths that are only labelled as disposable, and so do not count as data.
+    # The volumes and paths that are labelled as disposable (safe to lose), and hold no service's data.
     disposable: set[str] = field(init=False)
     # The tmpfs volumes that two services share.
     shared_memory: set[str] = field(init=False)
@@ -188,8 +189,8 @@ class CopyFinder:
         return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
 
     def choose(self, draft: Draft, name: str, holders: Sequence[Node], last: Sequence[Node]) -> Copy:
-        """Chooses which node's copy of `name` a service uses. last: the nodes on which the service has
-        written to `name`."""
+        """Chooses the node whose volume or path `name` the service will use. holders: the nodes that have
+        `name`. last: the nodes on which the service has written to `name`."""
         fitting = [node for node in holders if node in self.fitting(draft)]
         first = [node for node in fitting if node.mark(name) == HERE]
         in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
@@ -204,8 +205,9 @@ class CopyFinder:
         return Copy(name, Whereabouts.AMBIGUOUS)
 
     def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[Notice]]:
-        """Drops each copy that is on a node where the service cannot run, provided that the service already
-        runs elsewhere or does not need the copy. Returns the remaining copies, and warnings."""
+        """Removes from `copies` each volume or path that is on a node where the service cannot run, if the
+        service may do without that node's data: for example, it already uses a volume of that name on another
+        node. Returns the remaining entries, and a warning for each removed entry."""
         kept, warnings = [], []
         main_node = self.main_node_of(draft, copies)
         for copy in copies:
@@ -221,8 +223,8 @@ class CopyFinder:
         return kept, warnings
 
     def main_node_of(self, draft: Draft, copies: Sequence[Copy]) -> Optional[Node]:
-        """Returns the node of a service's most important copy. Prefers a node where the service already runs,
-        then a copy that the service writes to."""
+        """Chooses one of the nodes that have a service's volumes and paths. Prefers a node where the service
+        already runs, then a node with a volume or path that the service writes to."""
         located = [(copy.name, copy.node) for copy in copies if copy.node in self.fitting(draft)]
         used = draft.running.node_ids if draft.running else []
         located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
@@ -244,9 +246,9 @@ class CopyFinder:
             return True
         if not is_per_node(name) or self.is_pinned_to(draft, name):
             return False
-        # Each node can have its own data at the same path, so a service need not follow another service's
-        # copy. The exception is a service that replaces a removed service, which must use the removed
-        # service's copy.
+        # Each node can have its own data at the same host path, so two services that mount that path need not
+        # run on the same node. But if this service takes the path over from a service that is being removed,
+        # it must run on the node that has the removed service's data.
         users = [user for user in self.swarm.writers(name) if user is not running]
         stay = (self.is_foreign(user) or self.is_wanted(user) for user in users)
         return name not in draft.spec.data or (not had_it and any(stay))

@@ -35,8 +35,8 @@ class Draft:
     spec: ServiceSpec
     lifecycle: Lifecycle
     running: Optional[Service]
-    # Whether the swarm already runs this version of the service, without manual changes. An unchanged service
-    # gets new default settings only with its next change.
+    # Whether the swarm already runs this version of the service, without manual changes. If so, its tasks are
+    # kept, even if a newer release of this package would give them different default settings.
     is_unchanged: bool
     # Whether a one-off has completed or is still running, and must be left where it is.
     is_settled: bool
@@ -122,8 +122,8 @@ def is_same(
 
 
 def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecycle) -> ServiceSpec:
-    """Returns a spec that reuses the running task template, so that the swarm keeps the tasks. Only a server
-    with stopped replicas gets the new restart policy."""
+    """Returns `spec` with the running service's task template, so that the swarm keeps the tasks. Exception:
+    a long-running service whose replicas the swarm no longer restarts gets the restart policy of `spec`."""
     kept = running.spec.template.changed(Placement=spec.template.placement)
     if lifecycle is Lifecycle.SERVER and running.stopped_replicas:
         kept = kept.changed(RestartPolicy=spec.template.body.get("RestartPolicy"))
