@@ -5,8 +5,8 @@
 #     ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, BOOT_SECONDS, JOIN_SECONDS, GENERATION,
 #     RECONCILE, KNOWN. On droplets also IMAGE_DAYS, as for image-cleanup.sh.
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
-#     KNOWN lists the managers' entries for this host: "ID:ROLE ..." or "nothing"; empty if they were not queried. It is
-#       "manager" for the first manager, whose own engine must confirm that role.
+#     KNOWN lists this host's entries in the swarm's node list: "ID:ROLE ...", or "nothing" if it has none. KNOWN is empty
+#       if the node list was not queried. For the first manager it is "manager", and the host's engine must report that role.
 #     PATHS lists the host paths in which services store data, one per line.
 # Out: the lines of report_data, then the node's ID.
 . shared/host.sh
@@ -37,8 +37,8 @@ main() {
     # The first manager checks the ports of all other nodes. Its own ports are not checked, so it needs no responder.
     [[ $KNOWN == manager ]] || answer_port_checks
   fi
-  # Turn on the Docker API before joining, because that restarts the engine. A manager that is restarted right after joining
-  # cannot find the other managers again.
+  # Turning on the Docker API over TLS restarts the engine, so do it before joining. A manager that is restarted right after
+  # joining cannot find the other managers again.
   [[ $SWARM_STATE != inactive || ! ${CERTIFICATE-} ]] || is_served || serve
   local deadline=$((SECONDS + JOIN_SECONDS)) reason='' asked=''
   while [[ $SWARM_STATE != active || $SWARM_NODE == - ]]; do
@@ -96,8 +96,8 @@ matches_managers_entry() {
       # For the first manager, KNOWN is just "manager", so only its role is compared. It must stay in the swarm even without
       # a quorum, because it has the swarm's state.
       [[ $KNOWN == "$role" || " $KNOWN " == *" $SWARM_NODE:$role "* ]] ;;
-    # A manager's engine stays "pending" if the swarm was recovered without it, so check that the managers still list this
-    # host.
+    # A manager's engine stays "pending" forever if the swarm was rebuilt without that manager. So a pending host counts as a
+    # member only if the swarm's node list still has it.
     pending) [[ $KNOWN == manager || " $KNOWN " == *" $SWARM_NODE:manager "* ]] ;;
     *) return 0 ;;
   esac

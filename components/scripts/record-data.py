@@ -158,8 +158,8 @@ def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str
                 survey.label(node, key_of(name), mark)
                 missed.remove(mark)
         others = [node for node in nodes if not mark_of(node, name)]
-        # Assign the found copy to the waiting services only if no other node has a copy. With several copies,
-        # there is no way to know which is the newest.
+        # Let the services that are missing this volume use the copy that a node found on its disk, but only
+        # if just one node found a copy. With several copies, there is no way to know which is the newest.
         if len(others) == len(missed) == 1:
             survey.label(others[0], key_of(name), missed.pop())
         for node in others:

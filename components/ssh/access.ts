@@ -75,13 +75,13 @@ const clusters = oncePerRun(() => new Map<unknown, OwnCluster>());
 
 /**
  * The open firewall ports of clusters in other Pulumi stacks, keyed by `access`. The value resolves to `undefined` if
- * an earlier version of this package deployed the cluster, because it did not export the ports.
+ * the cluster was deployed by an earlier version of this package, which did not export the ports.
  */
 export const openPortsElsewhere = new WeakMap<object, pulumi.Output<OpenPortsOutput | undefined>>();
 
 /**
- * Records a cluster so that this program's `SwarmStack`s can find it. A stack then waits for its cluster, and skips its
- * own removal when the whole cluster is deleted.
+ * Records a cluster so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its cluster waits for it
+ * before deploying, and skips the removal of its services when the whole cluster is being deleted.
  */
 export function recordCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
   const all = clusters().set(access, cluster);

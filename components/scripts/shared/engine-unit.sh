@@ -65,8 +65,9 @@ is_swarm_settled() {
 }
 reads_swarm() { docker node ls --quiet >/dev/null 2>&1; }
 
-# While the leader changes, a node's report may be forwarded twice. The new leader then attributes the report to the manager
-# that forwarded it first, and shows that manager with the wrong hostname until the manager's next report:
+# Warns if two ready nodes have the same hostname, which a Docker bug can cause. While the leader changes, a node's status
+# report may pass through two managers. The new leader then mistakes the first of those managers for the sender, and lists
+# that manager under the node's hostname until the manager sends its own report:
 # https://github.com/moby/moby/issues/46167
 warn_of_mixed_up_manager() {
   local hostname

@@ -100,8 +100,9 @@ def receive(name: str, to: str) -> None:
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
         replaced = replaced_records(survey, swarm, name)
-        # Change the old copies' labels only in memory; they are saved once the import is complete. The
-        # services that used those copies then count as waiting for data, and are assigned the imported copy.
+        # Change the node labels of the copies that the import replaces, but only in memory until the import
+        # is complete. `missing_data` below then includes the services that used those copies, so that they
+        # are pinned to the imported data.
         for node, value in replaced.items():
             survey.label(listed(survey, node), key_of(name), value)
         waiting = [mark for other, mark in survey.missing_data() if other == name]

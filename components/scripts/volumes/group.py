@@ -77,8 +77,8 @@ def group_to_move(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
 
 
 def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
-    """Returns the services that read or write a node's copy of `name`, except for global and disposable
-    services."""
+    """Returns the services that read or write the volume or path `name` on a node. Leaves out global
+    services, and services whose data is labelled as disposable."""
 
     def uses(service: Service) -> bool:
         spec = service.spec
@@ -98,10 +98,10 @@ def live_tasks(service: Service) -> list[Task]:
 
 
 def would_run_again(group: Group, service: Service) -> bool:
-    """Returns whether changing the node's data labels would make the swarm rerun a finished task of the
-    service. For a job, the swarm rejects even completed tasks when their node no longer meets the
-    constraints. For other services, it replaces a finished task if the constraints have changed since the
-    task ran."""
+    """Returns whether changing the node labels that a service is pinned to would make the swarm rerun a
+    finished task. The swarm reruns a job's completed task when the task's node no longer meets the
+    constraints. It reruns another service's finished task if the constraints have changed since that task
+    ran."""
     spec = service.spec
     if spec.mode.is_job:
         is_done = any(task.state is State.COMPLETE for task in service.replicas)

@@ -89,9 +89,9 @@ def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
 
 
 def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
-    """Selects this node's copy of `name` for new services, and for services that are waiting for that data.
-    Also removes a leftover HELD prefix from the node's labels, which remains if the manager was lost during a
-    move."""
+    """Makes new services, and services that are waiting for the volume or path `name`, use the copy on this
+    node. Also removes the prefix `held:` from the node's label values. A move adds that prefix to stop the
+    services, and leaves it behind if the manager fails during the move."""
     marks = dict(group_to_move(survey, swarm, node, name).marks)
     missed = [mark for other, mark in survey.missing_data() if other == name]
     if not is_in_use(swarm, node, name):

@@ -46,9 +46,9 @@ def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
 
 
 def may_be_scaled_down(service: Service) -> bool:
-    """Returns whether a one-off may be scaled to 0. That is always safe for a job, because a deployment runs
-    the job regardless. Any other one-off must have completed, because a deployment treats a one-off without
-    replicas as completed."""
+    """Returns whether a one-off may be scaled to 0. That is always safe for a swarm job, because a deployment
+    runs a job even if it was scaled to 0. Any other one-off must have completed first: with 0 replicas, the
+    next deployment would assume that it has completed, and would not run it."""
     return service.spec.mode.is_job or service.has_completed
 
 

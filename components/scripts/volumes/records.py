@@ -21,7 +21,8 @@ def find_node(swarm: Swarm, hostname: str) -> Node:
 
 def find_origin(swarm: Swarm, name: str, source: str) -> Node:
     """Returns the node to read `name` from. In order of preference: the node named by `source`, the node
-    whose copy is in use, the node with the first copy, or the only node with a copy."""
+    on which services write to it, the node that had it first (label value `here`), or the only node that has
+    it."""
     holders = swarm.holders(name)
     if not holders:
         raise Refusal(f"no node is known to have {name}; {LISTED}")

@@ -50,8 +50,8 @@ export class Dockerignore {
     let isIgnored = false;
     const matched = this.patterns.map(({ isException, matches }, i) => {
       // Like BuildKit, skip a pattern that cannot change the result: an ordinary pattern if the path is already
-      // ignored, and a "!" pattern if it is not. A skipped pattern is recorded as not matched, and the files in a
-      // folder inherit that record.
+      // ignored, and a "!" pattern if it is not. A skipped pattern counts as not matching this path. If the path is a
+      // folder, the files in it therefore do not inherit a match for that pattern.
       const isMatch = parent?.matched[i] === true || (isException === isIgnored && matches(name));
       if (isMatch) isIgnored = !isException;
       return isMatch;

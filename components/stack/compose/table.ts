@@ -109,7 +109,8 @@ const mount = keys({
 });
 
 /**
- * Validates environment variables. A name without a value stays `null`, and later gets the value of the stack's variable.
+ * Validates environment variables. A name without a value stays `null` here, and later gets the value of the stack's
+ * variable with the same name.
  */
 export const environment: Shape<Record<string, string | null>> = (value, at, complain) =>
   named((entry, here) => (entry === null ? null : string(entry, here, complain)))(pairs(value), at, complain);

@@ -29,13 +29,14 @@ class Group:
         return list(dict.fromkeys(copy.node for copy in self.copies if copy.node))
 
     def user_of(self, copy: Copy) -> Draft:
-        """Returns the service to name in a message about `copy`, preferring a service that this deployment
-        changes."""
+        """Returns the service to name in a message about `copy` (one node's instance of a volume or path).
+        Among the services that mount it, prefers one that this deployment changes."""
         users = [member.draft for member in self.members if copy in member.copies]
         return min(users, key=lambda draft: (not draft.is_edited, copy.name not in draft.spec.data))
 
     def without(self, given_up: Sequence[Copy]) -> "Group":
-        """Returns the group with new, empty copies in place of the copies in `given_up`."""
+        """Returns this group of services as it would be if the volumes and paths in `given_up` were abandoned
+        and created again, empty."""
 
         def replaced(member: Requirement) -> Requirement:
             copies = [

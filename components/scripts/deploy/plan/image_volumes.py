@@ -12,7 +12,8 @@ from deploy.plan.operations import Action, Notice, Plan
 
 
 def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
-    """Returns the services whose tasks are created or replaced, and may keep data in their containers."""
+    """Returns the services whose images are checked for unmounted VOLUME paths: the long-running services
+    that this deployment creates, restarts or scales, unless their data is labelled as disposable."""
     return [
         service.spec
         for service in plan.services.values()

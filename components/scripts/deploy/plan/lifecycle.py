@@ -53,15 +53,15 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
 
 def has_one_try(spec: ServiceSpec, release: Release) -> bool:
     """Returns whether to turn off restarts for a one-off, so that it is not retried if it fails while no
-    deployment is watching. A one-off with a bind mount keeps its restarts, because the swarm needs them to
-    find the node that has the path."""
+    deployment is watching. A one-off with a bind mount keeps its restarts: its task fails on a node that
+    lacks the host path, and only a restart lets the swarm try another node."""
     return bool(release.get("once")) and not any(mount.kind == "bind" for mount in spec.template.mounts)
 
 
 def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Service]) -> bool:
-    """Returns whether an exit with status 0 would classify the service as a one-off, although its restart
-    policy would restart it. A service that the swarm has already been restarting, such as a queue worker, is
-    not reclassified."""
+    """Returns whether a service that is set to always restart may still turn out to be a one-off, by exiting
+    with status 0. False for a service that the swarm has already been restarting, such as a queue worker that
+    exits regularly."""
     is_worker = (
         running is not None and not running.may_exit and any(task.has_container for task in running.tasks)
     )

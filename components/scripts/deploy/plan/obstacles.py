@@ -22,8 +22,8 @@ MOVE = "digitalocean-swarm volumes move"
 @dataclass(frozen=True)
 class Obstacle:
     text: str
-    # The copy of a volume that causes the problem. Set only if starting with an empty volume instead would
-    # solve the problem.
+    # The volume, on a specific node, that prevents the services from running. Set only if starting with an
+    # empty volume instead would solve the problem.
     copy: Optional[Copy] = None
 
 
@@ -37,7 +37,7 @@ class Obstacles:
 
     def of(self, group: Group) -> Sequence[Obstacle]:
         """Returns the obstacles from the first check that finds any. Later checks are skipped, because their
-        findings may be mere consequences."""
+        findings may only be side effects of that first problem."""
         checks = (self.not_found, self.on_several_nodes, self.excluded, self.unavailable, self.crowded)
         return next(filter(None, (list(check(group)) for check in checks)), [])
 
@@ -121,9 +121,9 @@ class Obstacles:
         )
 
     def moved_along(self, group: Group) -> Sequence[ServiceSpec]:
-        """Returns the services outside the group that `volumes move` would move together with the group's
-        volumes. They are found by their current pins, and returned with the constraints that they will have
-        after this deployment."""
+        """Returns the other services that `volumes move` would also relocate if it moved this group's
+        volumes. A service is included if its running spec pins it to a moved volume. The returned specs have
+        the constraints that will apply after this deployment."""
         names = [copy.name for copy in group.copies]
         found: dict[str, ServiceSpec] = {}
         for name in names:

@@ -21,8 +21,8 @@ class Action(Enum):
     SCALE = auto()
     # The service's tasks keep running. Its labels, placement or registry login may change.
     KEEP = auto()
-    # The service is a one-off that an earlier deployment started. It is left unchanged, and this deployment
-    # uses its result.
+    # The service is a one-off that an earlier deployment started. This deployment does not run it again, and
+    # uses the outcome of that earlier run instead.
     ADOPT = auto()
 
     @property
@@ -98,13 +98,14 @@ class Record:
 
 @dataclass(frozen=True)
 class AliasRemoval:
-    """The removal of an implicit alias from a running service on a shared network."""
+    """The removal of a DNS alias that a running service got automatically, such as its compose name `db`, on
+    a network that several stacks share."""
 
     service: str
     network: str
     name: str
-    # Whether the alias becomes ambiguous because of this deployment. If so, the deployment fails if the alias
-    # cannot be removed.
+    # Whether this deployment would make the alias resolve to services of more than one stack. If so, the
+    # deployment fails if the alias cannot be removed.
     is_required: bool
 
 
@@ -113,8 +114,8 @@ class Notice:
     """A warning."""
 
     text: str
-    # The service that the warning is about, if it concerns that service's volumes or state. The checks after
-    # the deployment then do not repeat the warning.
+    # The name of the service, for a warning about a service's volumes or state. The checks that run after the
+    # deployment use this name to avoid warning about the same service again.
     service: str = ""
 
 

@@ -69,8 +69,9 @@ def post_order(graph: Mapping[str, Iterable[str]], root: str, seen: set[str]) ->
 
 
 def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: Sequence[str]) -> float:
-    """Adds up the delays that the services' settings cause, along the longest chain of dependencies. Stopping
-    a service to release its data blocks all other services, so that time is added separately."""
+    """Adds up the delays that the services' settings cause, along the longest chain of dependencies. Also
+    adds the stop time of each service that must stop before a new task may write to its volumes, because the
+    whole deployment waits during such a stop."""
     ends: dict[str, float] = {}
     handovers = 0.0
     for [name] in components({name: service.needs for name, service in services.items()}):

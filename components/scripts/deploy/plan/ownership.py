@@ -15,8 +15,8 @@ from deploy.plan.operations import Notice
 def ownership_refusals(
     request: Request, swarm: Swarm, drafts: Sequence[Draft], claims: Mapping[str, str]
 ) -> Iterator[str]:
-    """Refuses a second writer for a volume. claims: the stack of each concurrent deployment, keyed by the
-    volumes that it will write to."""
+    """Yields an error for each volume that would get a second writer: another stack, or a leftover service of
+    this stack. claims: maps a volume's name to the stack whose concurrent deployment is about to use it."""
     running = swarm.services_of(request.name).values()
     owned = {name for service in running for name in service.spec.owned}
     keys = {request.name_of(key, declared): key for key, declared in request.compose["volumes"].items()}

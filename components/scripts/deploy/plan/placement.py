@@ -1,9 +1,10 @@
 """Places services so that every task that mounts a local volume runs on the node that has the volume.
 
-1. copies.py finds the copy that each service must use, and decides which services need no pin.
-2. groups.py links the services that share copies.
-3. obstacles.py finds out whether a group can run on one node. If not, the deployment is refused. If it
-   changes none of the group's services, they stay as they are, with a warning.
+1. copies.py finds the node whose copy of a volume each service must use, and decides which services need no
+   pin (a placement constraint that ties a service to that node).
+2. groups.py groups the services that share volumes.
+3. obstacles.py finds out whether a group can run on one node. If not, the deployment is refused, unless it
+   changes none of the group's services. In that case the services stay as they are, with a warning.
 4. This file chooses a node for a group whose volumes are all new, and pins each group to its node.
 """
 
@@ -153,8 +154,8 @@ class Scheduler:
             return []
         self.result.paths_to_search.update(paths)
         found = [node for node in active if all(node.id in self.paths.get(path, ()) for path in paths)]
-        # If no node has the paths but the group also has volumes, pin it anyway. Otherwise the failing tasks
-        # would create those volumes on several nodes.
+        # If no node has the host paths but the services also mount volumes, pin the services to a node
+        # anyway. Otherwise their failing tasks would create those volumes on several nodes.
         return found or (nodes if len(paths) < len(group.copies) else [])
 
     def pin(self, group: Group, node: Node) -> None:
@@ -176,8 +177,9 @@ class Scheduler:
                 )
 
     def pinned(self, member: Requirement, node: Node) -> ServiceSpec:
-        """Returns a service's spec with constraints that pin it to `node`. A path on a block volume is pinned
-        by the node's name, because a replacement droplet starts without data labels."""
+        """Returns a service's spec with constraints that pin it to `node`. For a path on a block volume, the
+        constraint matches the node's name instead of the node label that records the path, because a
+        replacement droplet has the same name but starts without that label."""
         spec, pins = member.draft.spec, []
         for copy in member.copies:
             if is_path(copy.name) and node.is_persistent(copy.name):
@@ -200,8 +202,8 @@ class Scheduler:
         self.marks[name][node] = mark
 
     def new_mark(self, name: str, node: Node) -> str:
-        """Returns a label value (mark) for a new copy of `name`, which no other copy has and no service's
-        constraint requires."""
+        """Returns the value (mark) for the node label that records the volume `name` on `node`. The value is
+        unused: no other node's label for this volume has it, and no service's constraint requires it."""
         taken = {holder.mark(name) for holder in self.swarm.holders(name)} | {*self.marks[name].values()}
         taken |= {service.spec.pins.get(name) for service in self.swarm.users(name)}
         return free_mark([HERE, node.name, node.hostname, node.id], taken)

@@ -33,8 +33,8 @@ def has_pending_steps(file: compose.File, draft: Draft) -> bool:
     if draft.running is None:
         return True
     before = draft.running.spec
-    # Treat the steps as pending for a service with 0 replicas and no lifecycle label. Such a service may have
-    # skipped its steps without getting PRE_START_PENDING_LABEL.
+    # A service with 0 replicas skips its steps, and normally gets PRE_START_PENDING_LABEL. If it has no
+    # lifecycle label, it may lack the pending label too, so assume that its steps have not run.
     may_have_skipped = before.replicas == 0 and not before.label(LIFECYCLE_LABEL)
     is_other = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
     return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))

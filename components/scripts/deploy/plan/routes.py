@@ -43,8 +43,8 @@ def route_refusals(
 
 
 def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
-    """Returns why a URL cannot be served, or an empty string. components/stack/served-names.ts also makes the
-    two certificate checks during a preview, if it knows the ingress."""
+    """Returns why a URL cannot be served, or an empty string if it can. The checks that the ingress's
+    certificate covers the host are duplicated in components/stack/served-names.ts, for previews."""
     host, names = url.partition("/")[0], certificate_names(ingress)
     if owner:
         return f"{owner} has the name {url}; choose another name, or free it in an earlier deployment"

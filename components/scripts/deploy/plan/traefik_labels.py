@@ -47,8 +47,8 @@ def publish(
     objects = {name: without_unmatched_routers(spec) for name, spec in sorted(enabled.items())}
     namespace = Namespace(swarm, existing, frozenset(spec.name for spec in specs.values()))
     renames = namespace.rename_shared(objects)
-    # Routers that the user has defined in labels may match requests for the URLs in `x-ports`, so the
-    # services of those routers are accepted as valid responders too.
+    # A router that the user has defined in labels may capture requests for a URL in `x-ports`. The URL check
+    # after the deployment therefore also accepts a response from any service that has such a router.
     custom = [name for name, spec in enabled.items() if custom_routers(spec).keys() & objects[name].keys()]
     published = {}
     for name, own in objects.items():
@@ -136,8 +136,9 @@ def custom_routers(spec: ServiceSpec) -> Objects:
 
 
 def unmatched_routers(spec: ServiceSpec) -> Iterator[Name]:
-    """Yields the routers without a rule. Their labels are meant for the `x-ports` of another stack, or have
-    a typo. Without `x-ports`, a service may rely on Traefik's default rule."""
+    """Yields the routers that a service's labels configure without giving them a rule. Such labels have a
+    typo, or name a router that `x-ports` generates in another stack. Yields nothing for a service without
+    `x-ports`, because that service may rely on Traefik's default rule."""
     for name, options in custom_routers(spec).items() if urls_of(spec) else ():
         if name.kind == HTTP_ROUTER and not option(options, "rule"):
             yield name

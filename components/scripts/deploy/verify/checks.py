@@ -144,7 +144,8 @@ def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
 
 def wanted_tasks(swarm: Swarm, service: Service) -> int:
     """Returns the desired number of tasks. A global service needs a task on each active node that meets its
-    constraints. It needs at least one task if it is a server, or if all such nodes are drained or down."""
+    constraints. The result is at least 1 for a global server, and for a global service whose matching nodes
+    are all drained or down, so that a service that runs nowhere is reported."""
     spec = service.spec
     if not spec.mode.is_global or spec.is_parked:
         return spec.replicas

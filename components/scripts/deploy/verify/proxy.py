@@ -59,7 +59,8 @@ class Proxy:
     def problem_of(self, route: Route) -> Optional[Problem]:
         """Sends a test request to a route, and returns the problem if there is one. Any response from the
         service counts as success, because not every application has a page at `/`. A middleware may respond
-        instead of the service, so a route with a token is also requested without its middlewares."""
+        instead of the service, so if the route has a secret test token, another request sends that token to
+        bypass the middlewares."""
         try:
             responses = [self.request("HEAD", route, {CHECK_HEADER: route.token})] if route.token else []
             responses.append(self.request("GET", route, {}))

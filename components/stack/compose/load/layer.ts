@@ -94,9 +94,9 @@ function interpolated(
 }
 
 /**
- * Returns whether an unquoted file mode without a leading 0 is a decimal number. Compose always reads it as decimal.
- * However, Compose's documentation writes `1777` for a tmpfs and means octal, so a tmpfs mode that makes no sense in
- * decimal is read as octal.
+ * Returns whether to read an unquoted file mode without a leading 0, such as `440`, as a decimal number, as Compose does.
+ * The exception is a tmpfs mode that would give nonsensical permissions in decimal, such as `1777`. That is read as
+ * octal, because Compose's documentation uses `1777` and means octal.
  */
 function isDecimalMode(mode: number, at: string): boolean {
   if (/^services\..*\.volumes\.\.tmpfs\.mode$/.test(at))

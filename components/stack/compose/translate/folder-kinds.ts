@@ -83,7 +83,8 @@ export class FolderKinds {
         if (signs === 2 || (signs === 1 && !hasFiles(absolutePath))) this.volumes.add(absolutePath);
       }
     }
-    // An empty folder inside a volume becomes a volume too, because the service that writes to the parent will fill it.
+    // If a folder becomes a volume, so does each empty subfolder that is mounted separately, because the service that
+    // writes to the parent folder will put files in that subfolder.
     for (const absolutePath of this.mounts.keys())
       if (foldersAbove(absolutePath).some(outer => this.volumes.has(outer)) && !hasFiles(absolutePath))
         this.volumes.add(absolutePath);

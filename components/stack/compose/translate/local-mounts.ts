@@ -29,7 +29,7 @@ export interface Folder {
   readonly absolutePath: string;
   /** Whether the local folder contains files. They are not copied into the volume. */
   readonly hasFiles: boolean;
-  /** The volume keys of the parent folders that are, or may be, volumes too. */
+  /** The keys of the volumes for this folder's parent folders, if those are also mounted and may become volumes. */
   readonly inside: readonly string[];
 }
 
