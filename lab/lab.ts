@@ -63,7 +63,7 @@ export class Lab {
     return this.settings.name;
   }
 
-  /** Returns all droplets, except the seeded ones that simulate another user's. */
+  /** Returns all droplets, except those that {@link seed} added to simulate another user of the account. */
   public async droplets(): Promise<LabDroplet[]> {
     const { droplets } = await this.status();
     return droplets.filter(own).map(droplet => ({
@@ -93,7 +93,7 @@ export class Lab {
     return { socket: this.engine.socket, container: found.Id };
   }
 
-  /** Lists the lab's resources, one per line, except seeded resources, default VPCs and the default project. */
+  /** Lists the lab's resources, one per line, except default VPCs, the default project and those that {@link seed} added. */
   public async leftovers(): Promise<string[]> {
     const filters = { label: [`${LAB_LABEL}=${this.name}`] };
     const containers = await this.engine.docker.listContainers({ all: true, filters });
@@ -163,7 +163,7 @@ export class Lab {
 
   /**
    * Resets the account to the state of a new account, which has no VPC at all. Snapshots and NAT gateways are ignored.
-   * @throws If the account contains anything other than seeded resources, default VPCs and the default project.
+   * @throws If the account contains anything other than default VPCs, the default project and what {@link seed} added.
    */
   public async emptyAccount(): Promise<void> {
     await this.request("DELETE", "/lab/seed");

@@ -39,18 +39,19 @@ export interface Status {
   readonly tags: readonly Listed[];
 }
 
-/** The fields that resources share if they can be seeded. `seeded` marks a resource that simulates another user's. */
+/** The common fields of a listed resource. `seeded` is true if the lab added it to simulate another user of the account. */
 export interface Listed {
   readonly id?: string | number;
   readonly name: string;
   readonly seeded: boolean;
 }
 
-/** Returns true unless the resource was seeded to simulate another user of the account. */
+/** Returns true unless the lab added the resource to simulate another user of the account. */
 export const own = ({ seeded }: Listed): boolean => !seeded;
 
 /**
- * Lists the kind and name of each resource in the account, except seeded resources, default VPCs and the default project.
+ * Lists the kind and name of each resource in the account, except default VPCs, the default project, and the resources that
+ * the lab added to simulate another user.
  */
 export function ownNames(status: Status): string[] {
   return [

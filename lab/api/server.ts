@@ -54,7 +54,7 @@ import { Store } from "./store";
 export interface ApiOptions {
   /** The backend that runs the droplets' machines. */
   readonly hosts: Hosts;
-  /** The list of injected failures. Pass one to share it with another server; by default the API creates its own. */
+  /** The failures that tests inject into responses. Pass a list to share it with another server; by default a new list. */
   readonly faults?: Faults;
   /** The file in which the state is saved. Without it, the state is lost when the server exits. */
   readonly stateFile?: string;
@@ -86,7 +86,7 @@ export interface Api {
   rebooted(id: number): void;
   /** Resolves a DNS query against the account's domains, for the lab's name server. */
   readonly lookUp: LookUp;
-  /** Resolves when all operations on hosts have finished, including those that other operations started. */
+  /** Resolves when all background work on the droplets' machines, such as booting, and any follow-up work has finished. */
   settled(): Promise<void>;
   /** Stops listening, waits for all operations to finish, and saves the state. The droplets keep running. */
   close(): Promise<void>;

@@ -28,7 +28,7 @@ import type {
 /** The maximum number of stored actions. The oldest finished actions are dropped, so that the state file stays small. */
 const ACTIONS_KEPT = 2000;
 
-/** The records of one kind by id, in the order in which they were added. */
+/** The stored resources of one type, such as droplets, indexed by id and kept in insertion order. */
 export class Collection<Id extends string | number, Item> {
   private readonly items = new Map<Id, Item>();
 
@@ -150,8 +150,8 @@ export class Store {
    * @throws If the file cannot be written. The next call then tries again.
    */
   public async flush(): Promise<void> {
-    // A write in progress may have started before the latest change. Wait for it; one more write then covers all waiting
-    // callers.
+    // A write in progress may lack the latest change. Wait for it to finish, and then write again if anything is unsaved.
+    // All callers that were waiting share that second write.
     if (this.writing !== undefined) await this.writing;
     if (!this.dirty) return;
     this.writing ??= this.write().finally(() => (this.writing = undefined));
@@ -179,7 +179,7 @@ export class Store {
     return { version: 1, nextId: this.nextId, ...Object.fromEntries(records) };
   }
 
-  /** Returns all collections, each with the name of its field. */
+  /** Returns the store's collections as pairs of property name and collection, such as `["droplets", this.droplets]`. */
   private collections(): [string, Collection<string | number, unknown>][] {
     return Object.entries(this).filter(
       (entry): entry is [string, Collection<string | number, unknown>] => entry[1] instanceof Collection,

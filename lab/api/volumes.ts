@@ -144,7 +144,7 @@ export function asHostVolume({ id, name, filesystem, mounted }: VolumeRecord): H
   return { id, name, mount: mounted ? undefined : filesystem };
 }
 
-/** Records that a running droplet has mounted its volumes, so that they are never mounted automatically again. */
+/** Marks a running droplet's volumes as mounted. A volume is mounted automatically only the first time it is attached. */
 export function recordMounted(store: Store, dropletId: number): void {
   for (const volume of volumesOf(store, dropletId)) volume.mounted = true;
   store.changed();

@@ -80,7 +80,8 @@ export interface NewVpc {
 }
 
 /**
- * Creates a VPC and its network. The first VPC in a region becomes the region's default VPC, even if a client created it.
+ * Creates a VPC and its network. The first VPC in a region becomes the region's default VPC, even if it was
+ * requested explicitly through the API instead of being created automatically for a droplet.
  * @throws 422 like {@link checkVpcName} and {@link checkVpcRange}; an `Error` if the network cannot be created.
  */
 export function createVpc(context: Context, wanted: NewVpc): Promise<VpcRecord> {

@@ -80,8 +80,8 @@ async function up(wanted?: Driver["kind"]): Promise<void> {
 }
 
 /**
- * Returns the kind of driver that created the existing demo cluster, if any. Each driver has its own state, so the other
- * driver would create a second cluster.
+ * Returns whether the demo cluster was created by the Pulumi CLI or by the rehearsal (the lab's stand-in for the CLI), or
+ * `undefined` if neither has a state. They do not share their state, so switching between them would create a second cluster.
  */
 function kindOfState(): Driver["kind"] | undefined {
   if (existsSync(path.join(STATE, "journal.jsonl"))) return "rehearsal";

@@ -48,7 +48,7 @@ export async function findPulumiCli({
     const existedBefore = existsSync(root);
     const failure = await runWithTimeout(command, seconds);
     if (failure !== undefined || !(await runs(fetched))) {
-      // `npx pulumi` would mistake a partial download for a complete one.
+      // Remove what the failed download left, because `npx pulumi` would mistake it for a complete installation.
       if (!existedBefore) await rm(root, { recursive: true, force: true });
       return failure ?? `${fetched} does not run`;
     }

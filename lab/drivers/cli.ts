@@ -248,7 +248,8 @@ export class CliDriver implements Driver {
 
 /**
  * Returns the runtime settings from Pulumi.yaml. If SWARM_QUICK_START is set, the faster quick-start.js replaces ts-node for
- * programs in this repository. A driver's first run always uses ts-node, so that the setup that users have is tested too.
+ * programs in this repository. The first Pulumi run of each `CliDriver` still uses ts-node, because users run the program
+ * with ts-node and that needs testing too.
  */
 async function runtime(project: Project, hasRun: boolean): Promise<ProjectRuntimeInfo> {
   const { runtime: described } = parse(await readFile(path.join(ROOT, "Pulumi.yaml"), "utf8")) as {

@@ -21,10 +21,11 @@ export interface Step {
 /** The result of a run. */
 export interface RunResult {
   readonly changes: Changes;
-  /** When the run began, in ms since the epoch, and how many seconds it took. */
+  /** When the run began, in ms since the epoch. */
   readonly started: number;
+  /** How long the run took, in seconds. */
   readonly seconds: number;
-  /** The steps in the order in which they finished. Only the CLI driver reports steps; the rehearsal's list is empty. */
+  /** The operations on resources, in the order in which they finished. Empty unless the run used the real Pulumi CLI. */
   readonly steps: readonly Step[];
   /** Everything that the run printed. */
   readonly log: string;
@@ -34,7 +35,10 @@ export interface RunResult {
 export interface UpResult extends RunResult {
   /** The stack's outputs. Secrets are decrypted, so that tests can use them and search for leaks. */
   readonly outputs: Readonly<Record<string, unknown>>;
-  /** The names of the secret outputs. The two drivers disagree on whether a partly secret output is listed. */
+  /**
+   * The names of the secret outputs. An output that is only partly secret, such as an object with one secret field, may be
+   * listed by the rehearsal (the lab's stand-in for the Pulumi CLI), but is never listed by the real CLI.
+   */
   readonly secretOutputs: readonly string[];
 }
 

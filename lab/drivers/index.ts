@@ -15,7 +15,7 @@ export async function chooseKind(wanted?: Driver["kind"]): Promise<Driver["kind"
 }
 
 /**
- * Creates the driver for a stack.
+ * Creates the driver that runs `up` and `destroy` on a Pulumi stack, with either the Pulumi CLI or the lab's stand-in for it.
  * @param program - The file to run in place of the project's own program.
  */
 export async function chooseDriver(

@@ -30,7 +30,8 @@ export async function startDaemon(responds: () => Promise<boolean>, report: Repo
   await ensureCgroups(report);
   await mkdir(paths.directory, { recursive: true, mode: 0o700 });
   await mkdir(paths.run, { recursive: true, mode: 0o700 });
-  // Record whether this daemon creates Docker's iptables chains. Chains that another engine created are not removed on stop.
+  // If Docker's iptables chains do not exist yet, this daemon will create them. Record that in a marker file, because
+  // `stopDaemon` must not remove chains that another Docker engine created.
   if (!(await chainsExist())) await writeFile(ownChainsMark(), "");
   const log = await open(paths.log, "w", 0o600);
   // The lab's networks are isolated by default, so the engine needs neither a default bridge nor IP forwarding. Networks

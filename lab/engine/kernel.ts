@@ -34,7 +34,7 @@ export const INOTIFY: KernelSetting = {
 
 /**
  * Makes a new network namespace inherit its settings from the namespace that creates it, rather than from this machine's
- * initial namespace. Docker relies on the namespace of its routing mesh inheriting IP forwarding from the droplet.
+ * initial namespace. Docker creates a namespace for its routing mesh, and expects it to inherit the droplet's IP forwarding.
  */
 export const INHERITANCE: KernelSetting = {
   name: "net.core.devconf_inherit_init_net",
@@ -65,7 +65,7 @@ export async function raise(setting: KernelSetting, report: Report, root = "/pro
   report(`set ${name} from ${before} to ${minimum}, until the last lab is down`);
   await mkdir(savedValuesDirectory(), { recursive: true, mode: 0o700 });
   await writeFile(path.join(savedValuesDirectory(), name), before, { flag: "wx" }).catch((error: unknown) => {
-    // Keep an existing file, because it has the original value from before any lab changed the setting.
+    // If a previous value is already saved, keep it: it is the original from before any lab changed the setting.
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
   });
 }

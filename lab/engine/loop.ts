@@ -67,7 +67,7 @@ export async function growLoop(file: string): Promise<void> {
 }
 
 /**
- * Detaches a file's loop device. If the device is still in use, the kernel keeps it, with this file, until it is released.
+ * Detaches a file's loop device. The kernel delays the detachment while the device is in use, so this waits for it.
  */
 export async function detachLoop(file: string): Promise<void> {
   const minor = await findLoop(file);

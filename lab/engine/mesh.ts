@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 
 /** Returns whether the kernel supports IPVS. Loads the kernel modules first, because droplets cannot load them. */
 export async function hasMesh(): Promise<boolean> {
-  // modprobe's result is ignored: IPVS may be built into the kernel, so only /proc/net/ip_vs is reliable. execa is not used
-  // here, because it would keep this process alive until the timeout if modprobe is missing.
+  // Ignore modprobe's result, because it can fail even though IPVS is built into the kernel. Use execFile instead of execa:
+  // if modprobe is not installed, execa would keep this process alive until the timeout.
   await new Promise(resolve =>
     execFile("modprobe", ["--all", "ip_vs", "ip_vs_rr", "xt_ipvs"], { timeout: 60_000 }, resolve),
   );

@@ -31,8 +31,8 @@ export function labDirectory(name: string): string {
 }
 
 /**
- * Returns the paths of the lab's private Docker engine. They cannot collide with a lab's directory, because lab names cannot
- * begin with `_`.
+ * Returns the paths of the lab's private Docker engine. Its directory, `_engine`, is next to the directories that are named
+ * after each lab. The names cannot collide, because a lab's name cannot begin with `_`.
  */
 export function enginePaths(): {
   readonly directory: string;

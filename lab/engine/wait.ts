@@ -13,7 +13,7 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** The time between two calls of `probe`, in ms; 100 by default. */
   readonly intervalMs?: number;
-  /** Details or advice to add to the error if the time runs out. */
+  /** Details or advice to add to the error message if the timeout expires. */
   readonly advice?: string | (() => string | Promise<string>);
 }
 

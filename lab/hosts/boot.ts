@@ -1,6 +1,6 @@
 /**
- * Waits for droplets to boot, and stops them. Starting the container is not enough, because its init process may exit a
- * moment later.
+ * Functions that wait for a droplet to boot, and functions that stop a droplet. A started container does not prove that the
+ * droplet has booted, because its init process may exit a moment later.
  */
 import type Docker from "dockerode";
 
@@ -12,13 +12,13 @@ const BOOT_MS = 5 * 60_000;
 const SHUTDOWN_SECONDS = 90;
 /** The exit status of a container that was killed by SIGKILL. */
 const KILLED = 137;
-/** How long one probe may wait for systemd, in seconds. {@link execIn} times out after a minute. */
+/** How long one run of the boot check waits for systemd, in seconds. It must be below the 60 s timeout of {@link execIn}. */
 const PROBE_SECONDS = 5;
-/** The exit status with which the boot probe reports that systemd is not running yet. */
+/** The exit status with which the boot check script reports that systemd is not running yet. */
 const NOT_YET = 75;
 
 /**
- * The boot probe, a script that runs in the droplet. It waits for systemd's socket, which appears once systemd has
+ * The boot check, a script that runs in the droplet. It waits for systemd's socket, which appears once systemd has
  * initialized successfully. It then configures the IPv6 address, if the droplet has one and the kernel supports IPv6.
  */
 const SCRIPT = `

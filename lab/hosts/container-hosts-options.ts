@@ -12,13 +12,13 @@ export interface ContainerHostsOptions {
   readonly egress?: boolean;
   readonly metadata: MetadataEndpoint;
   /**
-   * How long simulated agents hold each of the apt and dpkg locks when a stock Debian droplet first boots, in seconds; 10 by
-   * default.
+   * How long the apt and dpkg locks are each held during a stock Debian droplet's first boot, in seconds; 10 by default.
+   * This simulates DigitalOcean's agents and apt-daily, which hold those locks on a real droplet.
    */
   readonly agentSeconds?: number;
   /**
-   * Starts serving the package repository from which droplets install Docker. A missing repository is built only if `needed`
-   * is true, because droplets whose image includes Docker do not use it.
+   * Starts serving the package repository from which droplets install Docker. If the repository has not been built
+   * yet, it is built only when `needed` is true. Pass false for a droplet whose image already includes Docker.
    */
   readonly packages?: (needed: boolean) => Promise<void>;
 }

@@ -152,7 +152,7 @@ export class ContainerHosts implements Hosts {
   public detachAddress(id: number, address: string): Promise<void> {
     return this.do("detach an address from", id, async () => {
       const container = await this.find(id);
-      // A stopped droplet has no reserved IP to remove. Its reserved IPs are added again when it is powered on.
+      // Nothing to do for a stopped droplet: powering off already removed all reserved IPs from its network interface.
       if (container?.State !== "running") return;
       await this.run(container.Id, detaching(address));
     });

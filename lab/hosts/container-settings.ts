@@ -22,7 +22,10 @@ export interface ContainerContext {
   readonly info: EngineInfo;
   /** Whether droplets may reach the internet. */
   readonly egress: boolean;
-  /** How long simulated agents hold each of the apt and dpkg locks when a stock Debian droplet first boots, in seconds. */
+  /**
+   * How long the apt and dpkg locks are each held during a stock Debian droplet's first boot, in seconds. This simulates
+   * DigitalOcean's agents and apt-daily, which hold those locks on a real droplet.
+   */
   readonly agentSeconds: number;
 }
 

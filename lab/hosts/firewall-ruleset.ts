@@ -15,7 +15,7 @@ const NEIGHBOURS =
 
 /**
  * Allows requests to the metadata service. The lab assumes that DigitalOcean's hypervisor serves them before a cloud
- * firewall could block them. That is the cautious assumption for security tests.
+ * firewall could block them. A security test therefore cannot pass by relying on the firewall to block the service.
  */
 const METADATA = `ip daddr ${METADATA_ADDRESS} tcp dport 80 accept`;
 

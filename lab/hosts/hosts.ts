@@ -98,8 +98,8 @@ export interface HostRule {
  */
 export interface HostFirewall {
   /**
-   * Set for a droplet without a public network: `eth0` accepts no new connections, and allows outbound traffic only if
-   * `hasNat`.
+   * Present only for a droplet without a public network. Its `eth0` accepts no inbound connections, and allows outbound
+   * traffic only if `hasNat` is true.
    */
   readonly isolated?: { readonly hasNat: boolean };
   readonly rules?: { readonly inbound: readonly HostRule[]; readonly outbound: readonly HostRule[] };

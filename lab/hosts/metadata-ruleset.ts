@@ -7,10 +7,10 @@ export const METADATA_ADDRESS = "169.254.169.254";
 const TABLE = "table ip metadata_service";
 
 /**
- * Renders the rules as input for `nft -f`. The lab's metadata server really listens on the gateway of the public network.
- * The rules rewrite the destination of requests to that address, after the droplet's own rules have run, and rewrite the
- * source of replies back before anything in the droplet sees them. To the droplet's own packet filter and connection
- * tracking, the service therefore appears as it does on DigitalOcean: at 169.254.169.254, through eth0.
+ * Renders `nft -f` input that makes the metadata service appear at 169.254.169.254 on eth0, as on DigitalOcean. The lab's
+ * metadata server actually listens on the gateway address of the public network, so the rules redirect requests to the
+ * gateway. Requests are rewritten after the droplet's own packet filter and connection tracking have seen them, and replies
+ * are rewritten back before those see them, so the droplet cannot notice the redirection.
  *
  * All other packets to 169.254.169.254 are dropped, because with `--egress` they would reach this machine's own metadata
  * service.

@@ -46,10 +46,9 @@ export class Networks {
   }
 
   /**
-   * Creates a VPC's network. Docker is not given the VPC's range and picks an unrelated one, because it would reject a range
-   * that another lab's VPC uses, whereas DigitalOcean lets two accounts use the same range. The droplets configure their
-   * private addresses themselves. This machine gets no address in the network, so that the range cannot shadow any of its
-   * routes.
+   * Creates a VPC's Docker network. Two labs may use the same VPC range, like two DigitalOcean accounts, but Docker rejects
+   * overlapping networks. Docker is therefore left to pick an unrelated range, and the droplets configure their VPC addresses
+   * themselves. This machine gets no address in the network, so that its own routes are not affected.
    */
   public async createVpc(network: HostNetwork): Promise<void> {
     const name = this.vpcName(network.id);

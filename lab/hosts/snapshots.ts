@@ -48,7 +48,7 @@ export class Snapshots {
 
   public async remove(name: string): Promise<void> {
     const image = this.docker.getImage(`${REPOSITORY}:${this.tag(name)}`);
-    // Docker refuses (409) to remove the image while droplets created from it exist. The image is then removed with the lab.
+    // Ignore a 409, which means that droplets still use the image. Such an image stays until the whole lab is removed.
     await ignoreStatus(404, ignoreStatus(409, image.remove()));
     await rm(this.archive(name), { force: true });
   }

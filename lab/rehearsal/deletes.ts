@@ -27,8 +27,8 @@ export async function deleteInOrder(
     free.sort((a, b) => b.seq - a.seq).forEach(start);
     if (running.size === 0) {
       const newest = [...pending].sort((a, b) => b.seq - a.seq)[0];
-      // A resource whose deletion failed is in `existing` but not in `pending`. After such a failure, the remaining
-      // resources are left for the next run.
+      // Stop if nothing is left to delete, or if a deletion has failed; the next run deletes the rest. A failure makes
+      // `existing` larger than `pending`, because the resource still exists but is no longer waiting to be deleted.
       if (!newest || existing.size > pending.size) return;
       start(newest);
     }

@@ -50,14 +50,15 @@ export function droplet(api: ApiClient): Handler {
       const what = `droplet ${id} to become active`;
       const ready = await waitFor({ what, timeoutMs: 600_000, intervalMs: POLL_MS }, async () => {
         const current = await find(id);
-        // The API can briefly return 404 for a new droplet. The retries are limited, because a deleted droplet also gives 404.
+        // Retry after a 404, which the API can briefly return for a new droplet. Limit the retries, because the 404 is
+        // permanent if the droplet has been deleted.
         unseen = current ? 0 : unseen + 1;
         if (unseen > NOT_FOUND_CHECKS) throw new Error(`couldn't find resource (${unseen} retries)`);
         return current?.status === "new" ? undefined : current;
       });
       if (ready.status === "active") return { id, outputs: outputsOf(ready) };
-      // Pulumi would keep a droplet that failed to boot in its state. The rehearsal records no failed steps, so it deletes
-      // the droplet to avoid leaking it.
+      // Delete the droplet that failed to boot. Real Pulumi would keep it in the state, but this stand-in does not record
+      // failed creations, so no later run would delete it.
       await api.call("DELETE", `droplets/${id}`).catch(() => undefined);
       throw new Error(
         `waiting for droplet (${id}) to become ready: unexpected state '${ready.status}', wanted target 'active'`,

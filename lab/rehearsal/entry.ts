@@ -21,7 +21,10 @@ export interface Entry {
   readonly dependencies: readonly string[];
   /** Pulumi's `deletedWith` option: if the resource with this URN is also being deleted, the delete handler is skipped. */
   readonly deletedWith?: string;
-  /** URNs of the resources whose replacement also replaces this resource, because they supply its `replaceOn` inputs. */
+  /**
+   * URNs of the resources that supply an input which cannot be updated in place. If one of them is replaced with
+   * `deleteBeforeReplace`, this resource is deleted first and created again.
+   */
   readonly replacedBy?: readonly string[];
   /** If this value changes, the resource is replaced. */
   readonly replacementTrigger?: string;

@@ -20,7 +20,7 @@ export interface StackOutputs {
   readonly secrets: readonly string[];
 }
 
-/** A line of the journal. */
+/** One JSON line of the journal, the append-only state file. */
 type Line =
   | { readonly version: 1; readonly salt?: string; readonly check: unknown }
   | { readonly put: readonly Entry[] }
@@ -118,7 +118,10 @@ export class Journal {
     this.append({ provider: this.encryptProvider() });
   }
 
-  /** Rewrites the journal and releases the lock. The rewrite also encrypts values that were found to be secret only later. */
+  /**
+   * Rewrites the state file and releases the stack's lock. The rewrite encrypts any value that was saved in clear text earlier
+   * in the run and has since turned out to contain a secret.
+   */
   public close(): void {
     this.compact();
     rmSync(path.join(this.dir, "lock"), { force: true });

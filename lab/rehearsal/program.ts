@@ -26,16 +26,16 @@ export interface ProgramOptions {
 }
 
 type Callback = (error: unknown, response?: RegisterResourceResponse) => void;
-/** The methods of Pulumi's mock monitor that this module uses to read resource options, which mocks do not receive. */
+/** The methods of Pulumi's mock resource monitor. They give access to resource options, which `setMocks` does not expose. */
 interface Monitor {
   newUrn(parent: string, type: string, name: string): string;
   registerResource(request: RegisterResourceRequest, callback: Callback): Promise<void>;
 }
 
 /**
- * Runs the program on Pulumi's mocks, which a process can do only once. `stack` creates or updates each resource as the
- * program registers it. If a resource fails, the error is added to `stack.errors`, and the program sees that resource's
- * outputs as unknown.
+ * Runs the Pulumi program against the SDK's mock engine (`setMocks`). Call it only once per process. Each resource that the
+ * program registers is passed to `stack`, which creates or updates it. If that fails, the error is added to `stack.errors`,
+ * and the program sees the resource's outputs as unknown.
  */
 export async function runProgram(stack: Stack, options: ProgramOptions): Promise<StackOutputs> {
   const requests = new Map<string, Omit<Registration, "inputs">>();
@@ -68,7 +68,7 @@ export async function runProgram(stack: Stack, options: ProgramOptions): Promise
     return exported;
   });
   const values: Props | undefined = await run.finally(() => pulumi.runtime.disconnect());
-  // Wait one turn of the event loop, because Node.js reports the program's unhandled rejections only then.
+  // Node.js reports unhandled rejections on the next turn of the event loop. Wait for it, so that no error is missed.
   await nextTurn();
   const secrets: string[] = [];
   for (const [key, value] of Object.entries(exported))

@@ -105,8 +105,8 @@ export class Stack {
     const triggered = trigger !== undefined && trigger !== (old?.replacementTrigger ?? trigger);
     const decision = decide(handler, old, inputs, forced || triggered);
     const { changed } = decision;
-    // `deleteBeforeReplace` on a dependency may already have deleted the old resource. Creating the resource again still
-    // counts as a replacement.
+    // This resource may have been deleted earlier in the run, because it depends on a resource that was replaced with
+    // `deleteBeforeReplace`. In that case, count its creation as a replacement.
     const op = this.replacedNow.has(wanted.urn) ? "replace" : decision.op;
     // A replacement uses the program's current inputs, including the inputs listed in `ignoreChanges`.
     if (op === "replace") inputs = wanted.inputs;
@@ -214,8 +214,8 @@ export class Stack {
 
   private async remove(entries: readonly Entry[]): Promise<void> {
     const urnsToDelete = new Set(entries.map(({ urn }) => urn));
-    // `deletedWith` can name a component resource, but the journal does not record components. A component therefore
-    // counts as deleted only when all resources are being deleted.
+    // The `deletedWith` option can name a component resource, but components are not in the state, so their deletion
+    // cannot be detected. Assume that a component is being deleted only if all resources are, as in a `destroy`.
     const isAll = entries.length === this.journal.all().length;
     await deleteInOrder(entries, async entry => {
       try {

@@ -1,6 +1,6 @@
 /**
- * Measures how long it takes to deploy a new image for one service of a stack. Runs of this project alternate with runs of
- * `docker stack deploy`, for comparison.
+ * Measures how long it takes to deploy a new image for one service of a stack. For comparison, the benchmark alternates
+ * between deploying with `pulumi up` and with `docker stack deploy`.
  */
 import { markdownTable, median, spread } from "../table";
 import { IDLE, type Site, timed } from "./site";

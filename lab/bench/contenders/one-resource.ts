@@ -1,4 +1,7 @@
-/** A baseline with one resource. An unchanged `up` of it measures the start-up time of Pulumi, Node.js and the provider. */
+/**
+ * A Pulumi program with one resource, used as a baseline. When nothing has changed, the duration of its `pulumi up` is just
+ * the start-up time of Pulumi, Node.js and the provider.
+ */
 import * as digitalocean from "@pulumi/digitalocean";
 
 new digitalocean.Tag("floor");

@@ -29,10 +29,10 @@ export interface Contender {
 
 const FILES = path.join(__dirname, "..", "contenders");
 const TIMEOUT_MS = 10 * 60_000;
-/** Pulumi's `--parallel`. It exceeds the default of four per core, so that all nodes can join in parallel. */
+/** The value for Pulumi's `--parallel` option. The default, four per core, is too low for all nodes to join in parallel. */
 const PARALLEL = 64;
 
-/** Returns a contender that runs a shell script. The script gets the hosts in environment variables. */
+/** Returns a benchmark method that creates the swarm with a shell script, which gets the hosts in environment variables. */
 function script(name: string, file: string, install: Contender["install"]): Contender {
   return {
     name,
@@ -78,7 +78,7 @@ const program: Contender = {
   },
 };
 
-/** Returns all contenders, with the Pulumi program first. @throws If the Pulumi CLI is missing. */
+/** Returns the compared methods of creating a swarm, with the Pulumi program first. @throws If the Pulumi CLI is missing. */
 export async function contenders(scratch: string, say: (line: string) => void): Promise<Contender[]> {
   if (!(await hasPulumiCli()))
     throw new Error("this benchmark needs the Pulumi CLI, and there is no `pulumi` on PATH");

@@ -115,7 +115,7 @@ async function requestHosts(
   return { hosts, privateKey: login.private, hostKey: host.public.trim(), dir };
 }
 
-/** Returns the first `count` hosts, and writes their key, `known_hosts` and `hosts.json` to a directory of their own. */
+/** Returns the first `count` hosts, and writes their SSH key, `known_hosts` and `hosts.json` to a separate directory. */
 export async function firstOf(count: number, all: BenchHosts): Promise<BenchHosts> {
   const dir = path.join(all.dir, String(count));
   await mkdir(dir, { recursive: true, mode: 0o700 });

@@ -42,8 +42,8 @@ export async function measureReadiness(
         const chosen = await firstOf(nodes, hosts);
         const { from, to } = await contender.run(chosen);
         await checkSwarm(lab, chosen);
-        // Reset the hosts after each run instead of before the next. The next run may use fewer hosts, and the unused hosts
-        // would keep trying to reach their old managers during that run.
+        // Make the hosts leave the swarm now, instead of at the start of the next run. That run may use fewer hosts and
+        // reset only those, so the other hosts would keep trying to reach their old managers during the measurement.
         await resetHosts(lab, chosen);
         if (round > 0) seconds.push((to - from) / 1000);
         say(`${nodes} nodes: ${contender.name}: ${((to - from) / 1000).toFixed(2)} s`);

@@ -19,7 +19,7 @@ import { markdownTable, median, spread } from "../table";
 const STOCK = "debian-13-x64";
 /** The name of a droplet snapshot in the lab that has Docker installed, like those that `digitalocean-swarm image` creates. */
 const PREPARED = "lab-docker-28-5";
-/** The times that DigitalOcean's droplets need to become active, in ms. */
+/** Simulated delays until a new droplet is active, in ms, like those on DigitalOcean. The lab uses them in turn. */
 const CREATION_MS = [32_000, 27_000, 40_000, 25_000, 35_000];
 const DELETION_TIMEOUT_MS = 120_000;
 const PARALLEL = 64;
@@ -38,7 +38,7 @@ interface Run {
   readonly hosts: number;
 }
 
-/** The name of the trial that runs the program with an image that has Docker installed. */
+/** The name of the benchmark variant that runs the Pulumi program on a droplet image with Docker preinstalled. */
 const WITH_IMAGE = "with a prepared image";
 
 /** One of the compared methods of creating droplets and forming a swarm from them. */
@@ -107,7 +107,7 @@ export async function measureStock(
   );
 }
 
-/** Returns a trial that creates the droplets and the swarm with this project's `pulumi up`. */
+/** Returns a benchmark variant that creates the droplets and the swarm with this project's `pulumi up`. */
 function program(name: string, scratch: string, imageOf: (lab: Lab) => Promise<string>): Trial {
   return {
     name,
@@ -148,7 +148,10 @@ async function lastPrepared(lab: Lab): Promise<number> {
   return Math.max(...(await Promise.all(hosts)));
 }
 
-/** Returns a trial that creates droplets through the API, then installs Docker and creates the swarm with `contender`. */
+/**
+ * Returns a benchmark variant that creates droplets through the API. `contender`, a shell script or an Ansible playbook, then
+ * installs Docker and creates the swarm.
+ */
 function other(contender: Contender, scratch: string): Trial {
   return {
     name: contender.name,

@@ -13,8 +13,8 @@ const MANAGERS = 3;
 /** The value for Pulumi's `--parallel` option. It is also used as the simulated account's droplet limit. */
 const PARALLEL = 100;
 /**
- * Clusters with more nodes than this need the API rate limit (`requestsPerSecond`) that docs/operate.md recommends. This is
- * also the largest number of simulated droplets that two cores can boot at the same time.
+ * For clusters with more nodes than this, the benchmark limits the provider's `requestsPerSecond`, as docs/operate.md
+ * recommends. It also creates at most this many droplets in parallel, because two cores cannot boot more at the same time.
  */
 const LARGE_CLUSTER = 25;
 
