@@ -1,10 +1,11 @@
 #!/bin/sh
-# Keeps containers off the swarm's ports and the metadata address: guard.sh LISTEN_PORT DATA_PATH_PORT. Runs at every boot, before
-# the engine.
-# Packets of containers leave with the host's address, so the cloud firewall takes them for a member's. 169.254.169.254 shows the
-# user data, with this host's SSH key. IPv6 has no such address.
-# Containers send through a bridge, whatever their network's name, and the host through its own interfaces. Overlay traffic
-# between hosts does not pass these chains. Containers may still answer clients that use these ports.
+# Blocks containers from reaching the swarm's ports and the metadata service. Runs at every boot, before Docker starts.
+# Usage: guard.sh LISTEN_PORT DATA_PATH_PORT
+#
+# A container's packets leave with the host's address, so the cloud firewall cannot tell them from the node's own packets.
+# The metadata service at 169.254.169.254 returns the user data, which contains this host's SSH key. It has no IPv6 address.
+# The rules recognize a container's packets by their arrival on a bridge, which works for any Docker network. They do not
+# affect overlay traffic between hosts, or a container's replies to a client whose source port is one of these ports.
 set -eu
 
 nft -f - <<RULES

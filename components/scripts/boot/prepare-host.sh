@@ -1,30 +1,31 @@
 #!/usr/bin/env bash
-# Makes a stock Debian or Ubuntu host a Docker host. cloud-init starts this script as a systemd unit at each boot until it has
-# succeeded. A later run continues an interrupted one.
-# In: DOCKER_VERSION: "any" (the engine that is there, or else Docker's newest), "distribution" (the distribution's package
-#       docker.io), or a version such as 28.5.1. The last two replace any other engine, even a newer or held one. The engine's
-#       storage stays.
+# Installs and configures Docker on a stock Debian or Ubuntu host. cloud-init starts this script as a systemd unit at each
+# boot until it has succeeded, so the next boot continues an interrupted run.
+# In: DOCKER_VERSION: "any" (keep the installed engine, or else install Docker's newest), "distribution" (the distribution's
+#       package docker.io), or a version such as 28.5.1. The last two replace any other engine, even a newer or held one,
+#       and keep the engine's data.
 #     DOCKER_MIRROR: URL of Docker's package repository, or of a mirror.
-#     LISTEN_PORT and DATA_PATH_PORT: the swarm's, as in ports.ts.
-#     SECURITY_UPDATES: "on", "off", or "image" (as the image has it).
-#     MAINTENANCE: the last one that was asked for (update-host.sh), which a new host does not need; empty for none.
-#     DAEMON: file with the wanted daemon.json, as daemon.py takes it.
-#     EXTRA: the user's program, which runs before Docker is installed, until it has succeeded once; empty for none.
-#     VOLUMES, DOCKER_VOLUMES: its block storage volumes, as volumes.sh takes them; empty for none.
-#     PATIENCE: seconds from the start for which it retries temporary failures: apt's and dpkg's locks, which agents and apt-daily
-#       hold at the first boot, or a repository that does not answer.
-# Out: MARKER, which the first Command reads: "ok", or the reason of the failure. Until then PROGRESS says what is being done, or
-#     waited for.
+#     LISTEN_PORT and DATA_PATH_PORT: the swarm's ports, as defined in ports.ts.
+#     SECURITY_UPDATES: "on", "off", or "image" (keep the image's setting).
+#     MAINTENANCE: the current value of the `maintenance` argument, or empty. It is recorded as done, so that update-host.sh
+#       skips a new host.
+#     DAEMON: file with the wanted daemon.json, in the input format of daemon.py.
+#     EXTRA: the user's `cloudInit` script, or empty. It runs before Docker is installed, until it has succeeded once.
+#     VOLUMES, DOCKER_VOLUMES: the host's block volumes, in the input format of volumes.sh; empty for none.
+#     PATIENCE: for how many seconds after the start temporary failures are retried. Examples are an unreachable repository,
+#       and apt's locks, which DigitalOcean's agents and apt-daily hold during the first boot.
+# Out: the file MARKER contains "ok" or the reason for the failure; `pulumi up` waits for it. Until then, the file PROGRESS
+#     names the current step.
 set -Eeuo pipefail
 MARKER=${MARKER:-/var/lib/digitalocean-swarm/prepared}
 PROGRESS=${PROGRESS:-/var/lib/digitalocean-swarm/preparing}
 LOG=${LOG:-/var/log/digitalocean-swarm-prepare.log}
-# Exists while the engine runs without its new daemon.json.
+# This file exists while the engine needs a restart to read a changed daemon.json.
 RESTART=${RESTART:-/var/lib/digitalocean-swarm/restart}
 # Folder of the other scripts.
 SBIN=${SBIN:-/usr/local/sbin}
 APT_CONF=${APT_CONF:-/etc/apt/apt.conf.d/52digitalocean-swarm}
-# Less than `timeouts.boot`, so that the reason is there when the first Command stops waiting.
+# Less than `timeouts.boot`, so that this script records its failure before `pulumi up` stops waiting for the host.
 PATIENCE=${PATIENCE:-540}
 PAUSE=${PAUSE:-3}
 MAINTAINED=${MAINTAINED:-/var/lib/digitalocean-swarm/maintenance}
@@ -44,7 +45,7 @@ main() {
   mkdir -p "$(dirname "$MARKER")"
   rm -f "$MARKER"
   trap 'give_up' ERR
-  # At a shutdown the present step may end: the user's program may have asked for the reboot.
+  # On shutdown, let the current step finish, because the user's script may have requested the reboot itself.
   trap 'STOPPING=yes' TERM
   # The output of the user's program may be secret.
   (umask 077 && : >>"$LOG")
@@ -89,14 +90,14 @@ note() {
 
 give_up() { finish "while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)}"; }
 
-# Replaces the file at once, so that nobody reads half of it.
+# Writes the marker file atomically, so that no reader sees a partial result.
 finish() {
   echo "$1" >"$MARKER.new"
   mv "$MARKER.new" "$MARKER"
   rm -f "$PROGRESS"
 }
 
-# cloud-init lists the modules that failed when it ends.
+# Waits for cloud-init's result file, which lists the modules that failed.
 await_cloud_init() {
   until [[ -s $RESULT ]]; do
     ((SECONDS < PATIENCE)) || { REASON="it did not end within $SECONDS s" && return 1; }
@@ -104,8 +105,8 @@ await_cloud_init() {
   done
 }
 
-# Repeats modules that failed, such as `packages` if another program held apt's lock: cloud-init does not. Scripts are left out,
-# as they are the image's own.
+# Reruns the cloud-init modules that failed, for example `packages` if another program held apt's lock. cloud-init never
+# retries a module. Modules that run scripts are skipped, because those scripts come from the image.
 repeat_modules() {
   local module failed
   mapfile -t failed < <(sed -nE "/'scripts/d; s/^ *\"\('([a-z_-]+)', .*/\1/p" "$RESULT")
@@ -114,7 +115,7 @@ repeat_modules() {
   done
 }
 repeat_module() {
-  # Packages may need lists that could not be fetched the first time.
+  # Update apt's package lists first, in case cloud-init failed to download them.
   [[ $1 != package* ]] || patiently update_lists || return
   patiently run_module "$1" && return
   REASON=${REASON:-$(grep -m 1 '^E: ' "$LOG.last" || tail -n 1 "$LOG.last")}
@@ -133,7 +134,7 @@ run_extra() {
   return 1
 }
 
-# Runs before an engine is installed, which then starts with these settings. An image's engine may run already.
+# Writes daemon.json before Docker is installed. If the image's own engine is already running, marks it for a restart.
 configure_engine() {
   local outcome
   outcome=$(python3 "$SBIN/digitalocean-swarm-daemon" "$DAEMON" /etc/docker/daemon.json)
@@ -159,7 +160,7 @@ install_distribution() {
   release_engine && install_listed "${packages[@]}"
 }
 
-# An engine that was there may lack some of these, and distributions differ.
+# Installs the tools that a node needs, which a preinstalled engine may not have brought along.
 install_tools() {
   local packages=()
   command -v curl >/dev/null || packages+=(curl)
@@ -204,15 +205,15 @@ ExecStart=/usr/local/sbin/digitalocean-swarm-guard $LISTEN_PORT $DATA_PATH_PORT
 [Install]
 WantedBy=multi-user.target
 UNIT
-  # Reloads only once: it takes a small host a good part of a second.
+  # Reload systemd only once, because a reload takes almost a second on a small droplet.
   systemctl --no-reload enable digitalocean-swarm-guard.service
   systemctl daemon-reload
   systemctl start digitalocean-swarm-guard.service
 }
 
-# After a replacement the old engine may still run.
+# Starts Docker. Restarts it if the running version is not the installed one, or if daemon.json has changed.
 start_engine() {
-  # It usually is enabled, and enabling it again reloads systemd three times.
+  # The unit is usually enabled already, and enabling it again would reload systemd three times.
   systemctl is-enabled --quiet docker.service || engine enable
   engine start
   [[ $(running_version) == "$(engine_version)" && ! -e $RESTART ]] || engine restart

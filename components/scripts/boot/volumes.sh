@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Mounts the block storage volumes that a new droplet came with, now and at each boot, before the Docker engine starts.
-# The engine does not start without them: tasks would write to the droplet's own disk.
-# In: FOLDER=VOLUME for each: the volume with that name at DigitalOcean is mounted at /mnt/FOLDER.
-#     DOCKER_VOLUMES: the FOLDER that gets the engine's volumes; empty for none. DAEMON: the file with the engine's settings.
+# Mounts a new droplet's block volumes, and adds them to fstab so that every boot mounts them before Docker starts.
+# Docker does not start without them, because tasks would then write to the droplet's own disk.
+# Arguments: FOLDER=VOLUME for each volume. The DigitalOcean volume named VOLUME is mounted at /mnt/FOLDER.
+# In: DOCKER_VOLUMES: the FOLDER that stores Docker's volumes; empty for none. DAEMON: the file with the wanted daemon.json.
 set -euo pipefail
 DEVICES=${DEVICES:-/dev/disk/by-id}
 FSTAB=${FSTAB:-/etc/fstab}
@@ -18,11 +18,11 @@ main() {
     until type=$(blkid --probe --output value --match-tag TYPE "$device") && [[ $type ]]; do
       wait_or_fail "the volume ${pair#*=} is not attached, or has no file system on the whole device. Nothing was written to it"
     done
-    # DigitalOcean's images mount a new volume for a moment, to look into it.
+    # DigitalOcean's images briefly mount a new volume to inspect it. Wait until it is unmounted again.
     until [[ ! $(mount_points "$device") =~ /\.do-first-mount ]]; do
       wait_or_fail "$device stays mounted at $(mount_points "$device")"
     done
-    # A copy from a snapshot has the UUID of its original, which XFS refuses.
+    # A volume restored from a snapshot has the same UUID as the original, and XFS refuses to mount a duplicate UUID.
     [[ $type != xfs ]] || options+=,nouuid
     [[ $type != ext4 || $(mount_points "$device") ]] || grow "$device"
     mkdir -p "$folder"
@@ -35,13 +35,13 @@ main() {
   [[ -z ${DOCKER_VOLUMES:-} ]] || hold_docker_volumes "$MNT/$DOCKER_VOLUMES"
 }
 
-# hold_docker_volumes FOLDER: mounts a folder below it in the place of the engine's volumes.
+# hold_docker_volumes FOLDER: bind-mounts FOLDER/docker-volumes over the directory where Docker stores its volumes.
 hold_docker_volumes() {
   local root has_engine=''
   root=$({ cat "${DAEMON:-}" "$DAEMON_JSON" 2>/dev/null || true; } | sed -n 's/.*"data-root": *"\([^"]*\)".*/\1/p' | sed -n 1p)
   local -r source=$1/docker-volumes target=${root:-/var/lib/docker}/volumes
   ! mountpoint -q "$target" || return 0
-  # The engine of an image that has one may run already. It starts again, as the user's `cloudInit` may need it.
+  # A preinstalled engine may already be running. Stop it for the mount, and start it again for the user's `cloudInit`.
   ! systemctl is-enabled --quiet docker.service 2>/dev/null || has_engine=yes
   [[ ! $has_engine ]] || systemctl stop 'docker.s*'
   mkdir -p "$source" "$target"
@@ -65,7 +65,7 @@ grow() {
   size=$(dumpe2fs -h "$1" 2>/dev/null | awk -F: '/^Block count:/ { n = $2 } /^Block size:/ { printf "%.0f", n * $2 }')
   # Volumes grow by whole GiB; a smaller difference is the file system's rounding.
   (($(blockdev --getsize64 "$1") - size >= 2 ** 29)) || return 0
-  # 1: errors were corrected.
+  # Exit status 1 means that e2fsck has corrected errors.
   e2fsck -f -p "$1" || (($? == 1))
   resize2fs "$1"
 }

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# For prepare-host.sh and update-host.sh: packages. Temporary failures are retried until PATIENCE is over.
+# apt functions for prepare-host.sh and update-host.sh. They retry temporary failures for PATIENCE seconds.
 
-# patiently COMMAND...: repeats it while its output shows a temporary failure. Functions that it calls need `|| return` to stop at
-# a failure: bash ignores `set -e` here.
+# patiently COMMAND...: retries the command while its output shows a temporary failure. If the command is a function, it
+# needs `|| return` after each step, because bash ignores `set -e` in the condition of `until`.
 patiently() {
   local trouble
   until "$@" 2>&1 | tee "$LOG.last"; do
@@ -17,9 +17,10 @@ patiently() {
   done
 }
 
-# apt waits for only one of its locks (DPkg::Lock::Timeout). These are messages of apt, dpkg, debconf, cloud-init and
-# unattended-upgrade. A repository's 4xx is final, except 408, 429, and packages that went since the lists were fetched. So is a
-# signature that cannot be verified, unless FIRST_BOOT is set: DigitalOcean's agents rewrite the key of their source then.
+# Prints the line of the last output that shows a temporary failure, if there is one: a held lock or a failed download.
+# apt's own option DPkg::Lock::Timeout covers only one of its locks. An HTTP 4xx status is a permanent failure, except for
+# 408, 429, and a package that was removed after the lists were fetched. An invalid signature is also permanent, except
+# during the first boot (FIRST_BOOT), when DigitalOcean's agents rewrite the key of their repository.
 passing_trouble() {
   [[ ${FIRST_BOOT:-} ]] && unsigned_sources "$LOG.last" | grep -m 1 . && return
   grep -m 1 -iE \
@@ -30,14 +31,15 @@ passing_trouble() {
     <(grep -v 'The following signatures' "$LOG.last") | cut -c -300
 }
 
-# Keeps configuration files that somebody has changed: dpkg would ask, and nobody answers.
+# Keep modified configuration files. Without these options, dpkg would wait for an answer at a prompt.
 KEEP_FILES=(--force-confdef --force-confold)
 apt() { apt-get -q -y -o Acquire::Retries=3 "${KEEP_FILES[@]/#/-oDpkg::Options::=}" "$@"; }
 
 # unsigned_sources FILE: prints apt's errors about sources that it cannot verify, except Docker's repository.
 unsigned_sources() { grep -E "^E: The repository '.*' is (not|no longer) signed" "$1" | grep -vF "$DOCKER_MIRROR/linux/"; }
 
-# apt fails if it cannot verify one source, though it has fetched the lists of all others. It installs nothing from that source.
+# Runs `apt update`, and ignores third-party sources with invalid signatures. apt fails for such a source, but it has then
+# fetched all other package lists, and installs nothing from that source.
 update_lists() {
   apt update 2>&1 | tee "$LOG.lists" && return
   local errors
@@ -46,7 +48,7 @@ update_lists() {
 
 install_packages() { update_lists && install_listed "$@"; }
 
-# After an interrupted installation, by a power cycle say, dpkg refuses all others until that one is finished.
+# Installs packages. If an earlier installation was interrupted, for example by a power cycle, dpkg must finish it first.
 install_listed() {
   local install=(apt install --no-install-recommends --allow-downgrades "$@")
   "${install[@]}" || { dpkg "${KEEP_FILES[@]}" --configure -a && "${install[@]}"; }

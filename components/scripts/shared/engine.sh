@@ -1,14 +1,14 @@
 # shellcheck shell=bash
-# The host's Docker engine: for prepare-host.sh, and for scripts on running nodes.
-# In, to install it: DOCKER_VERSION and DOCKER_MIRROR, as in prepare-host.sh. This needs apt.sh, too.
+# Functions that install and inspect the host's Docker engine, for prepare-host.sh and for scripts on running nodes.
+# To install an engine, also source apt.sh, and set DOCKER_VERSION and DOCKER_MIRROR as described in prepare-host.sh.
 DOCKER_LIST=/etc/apt/sources.list.d/docker.list
 
 engine_version() { dockerd --version | sed -E 's/^Docker version ([0-9.]+).*/\1/'; }
 
-# Empty if no engine answers.
+# Prints the version of the running engine, or nothing if no engine responds.
 running_version() { docker version --format '{{.Server.Version}}' 2>/dev/null | sed 's/[^0-9.].*//' || true; }
 
-# Lifts holds: they are against changes that nobody asked for, and apt removes no held package.
+# Releases the holds on Docker's packages before a requested change, because apt does not replace a held package.
 release_engine() {
   local held
   held=$(apt-mark showhold | grep -xE 'docker\.io|docker-cli|docker-ce|docker-ce-cli|containerd|containerd\.io|runc' || true)
@@ -24,7 +24,7 @@ add_docker_repository() {
   remove_docker_repositories
   patiently install_requirements
   install -d -m 0755 /etc/apt/keyrings
-  # The key takes the same way as the packages. The proxy's address may have a password, so it is not an argument.
+  # Download the key through apt's proxy. The proxy's URL may contain a password, so pass it in the environment.
   proxy=$(apt-config dump --format '%v%n' "Acquire::${DOCKER_MIRROR%%:*}::Proxy" | sed -n '1{/^http/p}')
   ALL_PROXY=$proxy patiently curl --fail --silent --show-error --location --connect-timeout 20 --max-time 60 \
     "$DOCKER_MIRROR/linux/$ID/gpg" -o "$key"
@@ -32,8 +32,8 @@ add_docker_repository() {
     >"$DOCKER_LIST"
 }
 
-# Removes other sources of this repository, whose files stay as *.save. Their key may be missing or expired, and apt reads no
-# source at all if two sources of one repository name different keys.
+# Removes existing apt sources for Docker's repository, and keeps a backup of each file as *.save. Their key may be missing
+# or expired, and apt refuses to work if two sources for one repository name different keys.
 remove_docker_repositories() {
   local file
   rm -f "$DOCKER_LIST"
@@ -85,15 +85,15 @@ allow_open_files() {
   systemctl try-restart containerd.service
 }
 
-# systemd only says where to find the reason.
+# Prints why Docker failed to start, from its journal. systemd's own error only refers to the journal.
 why_engine_failed() {
   journalctl --unit docker.service --lines 50 --output cat |
     grep -m 1 -E 'unable to|failed to start daemon|level=fatal|unknown flag' || echo "see 'journalctl -u docker' on the host"
 }
 
-# An engine of a cluster is upgraded node by node, not by an `apt upgrade` that restarts its containers.
+# Holds Docker's packages, so that `apt upgrade` cannot restart the containers. `pulumi up` upgrades Docker node by node.
 hold_engine() { apt-mark hold docker-ce docker-ce-cli containerd.io; }
 
-# Needed before each start: systemd starts an engine three times a minute, and then no more until its count is reset. A unit that
-# is not loaded has no count.
+# Resets systemd's start counter, because systemd refuses to start Docker more than three times a minute. The reset fails
+# harmlessly if the unit is not loaded.
 allow_start() { systemctl reset-failed docker.service 2>/dev/null || true; }

@@ -34,8 +34,8 @@ def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[N
         volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
         yield Notice(
             f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
-            f" task starts with an empty one. To keep these files, add `- {volume}:{path}` to its `volumes`,"
-            f" and `{volume}:` to the file's `volumes`. `digitalocean-swarm volumes` lists the files of"
-            " earlier tasks. If they do not matter, mount a tmpfs there, or give the service the label"
-            f" {DISPOSABLE_LABEL}=true"
+            f" task starts with an empty one. To keep the data at that path, add `- {volume}:{path}` to its"
+            f" `volumes`, and `{volume}:` to the top-level `volumes`. `digitalocean-swarm volumes` lists the"
+            " data of earlier tasks. If that data does not matter, mount a tmpfs at the path, or give the"
+            f" service the label {DISPOSABLE_LABEL}=true"
         )
