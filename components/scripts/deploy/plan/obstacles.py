@@ -186,7 +186,8 @@ class Obstacles:
         if reasons and all(reasons) and sum(draft.spec.replicas for draft in group.drafts) > 1:
             yield Obstacle(
                 f"{listed(group.drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
-                f" {reasons[0]}. Run fewer replicas, remove what they compete for, or use NFS"
+                f" {reasons[0]}. Run fewer replicas, remove the host port or lower the reservations, or use"
+                " an NFS volume"
             )
 
     def excluding(self, group: Group, node: Node) -> Sequence[Draft]:
