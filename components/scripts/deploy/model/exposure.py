@@ -103,9 +103,8 @@ def short_names(spec: ServiceSpec, network: str, aliases: Sequence[str]) -> list
         return [alias for alias in aliases if f"{network}={alias}" not in explicit]
     if not spec.label(OWNER_LABEL):
         return []
-    # This service has no EXPLICIT_ALIASES_LABEL, so the implicit aliases are inferred. With `x-ports`, all
-    # its aliases on the ingress's network are implicit. On other networks, only its compose service name is
-    # implicit.
+    # Without the label, infer which aliases a deployment added rather than the user: with `x-ports`, all
+    # aliases on the ingress's network; on other networks, only the service's name in the compose file.
     if network == INGRESS_NETWORK and traefik.urls_of(spec):
         return list(aliases)
     key = key_of(spec.name, spec.stack)

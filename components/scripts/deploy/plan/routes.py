@@ -88,7 +88,10 @@ def withdrawn_definitions(
     going = {name for exposure in running for name in exposure.definitions} - staying
     for other in others:
         for name in sorted(going.intersection(other.references)):
-            yield f"{other.service} needs {name}, which only this stack defines; define it there first"
+            yield (
+                f"{other.service} needs {name}, which only this stack defines; first define it in the stack"
+                f" of {other.service}"
+            )
 
 
 def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[Notice]:
