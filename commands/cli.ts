@@ -9,11 +9,11 @@ import { Command, CommanderError, InvalidArgumentError } from "commander";
 import { DEFAULT_IMAGE } from "../components/nodes/args";
 import { DOCKER_MIRROR } from "../components/nodes/user-data";
 import { addAccess } from "./access";
-import { confirm } from "./confirm";
 import { Api } from "./api";
 import { bundle } from "./bundle/bundle";
 import { type Cluster, nodeOf, readCluster } from "./cluster";
 import { readConfig } from "./config";
+import { confirm } from "./confirm";
 import { makeSshContext, makeTlsContext, removeContext } from "./context";
 import { checksText } from "./doctor/check";
 import { doctor, type DoctorOptions } from "./doctor/doctor";
@@ -39,7 +39,7 @@ import { svg } from "./topology/svg";
 import { withUnlisted } from "./unlisted-nodes";
 import { unlock } from "./unlock";
 import { addVolumes } from "./volumes/commands";
-import { pendingMoves, moveToSuccessors, describeMove } from "./volumes/follow";
+import { describeMove, moveToSuccessors, pendingMoves } from "./volumes/follow";
 
 /** Exit status of a command that ran and found a problem. */
 const EXIT_PROBLEM = 1;

@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import { quote } from "../components/swarm/commands/script";
 import type { Cluster } from "./cluster";
-import { TERMINATION_SIGNALS, type Result, run, runInTerminal, type RunOptions, startPiped } from "./process";
+import { type Result, run, runInTerminal, type RunOptions, startPiped, TERMINATION_SIGNALS } from "./process";
 import { writeSshFiles } from "./ssh-files";
 
 /** The exit status of ssh if it could not connect or lost the connection. */

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments } from "./common/arguments";
-import { type Argument, keys, names, type Table, string } from "./common/kinds";
+import { type Argument, keys, names, string, type Table } from "./common/kinds";
 import { Reader } from "./common/reader";
 import { INGRESS, type SwarmIngressArgs } from "./ingress/args";
 import { FORMER_SWARM, type SwarmClusterArgs } from "./released-programs";

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs as Args } from "./args";
 import { type Fault, InvalidArgsError, raise } from "./common/errors";
-import { type Keys, plain, string, boolean } from "./common/kinds";
+import { boolean, type Keys, plain, string } from "./common/kinds";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "./nodes/node";
 import { resolve } from "./resolve";
 import type { SwarmArgs as TodaysSwarmArgs } from "./swarm/args";

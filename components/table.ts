@@ -7,17 +7,17 @@ import type { ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./ar
 import {
   all,
   type Argument,
+  boolean,
+  enumOf,
   type Keys,
   keys,
   list,
   names,
-  required,
-  plain,
   number,
+  plain,
+  required,
   slug,
   string,
-  boolean,
-  enumOf,
 } from "./common/kinds";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
 import { type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";

@@ -2,14 +2,14 @@ import {
   type Check,
   checkFirstDroplets,
   checkImage,
-  checkSameName,
   checkRoom,
+  checkSameName,
   checkSizes,
   checkStatus,
   type Size,
 } from "../../components/account/checks";
 import { keyErrors } from "../../components/ssh/keys";
-import type { ApiResponse, Api } from "../api";
+import type { Api, ApiResponse } from "../api";
 import type { Wanted } from "./wanted";
 
 /** Maps the API path of each resource type that every cluster needs to the token scope required to create it. */

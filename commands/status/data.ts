@@ -2,7 +2,7 @@
 import { basename } from "node:path/posix";
 
 import type { Cluster } from "../cluster";
-import type { HostView, ClusterView, SwarmView } from "../inspect/inspect";
+import type { ClusterView, HostView, SwarmView } from "../inspect/inspect";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../volumes/inventory";
 import { nodeName } from "../volumes/list";
 import type { Copy } from "../volumes/view";

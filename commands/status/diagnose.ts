@@ -1,7 +1,7 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { HostView, ClusterView, Inspected, SwarmView } from "../inspect/inspect";
+import type { ClusterView, HostView, Inspected, SwarmView } from "../inspect/inspect";
 import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
 import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";

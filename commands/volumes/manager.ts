@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { gzipSync } from "node:zlib";
 
 import { BYTES } from "../../components/swarm/commands/script-archive";
-import { CommandFailed, waitForExit, type ExitStatus } from "../process";
+import { CommandFailed, type ExitStatus, waitForExit } from "../process";
 import { CONTROL } from "../ssh-files";
 import { Disk, type Session } from "./disk";
 

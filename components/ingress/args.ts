@@ -3,14 +3,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import {
   all,
   type Argument,
+  boolean,
+  enumOf,
   type Keys,
   keys,
   list,
-  plain,
   number,
+  plain,
   string,
-  boolean,
-  enumOf,
 } from "../common/kinds";
 import { type ClusterAccess, type RegistryLogin, STACK } from "../stack/args";
 

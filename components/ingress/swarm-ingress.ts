@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { Reader } from "../common/reader";
-import { known, deferred } from "../common/run";
+import { deferred, known } from "../common/run";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
 import { type AccessOutput, recordIngress, withOwnCluster } from "../ssh/access";
 import { registerIngress } from "../stack/own-ingress";

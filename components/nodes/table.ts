@@ -2,17 +2,17 @@
 import {
   all,
   anything,
+  boolean,
+  enumOf,
   type Keys,
   keys,
   list,
   names,
-  required,
-  plain,
   number,
+  plain,
+  required,
   slug,
   string,
-  boolean,
-  enumOf,
 } from "../common/kinds";
 import {
   Availability,

@@ -1,5 +1,5 @@
 /** Declares the types of the `ssh` arguments, for ../table.ts. */
-import { all, type Keys, keys, list, required, plain, number, string } from "../common/kinds";
+import { all, type Keys, keys, list, number, plain, required, string } from "../common/kinds";
 import type { SshOptions, SshProxyOptions } from "./args";
 
 export const PROXY = {

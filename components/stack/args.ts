@@ -3,15 +3,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import {
   all,
   anything,
+  boolean,
   type Keys,
   keys,
   list,
   names,
-  required,
-  plain,
   number,
+  plain,
+  required,
   string,
-  boolean,
 } from "../common/kinds";
 
 /**

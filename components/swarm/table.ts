@@ -1,15 +1,15 @@
 import {
   all,
   anything,
+  boolean,
+  enumOf,
   type Keys,
   keys,
   list,
-  required,
-  plain,
   number,
+  plain,
+  required,
   string,
-  boolean,
-  enumOf,
 } from "../common/kinds";
 import { PROXY } from "../ssh/table";
 import type { SwarmArgs, SwarmSsh } from "./args";

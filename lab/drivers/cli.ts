@@ -23,7 +23,7 @@ import {
   type UpOptions,
   type UpResult,
 } from "./driver";
-import { changesOf, type TimedEvent, stepsOf } from "./events";
+import { changesOf, stepsOf, type TimedEvent } from "./events";
 import { childrenOf, killProcess, processesIn } from "./processes";
 import { storedOutputs } from "./stored-outputs";
 

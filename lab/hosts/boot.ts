@@ -4,7 +4,7 @@
  */
 import type Docker from "dockerode";
 
-import { statusOf, ignoreStatus } from "../engine/errors";
+import { ignoreStatus, statusOf } from "../engine/errors";
 import { waitFor } from "../engine/wait";
 import { execIn } from "./exec";
 

@@ -2,7 +2,7 @@
 import type Docker from "dockerode";
 
 import { type EngineInfo, engineInfo } from "../engine/engine";
-import { messageOf, ignoreStatus } from "../engine/errors";
+import { ignoreStatus, messageOf } from "../engine/errors";
 import { FORWARDING, raise } from "../engine/kernel";
 import { LAB_LABEL } from "../engine/paths";
 import type { Report } from "../engine/prerequisites";

@@ -1,7 +1,7 @@
 /** A cluster as a stack's outputs describe it, and as its engines report it. */
 import { readCluster } from "../../commands/cluster";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/inspect/engine-objects";
-import type { HostView, ClusterView, SwarmView } from "../../commands/inspect/inspect";
+import type { ClusterView, HostView, SwarmView } from "../../commands/inspect/inspect";
 import type { DataView } from "../../commands/volumes/view";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 import execa from "execa";
 
-import { descendantsOf, killProcess, ignoreIfExited } from "../../lab/drivers/processes";
+import { descendantsOf, ignoreIfExited, killProcess } from "../../lab/drivers/processes";
 
 const SAMPLE_MS = 100;
 /** The unit of the times in /proc/PID/stat. */

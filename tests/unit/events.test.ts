@@ -1,6 +1,6 @@
 import type { EngineEvent, OpMap } from "@pulumi/pulumi/automation";
 
-import { changesOf, type TimedEvent, stepsOf } from "../../lab/drivers/events";
+import { changesOf, stepsOf, type TimedEvent } from "../../lab/drivers/events";
 
 const event = (at: number, content: object): TimedEvent => ({ event: content as EngineEvent, at });
 const begin = (at: number, urn: string, op = "create") =>

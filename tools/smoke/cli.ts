@@ -7,8 +7,8 @@ import * as path from "node:path";
 
 import { Command } from "commander";
 
-import { confirm } from "../../commands/confirm";
 import { Api } from "../../commands/api";
+import { confirm } from "../../commands/confirm";
 import { checkMachine, ownAddress } from "../../commands/doctor/machine";
 import { wantedOf } from "../../commands/doctor/wanted";
 import { CommandFailed, interruptible, messageOf, run } from "../../commands/process";

@@ -2,8 +2,8 @@
 import * as path from "node:path";
 
 import type { Fault } from "../../common/errors";
-import { ErrorCollector } from "./errors";
 import { markedErrors } from "./error-markers";
+import { ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
 import { Disk } from "./load/disk";
 import { Files, folderOf, overridesBeside } from "./load/files";
@@ -13,10 +13,10 @@ import { type ComposeFile, FILE } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
 import { checkService } from "./translate/checks";
 import { type Kind, readContents, withName } from "./translate/contents";
+import type { TranslationContext } from "./translate/context";
 import { FolderKinds } from "./translate/folder-kinds";
 import { awaitedIn, checkLifecycle } from "./translate/lifecycle";
 import { type Folder, LocalMounts, type UploadedMount } from "./translate/local-mounts";
-import type { TranslationContext } from "./translate/context";
 import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";

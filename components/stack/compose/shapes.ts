@@ -1,6 +1,6 @@
 /** Validators, called shapes, for the kinds of value in a compose file. */
 import { isTypoOf } from "../../common/typos";
-import { markedErrors, hasErrorMarker, UNREADABLE } from "./error-markers";
+import { hasErrorMarker, markedErrors, UNREADABLE } from "./error-markers";
 import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
 
 /**

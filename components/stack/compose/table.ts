@@ -6,6 +6,7 @@ import { command } from "./command";
 import { pairs } from "./load/long-forms";
 import {
   all,
+  boolean,
   bytes,
   count,
   cpus,
@@ -28,7 +29,6 @@ import {
   type Shaped,
   size,
   string,
-  boolean,
 } from "./shapes";
 
 const strings = list(string);

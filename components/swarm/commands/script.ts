@@ -1,6 +1,6 @@
 import type { Availability } from "../../nodes/args";
 import type { Role } from "../../nodes/node";
-import { FOLDER, VERSION_FOLDER, UNPACK } from "./script-archive";
+import { FOLDER, UNPACK, VERSION_FOLDER } from "./script-archive";
 
 /** Certificates and private key for a manager's Docker API, as input for the scripts. Secret. */
 export interface ServerFiles {

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
-import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
+import { resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange } from "../updates/software";
 import { engineAddresses } from "./addresses";

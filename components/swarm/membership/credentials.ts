@@ -3,8 +3,8 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
-import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
+import { resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Initialised, JoinTokens } from "./bootstrap";
 

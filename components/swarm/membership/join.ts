@@ -2,8 +2,8 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../../nodes/node";
-import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
+import { resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import { engineAddresses } from "./addresses";
 import type { Bootstrap } from "./bootstrap";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../../nodes/node";
-import { resultOf } from "../commands/result";
 import type { SwarmContext } from "../commands/context";
+import { resultOf } from "../commands/result";
 import { input, type Inputs } from "../commands/script";
 
 /** The swarm's records about one host, as reported by the managers, in the format that `join.sh` expects. */

@@ -2,8 +2,8 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
-import { relayWarnings } from "../commands/result";
 import type { Run, SwarmContext } from "../commands/context";
+import { relayWarnings } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Member } from "../membership/join";
 import type { Pool } from "../membership/reconcile-pool";

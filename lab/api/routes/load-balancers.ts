@@ -5,7 +5,7 @@ import { type Static, Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
 import { newAddresses } from "../address-pools";
-import { BalancerBody, readBalancer, nonEmpty } from "../balancers/input";
+import { BalancerBody, nonEmpty, readBalancer } from "../balancers/input";
 import type { LoadBalancerRecord } from "../balancers/record";
 import { findRegion, requireRegion } from "../catalog";
 import type { App, Context } from "../context";

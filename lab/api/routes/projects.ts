@@ -9,7 +9,7 @@ import { timestamp } from "../actions";
 import { type App, baseOf, type Context } from "../context";
 import { ApiError, existing } from "../errors";
 import { PageQuery, paginate } from "../paging";
-import { type ProjectResource, projectResources, findProject } from "../projects";
+import { findProject, type ProjectResource, projectResources } from "../projects";
 import type { ProjectRecord } from "../records";
 import { projectShape, type Shape } from "../shapes";
 

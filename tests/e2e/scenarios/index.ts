@@ -20,7 +20,6 @@ import { FIRST_HOUR } from "./first-hour";
 import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
-
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { CLOUD_INITS, HOSTS } from "./hosts";
 import { IMAGE_CLEANUP } from "./image-cleanup";
@@ -63,7 +62,6 @@ import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
-
 import { UPGRADE } from "./upgrade";
 import { VOLUME_COMMANDS } from "./volume-commands";
 import { VOLUME_RULES } from "./volume-rules";

@@ -4,8 +4,8 @@ import { readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
-import type { ErrorCollector } from "../errors";
 import { hasErrorMarker } from "../error-markers";
+import type { ErrorCollector } from "../errors";
 import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
 import { parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
 import { HIDDEN, type LookUp } from "./variables";

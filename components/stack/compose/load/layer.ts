@@ -4,8 +4,8 @@
  */
 import * as path from "node:path";
 
-import type { ErrorCollector } from "../errors";
 import { errorMarker, hasErrorMarker } from "../error-markers";
+import type { ErrorCollector } from "../errors";
 import { type Budget, MAX_DEPTH } from "../limits";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";

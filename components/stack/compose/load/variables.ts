@@ -1,6 +1,6 @@
 /** Variable interpolation in compose files: https://github.com/compose-spec/compose-spec/blob/main/12-interpolation.md */
 import { errorMarker } from "../error-markers";
-import { MIB, MAX_DEPTH, MAX_VALUE_BYTES } from "../limits";
+import { MAX_DEPTH, MAX_VALUE_BYTES, MIB } from "../limits";
 
 export type Variables = Readonly<Record<string, string>>;
 /** Returns the value of a variable, or `undefined` if it is unset. */

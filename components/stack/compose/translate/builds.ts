@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { markedErrors } from "../error-markers";
 import { isRemote } from "../load/disk";
-import { all, dropped, items, keys, list, refused, string, boolean } from "../shapes";
+import { all, boolean, dropped, items, keys, list, refused, string } from "../shapes";
 import { type ComposeFile, environment, values } from "../table";
 import { mapValues, own } from "../tree";
 import type { TranslationContext } from "./context";

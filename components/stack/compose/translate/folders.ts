@@ -2,7 +2,7 @@
 import { readdirSync, type Stats, statSync } from "node:fs";
 import * as path from "node:path";
 
-import { MIB, MAX_DEPTH } from "../limits";
+import { MAX_DEPTH, MIB } from "../limits";
 
 export const MAX_FILES = 200;
 export const MAX_FOLDER_BYTES = 5 * MIB;

@@ -8,9 +8,9 @@ import { MIB } from "../limits";
 import type { ComposeFile, Service } from "../table";
 import { own } from "../tree";
 import type { Kind } from "./contents";
+import type { TranslationContext } from "./context";
 import { type FolderKinds, isLocal, keyOf, type Mount, shownPath } from "./folder-kinds";
 import { filesToUpload, foldersAbove, hasFiles, MAX_FILES, MAX_FOLDER_BYTES, statsOf } from "./folders";
-import type { TranslationContext } from "./context";
 import type { Upload, Uploads } from "./uploads";
 
 /**

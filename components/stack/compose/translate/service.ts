@@ -7,8 +7,8 @@ import type { LookUp, Variables } from "../load/variables";
 import { bytes } from "../shapes";
 import { type Service, tmpfsMode } from "../table";
 import { type Complain, mapValues, own, type Tree } from "../tree";
-import { publishedPorts } from "./ports";
 import type { TranslationContext } from "./context";
+import { publishedPorts } from "./ports";
 
 /** Maps the architectures in `platform` to the names that nodes report. */
 const ARCHITECTURES: Variables = { amd64: "x86_64", x86_64: "x86_64", arm64: "aarch64" };

@@ -5,8 +5,8 @@ import * as path from "node:path";
 import type { Service } from "../table";
 import type { Tree } from "../tree";
 import { type Contents, type Kind, TOO_LARGE } from "./contents";
-import { statsOf } from "./folders";
 import type { TranslationContext } from "./context";
+import { statsOf } from "./folders";
 
 /** An entry of a service's `configs` or `secrets`. */
 export type Upload = NonNullable<Service["configs"]>[number] & { readonly kind: Kind };
