@@ -79,8 +79,8 @@ export class Lab {
   }
 
   /** Runs a command inside a droplet, bypassing SSH and the firewall. */
-  public async exec(hostname: string, command: readonly string[]): Promise<ExecResult> {
-    return execIn(this.engine.docker, (await this.container(hostname)).container, command);
+  public async exec(hostname: string, command: readonly string[], seconds?: number): Promise<ExecResult> {
+    return execIn(this.engine.docker, (await this.container(hostname)).container, command, seconds);
   }
 
   /** Returns the container of a droplet, and the socket of the engine that runs it. */

@@ -3,8 +3,6 @@ import { PassThrough } from "node:stream";
 
 import type Docker from "dockerode";
 
-const COMMAND_SECONDS = 60;
-
 export interface ExecResult {
   readonly code: number | null;
   readonly stdout: string;
@@ -13,12 +11,13 @@ export interface ExecResult {
 
 /**
  * Runs a command in a running container.
- * @throws If it takes more than 60 s.
+ * @throws If it takes longer than `seconds`.
  */
 export async function execIn(
   docker: Docker,
   containerId: string,
   command: readonly string[],
+  seconds = 60,
 ): Promise<ExecResult> {
   const exec = await docker.getContainer(containerId).exec({
     Cmd: [...command],
@@ -31,8 +30,8 @@ export async function execIn(
   const [stdout, stderr] = [collect(out), collect(err)];
   docker.modem.demuxStream(stream, out, err);
   const timer = setTimeout(
-    () => stream.destroy(new Error(`"${command.join(" ")}" took more than ${COMMAND_SECONDS} s`)),
-    COMMAND_SECONDS * 1000,
+    () => stream.destroy(new Error(`"${command.join(" ")}" took more than ${seconds} s`)),
+    seconds * 1000,
   );
   try {
     await new Promise<void>((resolve, reject) => {

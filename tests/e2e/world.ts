@@ -19,6 +19,9 @@ import type { Poller } from "./poller";
 import { unlessOvertaken } from "./refused";
 import { inProject } from "./with-stacks";
 
+/** The time limit of a command on a node, on a machine with one lab. */
+const COMMAND_SECONDS = 60;
+
 /** A node as the stack's outputs have it. */
 export interface OutputNode {
   readonly name: string;
@@ -202,14 +205,18 @@ export class World {
 
   /** Runs a command on a manager over SSH. The command must succeed. */
   public async on(address: string, command: string, stdin = ""): Promise<string> {
-    const result = await unlessOvertaken(() => ssh(this.target(address), command, stdin));
+    const result = await unlessOvertaken(() =>
+      ssh(this.target(address), command, stdin, COMMAND_SECONDS * this.labs),
+    );
     assert.equal(result.code, 0, `"${command}" on ${address}: ${result.stderr}`);
     return result.stdout.trim();
   }
 
   /** Runs a command inside a droplet, bypassing SSH and the firewall. */
   public async inside(node: OutputNode, command: string): Promise<SshResult> {
-    return unlessOvertaken(() => this.lab.exec(node.hostname, ["bash", "-c", command]));
+    return unlessOvertaken(() =>
+      this.lab.exec(node.hostname, ["bash", "-c", command], COMMAND_SECONDS * this.labs),
+    );
   }
 
   /**
