@@ -96,8 +96,11 @@ async function runAll(
         run.add(await runScenario(scenario, world));
       if (options.topology && world.picture) await writeFile(options.topology, `${world.picture}\n`);
     }
-    // Idle droplets use the CPU, too.
-    if (!options.keep && (worlds.length > 1 || alone.length > 0)) await world.deleteResources();
+    // Idle droplets use the CPU, too. A failure here must not stop the other labs; this lab is removed at the end anyway.
+    if (!options.keep && (worlds.length > 1 || alone.length > 0))
+      await world
+        .deleteResources()
+        .catch((error: unknown) => say(`the lab "${world.lab.name}" could not be emptied: ${String(error)}`));
   };
   await Promise.all(worlds.map(world => work(world, shared, worlds.length)));
   if (worlds[0] && alone.length > 0) await work(worlds[0], alone, 1);

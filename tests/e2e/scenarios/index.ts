@@ -138,7 +138,6 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FIRST_BOOTS,
   PLANES,
   LIFETIME,
-
   VOLUMES,
   LOAD_BALANCERS,
 ];
