@@ -63,7 +63,7 @@ const FOUND: readonly Scenario[] = [
       await view(/^error false .*/);
       await heal();
       await view(/^error true *$/);
-      await world.up(reconciled("once more"));
+      await world.up(reconciled("once-more"));
       await view(/^error false *$/);
       await wellFormed(world);
     },
@@ -71,13 +71,13 @@ const FOUND: readonly Scenario[] = [
   {
     name: "three managers become one while the last one is off: it leaves first",
     async run(world) {
-      await world.ensure(reconciled("once more"));
+      await world.ensure(reconciled("once-more"));
       const { hostname, nodeId } = world.node("manager-2");
       await world.lab.act(hostname, "power_off");
       await world.eventually(60, "the managers to miss it", async () => {
         assert.equal((await members(world)).find(({ id }) => id === nodeId)?.reachability, "unreachable");
       });
-      await world.up({ ...reconciled("once more"), managers: managers(1) });
+      await world.up({ ...reconciled("once-more"), managers: managers(1) });
       await wellFormed(world);
     },
   },
