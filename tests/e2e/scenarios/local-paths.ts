@@ -71,9 +71,12 @@ export const LOCAL_PATHS: readonly Scenario[] = [
       await world.up({ ...config(), "app:stacks": "{}" });
       const refused = await world.upFails(config());
       const [, tar = "", line = ""] =
-        /nothing was changed:[^]*has files.*add `:ro`.*: (tar .*) \| digitalocean-swarm (.*)/.exec(refused) ??
-        [];
-      await command(world, line.trim(), 0, { input: (await execa.command(tar, { encoding: null })).stdout });
+        /nothing was changed:[^]*has files.*add `:ro`.*: (COPYFILE_DISABLE=1 tar .*) \| digitalocean-swarm (.*)/.exec(
+          refused,
+        ) ?? [];
+      await command(world, line.trim(), 0, {
+        input: (await execa("sh", ["-c", tar], { encoding: null })).stdout,
+      });
       const { log } = await world.up(config());
       say([...new Set(log.match(/services\.\w+\.\w+: .*/g))].map(one => `       ${one}`).join("\n"));
       assert.doesNotMatch(log + refused, /hunter2|correct-horse/);
