@@ -18,5 +18,7 @@ jobs:
       - uses: ./.github/actions/setup
       - name: Test as root, which the lab needs
         run: sudo --preserve-env env "PATH=$PATH" npm test
+      - name: Check types, lint and formatting
+        run: sudo --preserve-env env "PATH=$PATH" npm run check
       - name: Run the slow tests
         run: sudo --preserve-env env "PATH=$PATH" npm run test:slow

@@ -70,17 +70,14 @@ export const CHANGES: readonly Scenario[] = [
     { config: withManagers(5) },
     { config: withManagers(3), removes: ["manager-3", "manager-4"] },
   ]),
-  {
-    ...change("replace the first manager", BASE, [
-      {
-        config: BASE,
-        replace: ["swarm-manager-0"],
-        removes: ["manager-0"],
-        check: world => world.unchanged(BASE),
-      },
-    ]),
-    core: true,
-  },
+  change("replace the first manager", BASE, [
+    {
+      config: BASE,
+      replace: ["swarm-manager-0"],
+      removes: ["manager-0"],
+      check: world => world.unchanged(BASE),
+    },
+  ]),
   change(
     "labels and availability change in place; workers are added, and removed from the middle; a pool replaces another",
     BASE,

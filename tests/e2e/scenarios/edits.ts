@@ -9,7 +9,7 @@ import type { Scenario } from "../scenario";
 const SEEDS = [1, 2, 3];
 const STEPS = 3;
 
-/** A short run of `npm run edits`. It uses the default cluster, and leaves nothing on it. */
+/** A short run of `npm run edits`. */
 export const RANDOM_EDITS: Scenario = {
   name: "random edits of a compose file: servers run, and each task sees its data",
   core: true,

@@ -4,7 +4,6 @@ import { startingApp } from "../example-app";
 import type { Scenario } from "../scenario";
 import { findSecrets } from "../secrets";
 import { wellFormed } from "../swarm";
-import { RANDOM_EDITS } from "./edits";
 import { FIRST_RELEASE } from "./first-release";
 
 /** Scenarios of a cluster's life, from the first `up` to `destroy`. */
@@ -60,7 +59,6 @@ export const FORMS: readonly Scenario[] = [
       assert.equal(await world.onControl("docker stack ls --format '{{.Name}}'"), "");
     },
   },
-  RANDOM_EDITS,
   FIRST_RELEASE,
   {
     name: "destroy: nothing is left behind",

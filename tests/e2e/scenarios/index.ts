@@ -12,6 +12,7 @@ import { DATA } from "./data";
 import { DESTROY } from "./destroy";
 import { SURVIVED } from "./disasters";
 import { DOCS } from "./docs";
+import { RANDOM_EDITS } from "./edits";
 import { ENGINES } from "./engines";
 import { ERRORS } from "./errors";
 import { EXAMPLES } from "./examples";
@@ -83,6 +84,7 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
  */
 export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
+  [RANDOM_EDITS],
   ...inParts(LEDGERS, 1),
   MESH,
   [RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
