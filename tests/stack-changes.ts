@@ -1,4 +1,4 @@
-/** Every change of a compose file: each is made, or refused before anything changes, with a way on. */
+/** Every change of a compose file: each is made, or refused before anything changes, with advice on how to fix it. */
 
 /** Two values for each key of a service. A swarm takes any change of them, and their removal. */
 export const SERVICE_VALUES: Readonly<Record<string, readonly [unknown, unknown]>> = {

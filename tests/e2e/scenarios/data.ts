@@ -54,30 +54,36 @@ export const DATA: readonly Scenario[] = [
     await world.up(next);
     for (const service of ["own", "shop_db"]) await hasFile(world, service);
   }),
-  withStacks("data: a node with data does not leave, and each way on works", async world => {
-    await world.up({ ...cluster(), ...shop() });
-    await write(world, "shop_db");
-    const revised = (revision: string, rest: object = shop()) => ({ ...cluster({ revision }), ...rest });
-    const log = await world.upFails(revised("r2"));
-    assert.match(log, REFUSED);
-    await hasFile(world, "shop_db");
-    await moveAsAdvised(world, log);
-    await world.up(revised("r2"));
-    await hasFile(world, "shop_db");
+  withStacks(
+    "data: a node with data does not leave, and each fix that the error names works",
+    async world => {
+      await world.up({ ...cluster(), ...shop() });
+      await write(world, "shop_db");
+      const revised = (revision: string, rest: object = shop()) => ({ ...cluster({ revision }), ...rest });
+      const log = await world.upFails(revised("r2"));
+      assert.match(log, REFUSED);
+      await hasFile(world, "shop_db");
+      await moveAsAdvised(world, log);
+      await world.up(revised("r2"));
+      await hasFile(world, "shop_db");
 
-    assert.match(await command(world, "replace worker-0-r2 --yes"), /shop_rows moves to the new worker-0-r2/);
-    await world.unchanged(revised("r2"));
-    await hasFile(world, "shop_db");
+      assert.match(
+        await command(world, "replace worker-0-r2 --yes"),
+        /shop_rows moves to the new worker-0-r2/,
+      );
+      await world.unchanged(revised("r2"));
+      await hasFile(world, "shop_db");
 
-    const given = await world.up(revised("r3", { ...shop(), deleteData: ["shop_rows", "shop_rose"] }));
-    assert.match(given.log, /deleteData names shop_rose, but no node has such data/);
-    assert.equal(await inContainer(world, "shop_db", "ls /data"), "");
+      const given = await world.up(revised("r3", { ...shop(), deleteData: ["shop_rows", "shop_rose"] }));
+      assert.match(given.log, /deleteData names shop_rose, but no node has such data/);
+      assert.equal(await inContainer(world, "shop_db", "ls /data"), "");
 
-    // The record outlives the service.
-    assert.match(await world.upFails(revised("r4", stacks({}))), /shop_rows, which no service mounts/);
-    const cache = shop(keeper("rows"), { rows: { labels: { "digitalocean-swarm.disposable": "true" } } });
-    await world.up(revised("r4", cache));
-  }),
+      // The record outlives the service.
+      assert.match(await world.upFails(revised("r4", stacks({}))), /shop_rows, which no service mounts/);
+      const cache = shop(keeper("rows"), { rows: { labels: { "digitalocean-swarm.disposable": "true" } } });
+      await world.up(revised("r4", cache));
+    },
+  ),
   withStacks(
     "data: a service that is tied to its node by hand stops a replacement, and follows its data",
     async world => {

@@ -40,7 +40,7 @@ export const DOCS: readonly Scenario[] = [
       }),
   },
   { name: "docs: the README's first example works as it is printed", run: firstExample },
-  { name: "docs: the way through, from the README to a replaced node", run: wayThrough },
+  { name: "docs: the tutorial works, from the README to a replaced node", run: tutorial },
   EXISTING_SWARM,
 ];
 
@@ -99,7 +99,7 @@ async function beginWithReadme(world: World, reader: Reader): Promise<void> {
   assert.equal(await pageAt(`http://${address}/`), "Hello from your swarm");
 }
 
-async function wayThrough(world: World): Promise<void> {
+async function tutorial(world: World): Promise<void> {
   await world.destroy();
   await provideProxy(world);
   await provide(world, "postgres", "17", /worker/);

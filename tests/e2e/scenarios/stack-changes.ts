@@ -36,13 +36,13 @@ export const STACK_CHANGES: readonly Scenario[] = [
     },
   },
   lastOfItsCluster({
-    name: "changes: each one is made, or refused with a way on",
+    name: "changes: each one is made, or refused with a fix that works",
     async run(world) {
       await world.ensure(CLUSTER);
       const faults = await eachOf([...CHANGES.entries()], AT_A_TIME, async ([i, change]) => {
         const fault = await follow(world, `row${i}`, change).then(() => "", String);
         say(
-          `     ${change.name}: ${fault ? "FAILS" : change.refused ? `refused${change.wayOn ? ", and the way on works" : ""}` : "made"}`,
+          `     ${change.name}: ${fault ? "FAILS" : change.refused ? `refused${change.wayOn ? ", and the fix works" : ""}` : "made"}`,
         );
         await world.onControl(
           `docker service ls --quiet --filter label=com.docker.stack.namespace=row${i} | xargs -r docker service rm`,
