@@ -19,7 +19,8 @@ import type { World } from "../world";
 const ROOT = path.resolve(__dirname, "../../..");
 /** Unlike the elapsed time, the CPU time hardly depends on what else the machine does. */
 const MOST_CPU_SECONDS = 30;
-const MOST_MEGABYTES = 1000;
+/** Until Pulumi has cached the schema, it runs two copies of the plugin for a YAML program. Each takes about 500 MB. */
+const MOST_MEGABYTES = 1500;
 /** The time limit for a run that waits without using the CPU, on a machine with one lab. */
 const HANG_SECONDS = 300;
 
