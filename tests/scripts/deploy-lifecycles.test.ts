@@ -170,6 +170,32 @@ test.each([
   },
 );
 
+describe("a port goes to another service only after the swarm has released it", () => {
+  const server = (port: number, more: object = {}) => ({ image: "web:1", ports: [`${port}:80`], ...more });
+
+  test.each([
+    ["a service is renamed", { a: server(81) }, { b: server(81) }],
+    ["two services swap ports", { a: server(81), b: server(82) }, { a: server(82), b: server(81) }],
+  ])("when %s", async (_, from, to) => {
+    const host = swarmWith();
+    await deploy(host, { services: from });
+    expect(await deploy(host, { services: to })).toMatchObject({ code: 0 });
+    expect([...host.engine.specs.all.keys()]).toEqual(Object.keys(to).map(key => `shop_${key}`));
+  });
+
+  test("when a deployment is rolled back", async () => {
+    const host = swarmWith();
+    await deploy(host, { services: { a: server(81), b: server(82) } });
+    const { stderr } = await deploy(host, {
+      services: { a: server(82), b: server(81, { command: "fails" }) },
+    });
+    expect(stderr).toMatch(/non-zero exit[^]*The stack was rolled back/);
+    expect(host.engine.specs.all.get("shop_a")?.Spec.EndpointSpec?.Ports).toMatchObject([
+      { PublishedPort: 81 },
+    ]);
+  });
+});
+
 test("an image's volume without a mount is warned of whenever a task is replaced", async () => {
   const host = swarmWith();
   host.engine.objects.imageVolumes.db = ["/var/lib/db"];

@@ -23,7 +23,11 @@ export interface ServiceSpec {
     ForceUpdate?: number;
   };
   UpdateConfig?: { Order?: string; FailureAction?: string; Monitor?: number };
-  EndpointSpec?: { Ports?: object[] };
+  EndpointSpec?: { Ports?: PublishedPort[] };
+}
+interface PublishedPort {
+  readonly PublishedPort?: number;
+  readonly Protocol?: string;
 }
 interface Service {
   readonly ID: string;
@@ -81,6 +85,8 @@ export class FakeServices {
   /** The starts and ends of containers: `shop_web starts`. */
   public readonly events: string[] = [];
   private made = 0;
+  /** The ports that an update has taken from a service. As in a swarm they are released later, here after two listings. */
+  private readonly releasing = new Map<string, { readonly ports: PublishedPort[]; listings: number }>();
 
   public constructor(
     private readonly nodes: ReadonlyMap<string, EngineNode>,
@@ -136,9 +142,10 @@ export class FakeServices {
 
   public list(query: URLSearchParams): object[] {
     this.schedule();
+    for (const [name, release] of this.releasing) if (++release.listings > 2) this.releasing.delete(name);
     return this.ofStack(query).map(service => ({
       ...service,
-      Endpoint: service.Spec.EndpointSpec ?? {},
+      Endpoint: { Ports: [...portsOf(service.Spec), ...(this.releasing.get(service.ID)?.ports ?? [])] },
       ServiceStatus: {
         RunningTasks: this.placesOf(service.ID).length,
         DesiredTasks: replicasOf(service.Spec),
@@ -166,7 +173,7 @@ export class FakeServices {
     hasLogin: boolean,
   ): unknown {
     if (name === "create") {
-      const { ID } = this.put({
+      const { ID } = this.accept({
         Name: "unnamed",
         ...(JSON.parse(body) as Partial<ServiceSpec>),
       } as ServiceSpec);
@@ -178,7 +185,7 @@ export class FakeServices {
     if (method === "GET") return service;
     if (method === "DELETE") this.remove(name);
     else if (Number(query.get("version")) === service.Version.Index)
-      this.put(JSON.parse(body) as ServiceSpec);
+      this.accept(JSON.parse(body) as ServiceSpec);
     else throw OUT_OF_SEQUENCE;
     this.changed(`${method === "DELETE" ? "remove" : "update"} ${name}${hasLogin ? " with login" : ""}`);
     return undefined;
@@ -186,7 +193,20 @@ export class FakeServices {
 
   public remove(name: string): void {
     this.all.delete(name);
+    this.releasing.delete(name);
     this.tasks = this.tasks.filter(({ ServiceID }) => ServiceID !== name);
+  }
+
+  /** Stores a spec that a script has sent, unless it has a port that another service has not released yet. */
+  private accept(spec: ServiceSpec): Service {
+    const isWanted = (port: PublishedPort) =>
+      portsOf(spec).some(one => one.PublishedPort === port.PublishedPort && one.Protocol === port.Protocol);
+    for (const [name, { ports }] of this.releasing)
+      if (name !== spec.Name && ports.some(isWanted))
+        throw refuse(`port is already in use by service '${name}'`, 400);
+    const ports = portsOf(this.all.get(spec.Name)?.Spec).filter(port => !isWanted(port));
+    if (ports.length > 0) this.releasing.set(spec.Name, { ports, listings: 0 });
+    return this.put(spec);
   }
 
   private ofStack(query: URLSearchParams): Service[] {
@@ -277,6 +297,7 @@ export class FakeServices {
   }
 }
 
+const portsOf = (spec?: ServiceSpec) => spec?.EndpointSpec?.Ports ?? [];
 const hasCheck = ({ TaskTemplate }: ServiceSpec) =>
   JSON.stringify(TaskTemplate.ContainerSpec.Healthcheck ?? {}).includes("CMD");
 const essenceOf = (spec: ServiceSpec["TaskTemplate"]) =>

@@ -1,7 +1,7 @@
 """Makes services release their ports and volumes before other tasks get them. An old and a new task never
 write to the same volume or path at once, unless the compose file sets `start-first`."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Optional
 
 from deploy.apply.client import StackClient
@@ -27,6 +27,7 @@ def release_for(
     data = frozenset(name for spec in takers for name in spec.data)
     replaced = {spec.name: spec for spec in takers}
     passing: dict[str, frozenset[str]] = {}
+    unpublished: dict[str, frozenset[str]] = {}
     for name, service in monitor.services.items():
         kept = final.get(name)
         lost_ports = (ports & port_names(service.spec)) - port_names(kept)
@@ -41,16 +42,25 @@ def release_for(
                 name,
                 lambda spec: (spec.stopped(Scale.STOPPED) if lost_data else spec).without_ports(lost_ports),
             )
+            unpublished[name] = lost_ports
 
-    def is_released() -> bool:
+    def wait(what: str, is_released: Callable[[], bool]) -> bool:
+        def poll() -> bool:
+            monitor.poll()
+            return is_released()
+
+        return is_released() or bool(wait_until(client.who, seconds, what, poll))
+
+    def are_volumes_released() -> bool:
         return not any(written_by(monitor, name) & names for name, names in passing.items())
 
-    def poll() -> bool:
-        monitor.poll()
-        return is_released()
+    def are_ports_released() -> bool:
+        return not any(held_by(monitor, name) & names for name, names in unpublished.items())
 
-    if not is_released() and not wait_until(client.who, seconds, "old tasks to release their volumes", poll):
+    if not wait("old tasks to release their volumes", are_volumes_released):
         raise EngineError(0, f"A task that writes to {', '.join(sorted(data))} has not stopped.")
+    if not wait("the swarm to release ports", are_ports_released):
+        raise EngineError(0, f"The swarm has not released one of the ports {', '.join(sorted(ports))}.")
 
 
 def written_by(monitor: Monitor, name: str) -> frozenset[str]:
@@ -58,6 +68,13 @@ def written_by(monitor: Monitor, name: str) -> frozenset[str]:
     an older spec than the service."""
     tasks = monitor.swarm.active_tasks(monitor.services[name]) if name in monitor.services else []
     return frozenset(written for task in tasks for written in task.template.written)
+
+
+def held_by(monitor: Monitor, name: str) -> frozenset[str]:
+    """Returns the ports that the swarm has allocated to a service. The swarm releases a port some time after
+    an update has removed it from the spec, and until then refuses any other service that publishes it."""
+    service = monitor.services.get(name)
+    return frozenset(port.name for port in service.ports) if service else frozenset()
 
 
 def port_names(spec: Optional[ServiceSpec]) -> frozenset[str]:
