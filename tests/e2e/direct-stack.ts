@@ -22,9 +22,18 @@ export const THREE_NODES = { managers: managers(1), workers: workers(2) };
 /** The content of a compose file, or its path. */
 type File = object | string;
 
-/** @param args - Replaces some values of the script's input. */
-export function deployDirectly(world: World, name: string, file: File, args?: object): Promise<SshResult> {
-  const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${PLACE}/deploy-stack.py ${name}`;
+/**
+ * @param args - Replaces some values of the script's input.
+ * @param scripts - The folder of the scripts on the manager.
+ */
+export function deployDirectly(
+  world: World,
+  name: string,
+  file: File,
+  args?: object,
+  scripts = PLACE,
+): Promise<SshResult> {
+  const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${scripts}/deploy-stack.py ${name}`;
   return ssh(world.target(), line, stackInput(name, file, args), LONGEST_SECONDS);
 }
 

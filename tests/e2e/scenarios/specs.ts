@@ -1,21 +1,13 @@
 import * as assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import * as path from "node:path";
 
-import { PLACE } from "../../../components/swarm/commands/script-copy";
-import { ssh } from "../../../lab/ssh";
 import { DECLARED, SERVICE_VALUES } from "../../stack-changes";
-import { stackInput } from "../../stack-input";
-import { hasReleased } from "../../upgrade/released-program";
+import { deployDirectly } from "../direct-stack";
 import { provideBusybox } from "../images/images";
 import { imageKey, versions } from "../prepared-droplet";
-import { ofItsOwnCluster, type Scenario, Skipped } from "../scenario";
+import { deployAsReleased, needsReleasedScripts } from "../released-scripts";
+import { ofItsOwnCluster, type Scenario } from "../scenario";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
-
-/** The last released commit that deployed with `docker stack deploy`. */
-const WITH_CLIENT = "fc6bd78";
-const CLIENT_SCRIPTS = "released-scripts";
 
 const withAllKeys = (i: number) =>
   Object.fromEntries(Object.entries(SERVICE_VALUES).map(([key, values]) => [key, values[i]]));
@@ -81,36 +73,28 @@ export const SPECS: readonly Scenario[] = ["20.10", "26.1", "28.5"].map(series =
   ofItsOwnCluster(
     `specs: services are as \`docker stack deploy\` ${series} makes them, and keep its tasks`,
     async world => {
-      if (!hasReleased(WITH_CLIENT)) throw new Skipped(`git has no commit ${WITH_CLIENT} here`);
+      needsReleasedScripts();
       await versions(world);
       const image = await imageKey(world, `lab-docker-${series.replace(".", "-")}`);
       await world.up({ managers: managers(1, { image }), workers: workers(1) });
       provideBusybox(world);
-      const archive = execFileSync("git", ["archive", `${WITH_CLIENT}:components/scripts`], {
-        cwd: path.join(__dirname, "../../.."),
-      });
-      await world.onControl(
-        `mkdir ${CLIENT_SCRIPTS} && base64 -d | tar -x -C ${CLIENT_SCRIPTS}`,
-        archive.toString("base64"),
-      );
-      await deploy(world, CLIENT_SCRIPTS);
+      await deployAsReleased(world, "shop", FILE);
       const [ofClient, tasks] = [await specs(world), await taskIds(world)];
 
-      assert.match(await deploy(world, PLACE), /plan: no task changes/);
+      assert.match(await deploy(world), /plan: no task changes/);
       assert.equal(await taskIds(world), tasks);
 
       await world.onControl("docker stack services --quiet shop | xargs docker service rm");
-      await deploy(world, PLACE);
+      await deploy(world);
       assert.deepEqual(await specs(world), ofClient);
-      assert.match(await deploy(world, PLACE), /plan: no task changes/);
+      assert.match(await deploy(world), /plan: no task changes/);
     },
   ),
 );
 
 /** Returns what the deployment has said. */
-async function deploy(world: World, scripts: string): Promise<string> {
-  const line = `mkdir -p swarm-stacks/shop && cd swarm-stacks/shop && python3 -ES ~/${scripts}/deploy-stack.py shop`;
-  const { code, stderr } = await ssh(world.target(), line, stackInput("shop", FILE), 900);
+async function deploy(world: World): Promise<string> {
+  const { code, stderr } = await deployDirectly(world, "shop", FILE);
   assert.equal(code, 0, stderr);
   return stderr;
 }

@@ -1,13 +1,8 @@
 import * as assert from "node:assert/strict";
-import * as path from "node:path";
 
 import execa from "execa";
 
 import type { StatusReport } from "../../../commands/status/report";
-import { VERSION_FOLDER } from "../../../components/swarm/commands/script-archive";
-import { ssh } from "../../../lab/ssh";
-import { stackInput } from "../../stack-input";
-import { hasReleased } from "../../upgrade/released-program";
 import { swarm } from "../commands";
 import {
   command,
@@ -22,16 +17,15 @@ import {
   withStacks,
   write,
 } from "../data";
+import { deployDirectly } from "../direct-stack";
 import { must } from "../faults/fault";
-import { type Scenario, Skipped } from "../scenario";
+import { deployAsReleased, needsReleasedScripts } from "../released-scripts";
+import type { Scenario } from "../scenario";
 import { stacks } from "../with-stacks";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
 const CLUSTER = { managers: managers(1), workers: workers(2), ...stacks({}) };
-/** The last commit that pinned neither readers nor services with several replicas. */
-const EARLIER = "fc6bd78";
-const EARLIER_PLACE = "earlier-scripts";
 const WITH_VOLUME = "lab/with-volume:1";
 
 const onNode = (name: string) => on(`node.labels.digitalocean-swarm.node == ${name}`);
@@ -50,7 +44,7 @@ export const VOLUME_COMMANDS: readonly Scenario[] = [
   withStacks(
     "volumes: status and volumes show what an earlier version has left, and export saves it",
     async world => {
-      if (!hasReleased(EARLIER)) throw new Skipped(`git does not have the commit ${EARLIER}`);
+      needsReleasedScripts();
       await world.up(CLUSTER);
       await findsViolations(world);
       await findsUnnamedVolumes(world);
@@ -190,15 +184,6 @@ async function importsWithoutVolume(world: World): Promise<void> {
 }
 
 async function findsViolations(world: World): Promise<void> {
-  const { stdout: scripts } = await execa("git", ["archive", `${EARLIER}:components/scripts`], {
-    cwd: path.join(__dirname, "../../.."),
-    encoding: null,
-  });
-  await world.onControl(
-    `mkdir -p ${EARLIER_PLACE} && base64 -d | tar -x -C ${EARLIER_PLACE}`,
-    scripts.toString("base64"),
-  );
-  const earlier = { scripts: EARLIER_PLACE };
   const volumes = { rows: { name: "shared-rows" } };
   const server = {
     ...running("trap 'exit 0' TERM; httpd -f -p 80 & wait"),
@@ -212,8 +197,13 @@ async function findsViolations(world: World): Promise<void> {
     reader: keeper("", { volumes: ["rows:/data:ro"], deploy: { replicas: 3 } }),
     server: keeper("", { ...server, ...onNode("worker-1") }),
   };
-  await deploy(world, "prod", { services, volumes }, earlier);
-  await deploy(world, "staging", { services: { db: keeper("rows") }, volumes }, earlier);
+  await deployAsReleased(world, "prod", { services, volumes }, { owner: "prod" });
+  await deployAsReleased(
+    world,
+    "staging",
+    { services: { db: keeper("rows") }, volumes },
+    { owner: "staging" },
+  );
   await write(world, "prod_db");
   const [origin, target] = await placesOf(world, "prod_db");
   const move = `volumes move shared-rows ${target.name}`;
@@ -322,10 +312,9 @@ async function deploy(
   world: World,
   name: string,
   file: object,
-  { code = 0, scripts = VERSION_FOLDER, rollback = true } = {},
+  { code = 0, rollback = true } = {},
 ): Promise<string> {
-  const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${scripts}/deploy-stack.py ${name}`;
-  const result = await ssh(world.target(), line, stackInput(name, file, { rollback, owner: name }));
+  const result = await deployDirectly(world, name, file, { rollback, owner: name });
   world.report(result.stderr);
   assert.equal(result.code, code, result.stderr);
   return result.stderr;
