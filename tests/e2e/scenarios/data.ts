@@ -189,7 +189,8 @@ export const DATA: readonly Scenario[] = [
       await world.up({ ...base, ...stacks({ store: { compose: kept } }) });
       await hasFile(world, "store_db");
 
-      const plain = compose(keeper("", { volumes: [] }), {});
+      const labels = { "digitalocean-swarm.unmount": "shop_rows" };
+      const plain = compose(keeper("", { volumes: [], deploy: { labels } }), {});
       await world.up({ ...base, ...stacks({ store: { compose: plain } }) });
       await world.up({ ...base, ...stacks({ mall: { compose: plain, alias: "store" } }) });
       assert.equal(await names(), "mall_db");
