@@ -194,3 +194,21 @@ test.each<[string, Record<string, NodeState>, object, number]>([
   });
   expect([result.code, result.stderr.includes("./rows has files")]).toEqual([code, code === 1]);
 });
+
+test.each([
+  ["follows a block volume to its new mount point", "/mnt/data", "/mnt/rows", 0],
+  ["keeps its path while that exists", "", "/mnt/rows", 1],
+  ["keeps its path if another one is missing", "/mnt/data/cache", "/mnt/rows", 1],
+  ["does not exchange a missing path for one on the droplet's disk", "/mnt/data", "/srv/rows", 1],
+])("a service %s", async (_, missing, path, code) => {
+  const host = swarmWith({ "web-1": { labels: { [`${DATA}.lasting`]: "/mnt/rows /mnt/data" } } });
+  const { specs } = host.engine;
+  await deploy(host, file({ db: service(["/mnt/data:/data"]) }));
+  if (missing) {
+    specs.rejection = `invalid mount config for type "bind": bind source path does not exist: ${missing}`;
+    specs.fateOf = spec => (JSON.stringify(spec).includes('"Source":"/mnt/data"') ? "rejected" : "runs");
+    specs.tasks = [];
+  }
+  const result = await deploy(host, file({ db: service([`${path}:/data`]) }));
+  expect([result.code, result.stderr.includes("would no longer mount it")]).toEqual([code, code === 1]);
+});

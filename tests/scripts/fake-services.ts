@@ -75,6 +75,8 @@ export class FakeServices {
   public tasks: Task[] = [];
   /** The nodes that reject every task, as they lack the image. */
   public readonly rejecting = new Set<string>();
+  /** The error of a rejected task. */
+  public rejection = "No such image";
 
   /** Decides the fate of a task. By default a command that is the name of a fate has it, and `true` ends. */
   public fateOf = ({ ContainerSpec: { Args } }: ServiceSpec["TaskTemplate"]): Fate =>
@@ -261,7 +263,7 @@ export class FakeServices {
           Err: Spec.Mode.Global ? `${lacks} on 1 node` : `no suitable node (${lacks} on 2 nodes)`,
         }
       : fate === "rejected"
-        ? { State: "rejected", Err: "No such image" }
+        ? { State: "rejected", Err: this.rejection }
         : {
             State: fate === "unhealthy" || (fate === "ends" && hasCheck(Spec)) ? "starting" : "running",
             ContainerStatus: { ContainerID: ID },

@@ -12,8 +12,9 @@ from typing import Optional
 
 from data.mounts import DISPOSABLE_LABEL, is_path
 from deploy.model.request import Request
+from deploy.model.service import Service
 from deploy.model.spec import Mount, ServiceSpec
-from deploy.model.swarm import Swarm
+from deploy.model.swarm import Node, Swarm
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
 from shared.service_labels import UNMOUNT_LABEL
@@ -24,7 +25,7 @@ def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft])
     empty = sorted(name for name in written if not swarm.holders(name) and not swarm.users(name))
     for draft in drafts:
         if draft.running:
-            yield from dropped_mounts(request, swarm, draft, draft.running.spec)
+            yield from dropped_mounts(request, swarm, draft, draft.running)
     yield from renamed_with_service(request, swarm, drafts, empty)
     if not swarm.services_of(request.name):
         for stack in request.removed_stacks:
@@ -46,7 +47,8 @@ def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
     return frozenset(names | {request.scoped(name) for name in names})
 
 
-def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, before: ServiceSpec) -> Iterator[str]:
+def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Service) -> Iterator[str]:
+    before = running.spec
     successors = {mount.target: mount for mount in draft.spec.template.mounts}
     dropped = before.mounted - draft.spec.mounted - may_unmount(request, draft.spec)
     for name, mount in {mount.name or "": mount for mount in before.template.mounts}.items():
@@ -54,12 +56,29 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, before: Service
         # Detect a volume that is being replaced by an uploaded local folder. Such a folder is mounted as a
         # tmpfs with configs in it.
         is_uploaded = successor is not None and successor.kind == "tmpfs" and not is_path(name)
+        if successor and has_moved(swarm, running, name, successor):
+            continue
         if name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name):
             yield (
                 f"services.{draft.key}: has data in {name} at {mount.target}, and would no longer mount it."
                 f" To keep the data, {how_to_keep(name, successor)}. To continue without it, add the label"
                 f" `{UNMOUNT_LABEL}: {name}` to the service's `deploy.labels`; the data stays on its node"
             )
+
+
+def has_moved(swarm: Swarm, service: Service, path: str, successor: Mount) -> bool:
+    """Returns whether a service follows its data to the new mount point of a renamed block volume: its node
+    no longer has `path`, and has the successor on a block volume."""
+
+    def has_moved_on(node: Node) -> bool:
+        tried = [
+            task for task in service.tasks if task.node_id == node.id and (task.error or task.has_container)
+        ]
+        is_missing = bool(tried) and tried[-1].lacks_a_path and tried[-1].error.endswith(f": {path}")
+        return is_missing and is_path(successor.source) and node.is_persistent(successor.source)
+
+    holders = swarm.holders(path)
+    return bool(holders) and all(map(has_moved_on, holders))
 
 
 def how_to_keep(name: str, successor: Optional[Mount]) -> str:
