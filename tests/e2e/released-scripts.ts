@@ -4,30 +4,23 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { hasReleased } from "../upgrade/released-program";
 import { deployDirectly } from "./direct-stack";
-import { Skipped } from "./scenario";
 import type { World } from "./world";
 
 /** The last released commit. It deploys with `docker stack deploy`, and pins neither readers nor services with several replicas. */
-const COMMIT = "fc6bd78";
+export const LAST_RELEASE = "fc6bd78";
 const FOLDER = "released-scripts";
 /** The keys of today's input that its script does not accept. */
 const WITHOUT_NEWER_KEYS = { nested: undefined, uploaded: undefined };
 
-/** Skips the scenario in a clone that lacks the commit. */
-export function needsReleasedScripts(): void {
-  if (!hasReleased(COMMIT)) throw new Skipped(`git does not have the commit ${COMMIT}`);
-}
-
-/** Deploys a compose file, which must succeed. */
+/** Deploys a compose file with the scripts of {@link LAST_RELEASE}. The deployment must succeed. */
 export async function deployAsReleased(
   world: World,
   name: string,
   file: object,
   args?: object,
 ): Promise<void> {
-  const { stdout: scripts } = await execa("git", ["archive", `${COMMIT}:components/scripts`], {
+  const { stdout: scripts } = await execa("git", ["archive", `${LAST_RELEASE}:components/scripts`], {
     cwd: path.join(__dirname, "../.."),
     encoding: null,
   });

@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
+import { hasReleased } from "../upgrade/released-program";
 import type { World } from "./world";
 
 /** One promise of the project, and the test of it. */
@@ -59,4 +60,9 @@ export function needs(...programs: readonly string[]): string[] {
     if (!found) throw new Skipped(`there is no ${program} on PATH`);
     return found;
   });
+}
+
+/** @throws Skipped if this clone lacks a released commit. */
+export function needsCommit(commit: string): void {
+  if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
 }

@@ -4,7 +4,7 @@ import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
 import type { StatusReport } from "../../../commands/status/report";
-import { hasReleased, releasedProgram } from "../../upgrade/released-program";
+import { releasedProgram } from "../../upgrade/released-program";
 import { ask } from "../account-api";
 import { swarm } from "../commands";
 import { DirectStack, sideBySide } from "../direct-stack";
@@ -14,7 +14,7 @@ import { DOMAIN, fileOf, idleWebsocket, server, upload, visit } from "../ingress
 import { casesOf, casesWithTraffic } from "../ingress/cases";
 import { say } from "../make-world";
 import { Outside } from "../outside";
-import { lastOfItsCluster, type Scenario, Skipped } from "../scenario";
+import { lastOfItsCluster, needsCommit, type Scenario } from "../scenario";
 import { operatorAddress } from "../security/hosts";
 import { failing, type World } from "../world";
 import { managers, workers } from "./configs";
@@ -217,7 +217,7 @@ async function serves(world: World, config: Config, env: Env, site: Site, log: s
 }
 
 async function upgraded(world: World): Promise<void> {
-  if (!hasReleased("fc6bd78")) throw new Skipped("git has no commit fc6bd78 here: this clone is shallow");
+  needsCommit("fc6bd78");
   const env = await world.lab.visitorEnvironment();
   const fileFor = (host: string) => ({
     web: server([`${host}.${DOMAIN}`], {

@@ -4,8 +4,8 @@ import { DECLARED, SERVICE_VALUES } from "../../stack-changes";
 import { deployDirectly } from "../direct-stack";
 import { provideBusybox } from "../images/images";
 import { imageKey, versions } from "../prepared-droplet";
-import { deployAsReleased, needsReleasedScripts } from "../released-scripts";
-import { ofItsOwnCluster, type Scenario } from "../scenario";
+import { deployAsReleased, LAST_RELEASE } from "../released-scripts";
+import { needsCommit, ofItsOwnCluster, type Scenario } from "../scenario";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
 
@@ -73,7 +73,7 @@ export const SPECS: readonly Scenario[] = ["20.10", "26.1", "28.5"].map(series =
   ofItsOwnCluster(
     `specs: services are as \`docker stack deploy\` ${series} makes them, and keep its tasks`,
     async world => {
-      needsReleasedScripts();
+      needsCommit(LAST_RELEASE);
       await versions(world);
       const image = await imageKey(world, `lab-docker-${series.replace(".", "-")}`);
       await world.up({ managers: managers(1, { image }), workers: workers(1) });

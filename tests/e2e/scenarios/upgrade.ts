@@ -5,12 +5,12 @@ import * as path from "node:path";
 
 import { withEditedScripts } from "../../upgrade/edited-scripts";
 import { clustersOf, type Recipe } from "../../upgrade/released-clusters";
-import { hasReleased, programFor, RELEASED, releasedProgram, withData } from "../../upgrade/released-program";
+import { programFor, RELEASED, releasedProgram, withData } from "../../upgrade/released-program";
 import { hasFile, moveAsAdvised, withStacks, write } from "../data";
 import { must } from "../faults/fault";
 import { powerOff } from "../faults/host";
 import { say } from "../make-world";
-import { type Scenario, Skipped } from "../scenario";
+import { needsCommit, type Scenario } from "../scenario";
 import { secured } from "../security/cluster";
 import { underLoad } from "../service";
 import type { World } from "../world";
@@ -118,8 +118,7 @@ const TAKEOVERS = RELEASED.flatMap(commit =>
     .map(([name, cluster]): Scenario => ({
       name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
       async run(world) {
-        if (!hasReleased(commit))
-          throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
+        needsCommit(commit);
         const before = await world.lab.leftovers();
         await cluster(world, recipe => takeOver(world, commit, recipe));
         assert.deepEqual(await world.lab.leftovers(), before);
@@ -135,7 +134,7 @@ export const UPGRADE: readonly Scenario[] = [
   withStacks(
     "upgrade: the first `up` after 730d06d loses no data, and replaces a node whose data is on a block volume",
     async world => {
-      if (!hasReleased("730d06d")) throw new Skipped("git has no commit 730d06d here: this clone is shallow");
+      needsCommit("730d06d");
       const dir = path.join(world.dir, "released");
       try {
         releasedProgram("730d06d", dir);
@@ -158,7 +157,7 @@ export const UPGRADE: readonly Scenario[] = [
     },
   ),
   withStacks("upgrade: the first `up` after 05cfbd2 replaces no node with data", async world => {
-    if (!hasReleased("05cfbd2")) throw new Skipped("git has no commit 05cfbd2 here: this clone is shallow");
+    needsCommit("05cfbd2");
     const [dir, config] = [
       path.join(world.dir, "released"),
       { managers: { count: 1 }, workers: { worker: { count: 1 } } },
@@ -184,7 +183,7 @@ export const UPGRADE: readonly Scenario[] = [
     name: "upgrade: a worker that is off holds nothing up, neither in a cluster of 05cfbd2 nor later",
     async run(world) {
       const commit = "05cfbd2";
-      if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
+      needsCommit(commit);
       const [released, edited] = [path.join(world.dir, "released"), path.join(world.dir, "edited")];
       const config = BASE;
       try {

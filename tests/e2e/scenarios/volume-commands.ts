@@ -19,8 +19,8 @@ import {
 } from "../data";
 import { deployDirectly } from "../direct-stack";
 import { must } from "../faults/fault";
-import { deployAsReleased, needsReleasedScripts } from "../released-scripts";
-import type { Scenario } from "../scenario";
+import { deployAsReleased, LAST_RELEASE } from "../released-scripts";
+import { needsCommit, type Scenario } from "../scenario";
 import { stacks } from "../with-stacks";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
@@ -44,7 +44,7 @@ export const VOLUME_COMMANDS: readonly Scenario[] = [
   withStacks(
     "volumes: status and volumes show what an earlier version has left, and export saves it",
     async world => {
-      needsReleasedScripts();
+      needsCommit(LAST_RELEASE);
       await world.up(CLUSTER);
       await findsViolations(world);
       await findsUnnamedVolumes(world);
