@@ -56,9 +56,8 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Servic
         # Detect a volume that is being replaced by an uploaded local folder. Such a folder is mounted as a
         # tmpfs with configs in it.
         is_uploaded = successor is not None and successor.kind == "tmpfs" and not is_path(name)
-        if successor and has_moved(swarm, running, name, successor):
-            continue
-        if name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name):
+        is_at_risk = name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name)
+        if is_at_risk and not (successor and has_moved(swarm, running, name, successor)):
             yield (
                 f"services.{draft.key}: has data in {name} at {mount.target}, and would no longer mount it."
                 f" To keep the data, {how_to_keep(name, successor)}. To continue without it, add the label"
@@ -67,8 +66,8 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Servic
 
 
 def has_moved(swarm: Swarm, service: Service, path: str, successor: Mount) -> bool:
-    """Returns whether a service follows its data to the new mount point of a renamed block volume: its node
-    no longer has `path`, and has the successor on a block volume."""
+    """Returns whether `path` appears to be the old mount point of a renamed block volume. That is so if the
+    service's last task failed because its node lacks `path`, and `successor` is on a block volume there."""
 
     def has_moved_on(node: Node) -> bool:
         tried = [
