@@ -65,8 +65,8 @@ export interface RunOptions {
   readonly onOutput?: (text: string) => void;
 }
 
-/** The time limit for one run, such as `up` or `destroy`, in seconds. */
-export const LONGEST_RUN = 20 * 60;
+/** The time limit for one run, such as `up` or `destroy`, in seconds. A first `up` on an emulated machine can take half of it. */
+export const LONGEST_RUN = 40 * 60;
 
 /** Options of one `up`. */
 export interface UpOptions extends RunOptions {
