@@ -10,12 +10,19 @@ import { writeSshFiles } from "./ssh-files";
 
 /** The exit status of ssh if it could not connect or lost the connection. */
 const NO_CONNECTION = 255;
+/** What ssh prints if the host has accepted the connection, but sshd has not responded in time. */
+const NO_BANNER = "timed out during banner exchange";
+/** How long the second attempt waits for such a host, in seconds. The first waits briefly, because the host may be off. */
+const SLOW_SECONDS = 40;
+
+/** The error of a host that is running, but too busy for a login. */
+export const TOO_SLOW = `it accepts connections, but sshd did not respond within ${SLOW_SECONDS} s`;
 
 /** Runs commands on the hosts of a cluster over SSH. */
 export class Ssh {
   private constructor(
     private readonly config: string,
-    private readonly user: string,
+    private readonly cluster: Cluster,
   ) {}
 
   /**
@@ -36,7 +43,7 @@ export class Ssh {
     process.once("exit", remove);
     for (const [name, end] of signals) process.once(name, end);
     try {
-      return await act(new Ssh(writeSshFiles(dir, cluster), cluster.user));
+      return await act(new Ssh(writeSshFiles(dir, cluster), cluster));
     } finally {
       for (const [name, end] of signals) process.off(name, end);
       process.off("exit", remove);
@@ -45,7 +52,7 @@ export class Ssh {
   }
 
   /**
-   * Runs a bash script on a host, as root.
+   * Runs a bash script on a host, as root. If the host is too busy for a login, tries once more and waits longer.
    *
    * @param host - A node's name, or `CONTROL` for the manager behind the control endpoint.
    * @param args - The script's arguments, `$1` and so on.
@@ -58,10 +65,14 @@ export class Ssh {
     args: readonly string[] = [],
     options: RunOptions = {},
   ): Promise<Result> {
-    const result = await run("ssh", this.asRoot(host, ["bash", "--norc", "-s", "--", ...args]), {
-      ...options,
-      stdin: script + (options.stdin ?? ""),
-    });
+    const attempt = (...flags: readonly string[]) =>
+      run("ssh", [...flags, ...this.asRoot(host, ["bash", "--norc", "-s", "--", ...args])], {
+        ...options,
+        stdin: script + (options.stdin ?? ""),
+      });
+    let result = await attempt();
+    if (this.isBusy(result)) result = await attempt("-o", `ConnectTimeout=${SLOW_SECONDS}`);
+    if (this.isBusy(result)) throw new Error(TOO_SLOW);
     if (result.code === null || result.code === NO_CONNECTION)
       throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
     return result;
@@ -82,9 +93,14 @@ export class Ssh {
     return runInTerminal("ssh", [hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
   }
 
+  /** Returns whether a login failed because the host is busy. Through a bastion, a host that is off gives the same error. */
+  private isBusy({ code, stderr }: Result): boolean {
+    return !this.cluster.bastion && code === NO_CONNECTION && stderr.includes(NO_BANNER);
+  }
+
   /** Returns the `ssh` arguments that run a program on a host as root. */
   private asRoot(host: string, words: readonly string[]): string[] {
-    const sudo = this.user === "root" ? [] : ["sudo", "-n"];
+    const sudo = this.cluster.user === "root" ? [] : ["sudo", "-n"];
     return ["-F", this.config, host, [...sudo, ...words].map(quote).join(" ")];
   }
 }

@@ -2,6 +2,7 @@
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { ClusterView, HostView, Inspected, SwarmView } from "../inspect/inspect";
+import { TOO_SLOW } from "../ssh";
 import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
 import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";
@@ -28,7 +29,7 @@ export function diagnose(
   const explained = new Set(ofAccount.map(({ about }) => about));
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const unreachable = [...inspection.hosts].flatMap(([name, host]) =>
-    "error" in host ? [`${name}: ${host.error}`] : [],
+    "error" in host && host.error !== TOO_SLOW ? [`${name}: ${host.error}`] : [],
   );
   if (unreachable[0] !== undefined && unreachable.length === inspection.hosts.size)
     return [
@@ -159,6 +160,11 @@ function ofNode(
     return finding(
       "is locked because its Docker engine has restarted",
       "Unlock it: `digitalocean-swarm unlock`",
+    );
+  if ("error" in host && host.error === TOO_SLOW)
+    return finding(
+      `may be overloaded: ${host.error}`,
+      "Check its CPU and memory graphs in DigitalOcean's control panel, and run `digitalocean-swarm status` again. If it stays unresponsive, reboot its droplet",
     );
   if (swarm && !swarmNode)
     return finding(

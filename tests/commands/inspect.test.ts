@@ -10,13 +10,22 @@ import { unlock } from "../../commands/unlock";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER, engineNode, OUTPUTS, service } from "./fixtures";
 
-/** Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable. */
+/**
+ * Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable.
+ * Its file `banner-seconds` says how long its sshd needs to respond.
+ */
 const HOSTS = {
   ssh: `
+patience=10
+[ "$1" != -o ] || { patience="\${2#ConnectTimeout=}"; shift 2; }
 shift 2
 export HOST="$1" UNITS="$DIR/$1"
 shift
 [ -e "$DIR/$HOST" ] || { echo "ssh: connect to host $HOST port 22: No route to host" >&2; exit 255; }
+if [ -e "$DIR/$HOST/banner-seconds" ] && (($(cat "$DIR/$HOST/banner-seconds") > patience)); then
+  echo "Connection timed out during banner exchange" >&2
+  exit 255
+fi
 exec bash -c "$*"`,
   curl: `
 path="\${!#}"
@@ -73,8 +82,37 @@ const SWARM = {
   "networks/ingress": { IPAM: { Config: [{ Subnet: "10.192.0.0/20" }] } },
 };
 
-const status = (): Promise<StatusReport> =>
-  Ssh.within(CLUSTER, async ssh => reportOn(CLUSTER, await inspectCluster(CLUSTER, ssh)));
+const status = (of = CLUSTER): Promise<StatusReport> =>
+  Ssh.within(of, async ssh => reportOn(of, await inspectCluster(of, ssh)));
+
+/** Makes the sshd of these hosts respond late. */
+function busy(seconds: number, hosts = ["control-endpoint", ...CLUSTER.nodes.map(({ name }) => name)]): void {
+  for (const host of hosts) fake.write(`${host}/banner-seconds`, String(seconds));
+}
+
+test("hosts that are slow to accept a login are inspected like any other", async () => {
+  cluster(SWARM);
+  busy(25);
+  const { nodes, raft } = await status();
+  expect(nodes.filter(({ answers }) => !answers)).toEqual([]);
+  expect(raft?.voters).toBe(3);
+});
+
+test("a host that accepts connections is not reported as down, or as blocked by the firewall", async () => {
+  cluster(SWARM);
+  busy(600);
+  const said = (await status()).findings.map(({ what, todo }) => `${what}: ${todo}`).join("\n");
+  for (const { name } of CLUSTER.nodes) expect(said).toContain(`${name} may be overloaded: it accepts`);
+  expect(said).not.toMatch(/is down|power|sshFrom/i);
+});
+
+test("behind a bastion a late banner is not awaited, because a host that is off gives the same error", async () => {
+  cluster(SWARM);
+  busy(25, ["web-1"]);
+  const bastion = { host: "192.0.2.1", port: 22, user: "root", privateKey: CLUSTER.privateKey };
+  const { findings } = await status({ ...CLUSTER, bastion });
+  expect(findings.find(({ about }) => about === "web-1")?.what).toMatch(/^web-1 does not respond to SSH/);
+});
 
 test("a host without a certificate answers like any other", async () => {
   cluster(SWARM);
