@@ -12,7 +12,7 @@ import { fencesOf } from "../../../tools/markdown";
 import { ask, type Balancer, makeBalancer } from "../account-api";
 import { AppStack, newPassword } from "../app-stack";
 import { command, containersOf, inContainer } from "../data";
-import { provide, provideBusybox } from "../images/images";
+import { loadImage, provideBusybox } from "../images/images";
 import { say } from "../make-world";
 import { lastOfItsCluster, type Scenario, Skipped } from "../scenario";
 import { tryFromHere } from "../security/tcp";
@@ -75,9 +75,16 @@ const onEachNode = (world: World, port: number, title = "") =>
     world.nodes.map(node => [`${title}${node.name}`, `http://${node.publicAddress}:${port}/`]),
   );
 
+/** Makes the cluster, and returns the log. A busy emulated node misses Docker's usual heartbeat of 5 s, and then loses its tasks. */
+async function create(world: World, config: Readonly<Record<string, unknown>>): Promise<string> {
+  const { log } = await world.up(config);
+  await world.onControl("docker swarm update --dispatcher-heartbeat 30s");
+  return log;
+}
+
 /** Makes the cluster, unless an earlier scenario has left it. */
 async function withCluster(world: World, services: object = SITE): Promise<void> {
-  if (!world.askedFor?.["app:stacks"]) await world.up(withSite(services));
+  if (!world.askedFor?.["app:stacks"]) await create(world, withSite(services));
 }
 
 function mesh(name: string, run: Scenario["run"]): Scenario {
@@ -104,7 +111,8 @@ export const MESH: readonly Scenario[] = [
 
 async function answers(world: World): Promise<void> {
   await world.destroy();
-  const { log } = await world.up(
+  const log = await create(
+    world,
     withSite(
       {},
       stacks({
@@ -185,22 +193,11 @@ while True:
     s.sendto(*s.recvfrom(2000))`;
 
 async function application(world: World): Promise<void> {
-  await provide(world, "postgres", "17", /worker/);
-  await provide(world, "shop", "1");
+  // The job that removes the stack's volumes runs this image.
   provideBusybox(world);
-  await withCluster(world);
-  for (const node of world.nodes)
-    await world.eventually(2 * SLOW, `${node.name} to have the images`, async () =>
-      assert.equal(
-        (
-          await world.inside(
-            node,
-            `docker image inspect shop:1 ${node.name.startsWith("worker") ? "postgres:17" : ""}`,
-          )
-        ).code,
-        0,
-      ),
-    );
+  await withCluster(world, WEB);
+  const pool = world.nodes.filter(({ name }) => name.startsWith("worker"));
+  await Promise.all([loadImage(world, "postgres", "17", pool), loadImage(world, "shop", "1")]);
   const app = new AppStack(world);
   app.password = newPassword();
   const file = (version: number) => {
