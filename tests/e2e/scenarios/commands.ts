@@ -10,6 +10,7 @@ import { CliDriver } from "../../../lab/drivers/cli";
 import { type CommandOptions, swarm, withConfig } from "../commands";
 import { powerOff, powerOn } from "../disasters/disaster";
 import { fill, lostOf } from "../disasters/kept";
+import { must } from "../faults/fault";
 import { lastOfItsCluster, type Scenario } from "../scenario";
 import { outputSecrets } from "../secrets";
 import { serves, webService } from "../service";
@@ -64,6 +65,13 @@ export const COMMANDS: readonly Scenario[] = [
       // These are the outputs of a program that no longer has the node.
       const foreign = await status(world, { outputs: { workers: [world.node("worker-0")] } });
       assert.deepEqual([foreign.exitCode, about(foreign)], [1, [drained.hostname]]);
+
+      // The kernel accepts connections for a stopped sshd, as it does on an overloaded host.
+      const signalSshd = (signal: string) =>
+        must(world, drained, `systemctl kill --kill-whom main --signal ${signal} ssh.service`);
+      await signalSshd("STOP");
+      assert.match((await status(world)).findings[0]?.what ?? "", /^worker-1 may be overloaded/);
+      await signalSshd("CONT");
 
       await world.lab.act(drained.hostname, "power_off");
       await world.eventually(60, "the managers to miss it", async () => {
