@@ -12,8 +12,9 @@ import { writeSshFiles } from "./ssh-files";
 const NO_CONNECTION = 255;
 /** What ssh prints if the host has accepted the connection, but sshd has not responded in time. */
 const NO_BANNER = "timed out during banner exchange";
-/** How long the second attempt waits for such a host, in seconds. The first waits briefly, because the host may be off. */
+/** How long a login waits for such a host, in seconds. */
 const SLOW_SECONDS = 40;
+const PATIENTLY = ["-o", `ConnectTimeout=${SLOW_SECONDS}`];
 
 /** The error of a host that is running, but too busy for a login. */
 export const TOO_SLOW = `it accepts connections, but sshd did not respond within ${SLOW_SECONDS} s`;
@@ -52,7 +53,8 @@ export class Ssh {
   }
 
   /**
-   * Runs a bash script on a host, as root. If the host is too busy for a login, tries once more and waits longer.
+   * Runs a bash script on a host, as root. The first login waits only briefly, because `status` also asks hosts that are
+   * off. If the host is merely busy, a second login waits longer.
    *
    * @param host - A node's name, or `CONTROL` for the manager behind the control endpoint.
    * @param args - The script's arguments, `$1` and so on.
@@ -71,7 +73,7 @@ export class Ssh {
         stdin: script + (options.stdin ?? ""),
       });
     let result = await attempt();
-    if (this.isBusy(result)) result = await attempt("-o", `ConnectTimeout=${SLOW_SECONDS}`);
+    if (this.isBusy(result)) result = await attempt(...PATIENTLY);
     if (this.isBusy(result)) throw new Error(TOO_SLOW);
     if (result.code === null || result.code === NO_CONNECTION)
       throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
@@ -80,17 +82,17 @@ export class Ssh {
 
   /** Starts a program on a host, as root. */
   public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
-    return startPiped("ssh", this.asRoot(host, words));
+    return startPiped("ssh", [...PATIENTLY, ...this.asRoot(host, words)]);
   }
 
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
   public shell(host: string, command: readonly string[]): Promise<number> {
-    return runInTerminal("ssh", ["-F", this.config, host, ...command]);
+    return runInTerminal("ssh", [...PATIENTLY, "-F", this.config, host, ...command]);
   }
 
   /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
   public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
-    return runInTerminal("ssh", [hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+    return runInTerminal("ssh", [...PATIENTLY, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
   }
 
   /** Returns whether a login failed because the host is busy. Through a bastion, a host that is off gives the same error. */

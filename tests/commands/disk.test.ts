@@ -7,7 +7,7 @@ import { FakePrograms } from "./fake-programs";
 import { CLUSTER } from "./fixtures";
 
 const PROGRAMS = {
-  ssh: 'shift 3\nexec bash -c "$*"',
+  ssh: 'shift 5\nexec bash -c "$*"',
   docker: `
 case "$1" in
 ps) echo container ;;

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { mkdirSync, rmSync, utimesSync } from "node:fs";
 
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
@@ -18,6 +19,7 @@ const HOSTS = {
   ssh: `
 patience=10
 [ "$1" != -o ] || { patience="\${2#ConnectTimeout=}"; shift 2; }
+[ "$1" != -T ] || shift
 shift 2
 export HOST="$1" UNITS="$DIR/$1"
 shift
@@ -96,6 +98,17 @@ test("hosts that are slow to accept a login are inspected like any other", async
   const { nodes, raft } = await status();
   expect(nodes.filter(({ answers }) => !answers)).toEqual([]);
   expect(raft?.voters).toBe(3);
+});
+
+test("a shell, an attached program and a copy also wait for a busy host", async () => {
+  cluster(SWARM);
+  busy(25);
+  const codes = await Ssh.within(CLUSTER, async ssh => [
+    await ssh.shell("web-1", ["true"]),
+    await ssh.attach("web-1", ["true"], false),
+    (await once(ssh.start("web-1", ["true"]), "close"))[0] as number,
+  ]);
+  expect(codes).toEqual([0, 0, 0]);
 });
 
 test("a host that accepts connections is not reported as down, or as blocked by the firewall", async () => {
