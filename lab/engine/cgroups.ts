@@ -1,6 +1,6 @@
 /** Mounts cgroups if the machine's init system has not, and gives each lab a parent cgroup for its droplets. */
 import { existsSync } from "node:fs";
-import { mkdir, readdir, readFile, rmdir } from "node:fs/promises";
+import { mkdir, readdir, readFile, rmdir, writeFile } from "node:fs/promises";
 
 import execa from "execa";
 
@@ -23,6 +23,21 @@ export async function ensureCgroups(report: Report): Promise<void> {
 /** Returns the parent cgroup of a lab's droplets, in the format that Docker expects for the given cgroup driver. */
 export function cgroupParent(lab: string, driver?: string): string {
   return driver === "systemd" ? sliceOf(lab) : `/${sliceOf(lab)}`;
+}
+
+/**
+ * Gives a lab's droplets ten times the default share of the CPU. Call it once a droplet has started, which creates the cgroup.
+ *
+ * Outside a cgroup, each thread of Pulumi gets the same share as all droplets together. Their engines then miss each other's
+ * heartbeats, which Pulumi cannot cause on DigitalOcean. systemd puts Pulumi into a cgroup too, so nothing is changed there.
+ */
+export async function prioritizeDroplets(lab: string, driver?: string): Promise<void> {
+  if (process.getuid?.() !== 0 || driver === "systemd") return;
+  const shares = {
+    [`${ROOT}/cpu/${sliceOf(lab)}/cpu.shares`]: "10240",
+    [`${ROOT}/${sliceOf(lab)}/cpu.weight`]: "1000",
+  };
+  for (const [file, share] of Object.entries(shares)) if (existsSync(file)) await writeFile(file, share);
 }
 
 /** Returns the CPU time that a lab's droplets have used, including droplets that have been deleted. */

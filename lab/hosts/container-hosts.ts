@@ -1,6 +1,7 @@
 /** Runs droplets as containers, each with its own systemd, sshd, cloud-init and Docker engine. */
 import type Docker from "dockerode";
 
+import { prioritizeDroplets } from "../engine/cgroups";
 import { type EngineInfo, engineInfo } from "../engine/engine";
 import { ignoreStatus, messageOf } from "../engine/errors";
 import { FORWARDING, raise } from "../engine/kernel";
@@ -210,6 +211,7 @@ export class ContainerHosts implements Hosts {
     const container = await createMachine(this.docker, spec, context, this.networks.vpcName(spec.vpc.id));
     if (snapshot !== undefined) await this.snapshots.complete(container, spec.image);
     await container.start();
+    await prioritizeDroplets(context.lab, context.info.CgroupDriver);
     await awaitBoot(this.docker, container.id);
   }
 
