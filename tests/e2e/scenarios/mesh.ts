@@ -95,9 +95,24 @@ function mesh(name: string, run: Scenario["run"]): Scenario {
       if (!(await hasMesh()))
         throw new Skipped("this machine's kernel has no IPVS, which the routing mesh needs");
       await world.use(WITH_STACKS);
-      await run(world);
+      await run(world).catch(async (error: unknown) => {
+        await showWarnings(world);
+        throw error;
+      });
     },
   };
+}
+
+/** Prints each engine's latest warnings. They show whether the nodes have lost contact, which breaks the mesh for a while. */
+async function showWarnings(world: World): Promise<void> {
+  const warnings =
+    "journalctl --unit docker --output cat | grep -E 'level=(warn|error)|memberlist' | tail -n 20";
+  for (const { hostname } of await world.lab.droplets()) {
+    const text = await world.lab
+      .exec(hostname, ["sh", "-c", warnings], SLOW)
+      .then(({ stdout }) => stdout, String);
+    say(`${hostname}:\n${text}`.replaceAll(/^/gm, "     "));
+  }
 }
 
 export const MESH: readonly Scenario[] = [
