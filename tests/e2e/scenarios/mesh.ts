@@ -103,10 +103,10 @@ function mesh(name: string, run: Scenario["run"]): Scenario {
   };
 }
 
-/** Prints each engine's latest warnings. They show whether the nodes have lost contact, which breaks the mesh for a while. */
+/** Prints what each engine has logged about losing contact with other nodes, which breaks the mesh for a while. */
 async function showWarnings(world: World): Promise<void> {
   const warnings =
-    "journalctl --unit docker --output cat | grep -E 'level=(warn|error)|memberlist' | tail -n 20";
+    "journalctl --unit docker --output cat | grep -E 'memberlist: |NodeFailed|heartbeat' | tail -n 20";
   for (const { hostname } of await world.lab.droplets()) {
     const text = await world.lab
       .exec(hostname, ["sh", "-c", warnings], SLOW)
@@ -266,24 +266,20 @@ async function changes(world: World): Promise<void> {
   const change = async (title: string, more: object, mayFail: readonly string[]) => {
     const urls = { "the load balancer": url, ...onEachNode(world, 8080) };
     const failing = await failingDuring(world, title, urls, () => world.up(config(more)));
+    // The scenario ends at the first failure, while the affected nodes and their logs still exist.
+    const unexpected = failing.filter(name => !mayFail.includes(name));
+    assert.deepEqual(unexpected, [], `requests to ${unexpected.join(", ")} failed during ${title}`);
     // A new node serves as soon as `up` has ended.
     for (const one of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(one), /^2 /);
-    return failing.filter(name => !mayFail.includes(name)).map(name => `${title}: ${name}`);
   };
   const daemon = { raw: { "max-concurrent-downloads": 2 } };
   const replaced = { nodes: { 0: { revision: "r2" } } };
-  const failing = [
-    ...(await change("a new node", { workers: workers(3) }, [])),
-    ...(await change("a replacement of worker-0", { workers: workers(3, replaced) }, ["worker-0"])),
-    ...(await change("a scale-in of worker-2", { workers: workers(2, replaced) }, ["worker-2"])),
-    ...(await change("a rolling update", { workers: workers(2, replaced), daemon }, [
-      "manager-0",
-      "worker-0-r2",
-      "worker-1",
-    ])),
-  ];
+  await change("a new node", { workers: workers(3) }, []);
+  await change("a replacement of worker-0", { workers: workers(3, replaced) }, ["worker-0"]);
+  await change("a scale-in of worker-2", { workers: workers(2, replaced) }, ["worker-2"]);
+  const all = ["manager-0", "worker-0-r2", "worker-1"];
+  await change("a rolling update", { workers: workers(2, replaced), daemon }, all);
   await ask(world, "DELETE", `load_balancers/${id}`);
-  assert.deepEqual(failing, []);
 }
 
 /** Makes the load balancer that docs/networking.md describes. */
