@@ -14,7 +14,7 @@ const NO_CONNECTION = 255;
 const NO_BANNER = "timed out during banner exchange";
 /** How long a login waits for such a host, in seconds. */
 const SLOW_SECONDS = 40;
-const PATIENTLY = ["-o", `ConnectTimeout=${SLOW_SECONDS}`];
+const LONG_TIMEOUT = ["-o", `ConnectTimeout=${SLOW_SECONDS}`];
 
 /** The error of a host that is running, but too busy for a login. */
 export const TOO_SLOW = `it accepts connections, but sshd did not respond within ${SLOW_SECONDS} s`;
@@ -73,7 +73,7 @@ export class Ssh {
         stdin: script + (options.stdin ?? ""),
       });
     let result = await attempt();
-    if (this.isBusy(result)) result = await attempt(...PATIENTLY);
+    if (this.isBusy(result)) result = await attempt(...LONG_TIMEOUT);
     if (this.isBusy(result)) throw new Error(TOO_SLOW);
     if (result.code === null || result.code === NO_CONNECTION)
       throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
@@ -82,17 +82,17 @@ export class Ssh {
 
   /** Starts a program on a host, as root. */
   public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
-    return startPiped("ssh", [...PATIENTLY, ...this.asRoot(host, words)]);
+    return startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)]);
   }
 
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
   public shell(host: string, command: readonly string[]): Promise<number> {
-    return runInTerminal("ssh", [...PATIENTLY, "-F", this.config, host, ...command]);
+    return runInTerminal("ssh", [...LONG_TIMEOUT, "-F", this.config, host, ...command]);
   }
 
   /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
   public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
-    return runInTerminal("ssh", [...PATIENTLY, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+    return runInTerminal("ssh", [...LONG_TIMEOUT, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
   }
 
   /** Returns whether a login failed because the host is busy. Through a bastion, a host that is off gives the same error. */

@@ -96,7 +96,7 @@ function mesh(name: string, run: Scenario["run"]): Scenario {
         throw new Skipped("this machine's kernel has no IPVS, which the routing mesh needs");
       await world.use(WITH_STACKS);
       await run(world).catch(async (error: unknown) => {
-        await showWarnings(world);
+        await showLostContacts(world);
         throw error;
       });
     },
@@ -104,12 +104,12 @@ function mesh(name: string, run: Scenario["run"]): Scenario {
 }
 
 /** Prints what each engine has logged about losing contact with other nodes, which breaks the mesh for a while. */
-async function showWarnings(world: World): Promise<void> {
-  const warnings =
+async function showLostContacts(world: World): Promise<void> {
+  const search =
     "journalctl --unit docker --output cat | grep -E 'memberlist: |NodeFailed|heartbeat' | tail -n 20";
   for (const { hostname } of await world.lab.droplets()) {
     const text = await world.lab
-      .exec(hostname, ["sh", "-c", warnings], SLOW)
+      .exec(hostname, ["sh", "-c", search], SLOW)
       .then(({ stdout }) => stdout, String);
     say(`${hostname}:\n${text}`.replaceAll(/^/gm, "     "));
   }
