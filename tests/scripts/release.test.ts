@@ -195,7 +195,7 @@ describe("whose failure it is", () => {
   });
 
   test.each([
-    [1, 0, /warning: shop_feed is unchanged, and fails as it did before/, "2"],
+    [1, 0, /warning: shop_feed is unchanged, and was already failing/, "2"],
     [2, 1, /shop_feed has exited 5 times[^]*The stack was rolled back/, "1"],
   ])("a service that was failing before, and gets version %i", async (V, code, said, api) => {
     const file = (feed: number, own: number) => ({
@@ -212,6 +212,23 @@ describe("whose failure it is", () => {
       code,
       expect.stringMatching(said),
       api,
+    ]);
+  });
+
+  test("one in a crash loop gets its warning even if it has just been restarted", async () => {
+    const file = (V: number) => ({ services: { feed: service(1, { command: "feed" }), api: service(V) } });
+    const outcome = await second(file(1), file(2), {}, ({ engine: { specs } }) => {
+      const look = () =>
+        specs.listTasks(new URLSearchParams({ filters: '{"label":["com.docker.stack.namespace=shop"]}' }));
+      specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Args ? "fails" : "runs");
+      look();
+      specs.fateOf = () => "runs";
+      for (let i = 0; i < 4; i++) look();
+      expect(specs.events.slice(-2)).toEqual(["shop_feed fails", "shop_feed starts"]);
+    });
+    expect(outcome.code).toBe(0);
+    expect(outcome.stderr.match(/warning: .*/g)).toEqual([
+      "warning: shop_feed is unchanged, and was already failing: see 'docker service ps shop_feed'",
     ]);
   });
 

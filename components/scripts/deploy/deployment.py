@@ -93,24 +93,34 @@ class Deployment:
         ]
         swarm = inspect_for_stack(survey, self.request.name)
         explained = {warning.service for warning in self.plan.warnings}
-        for violation in violations(swarm, list(swarm.services_of(self.request.name).values())):
+        found = violations(swarm, list(swarm.services_of(self.request.name).values()))
+        failing = self.still_failing(swarm, found)
+        for name in failing:
+            self.console.warn(f"{name} is unchanged, and was already failing: see 'docker service ps {name}'")
+        for violation in found:
             name = violation.service
             if self.is_broken_promise(swarm, violation):
                 errors.append(f"{violation.what}.")
-            elif (
-                violation.rule is Rule.RUNNING
-                and name in self.plan.services
-                and self.plan.services[name].was_failing
+            elif violation.rule is Rule.SCALED_TO_ZERO or (
+                violation.rule is Rule.RUNNING and name in failing
             ):
-                self.console.warn(
-                    f"{name} is unchanged, and fails as it did before: see 'docker service ps {name}'"
-                )
-            elif violation.rule is Rule.SCALED_TO_ZERO:
-                # Skip this violation, because the plan has already warned that the service is scaled to 0.
+                # There has already been a warning, from the plan or above.
                 continue
             elif name not in explained or violation.rule not in (Rule.CO_LOCATION, Rule.ONE_COPY):
                 self.console.warn(f"{violation.what}. {violation.todo}")
         return errors
+
+    def still_failing(self, swarm: Swarm, found: Sequence[Violation]) -> list[str]:
+        """Returns the services that were failing before the deployment, and have not recovered. Counting
+        tasks is not enough: a service in a crash loop has all its tasks for a moment after each restart."""
+        short = {violation.service for violation in found if violation.rule is Rule.RUNNING}
+        return [
+            name
+            for name, service in sorted(swarm.services_of(self.request.name).items())
+            if name in self.plan.services
+            and self.plan.services[name].was_failing
+            and (name in short or service.is_failing(service.lifecycle, swarm.now))
+        ]
 
     def is_broken_promise(self, swarm: Swarm, violation: Violation) -> bool:
         service = self.plan.services.get(violation.service)
