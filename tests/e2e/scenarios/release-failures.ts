@@ -90,19 +90,22 @@ async function stopsFailedJob(stack: DirectStack): Promise<void> {
 }
 
 async function endsAtCertainFailure(stack: DirectStack): Promise<void> {
-  const own = {
-    ports: [{ target: 80, published: 80, mode: "host" }],
-    deploy: { mode: "global", update_config: { order: "start-first" } },
-  };
+  const ports = [{ target: 80, published: 80, mode: "host" }];
+  // The service is not global, because any change of a node, such as another stack's network, makes the swarm
+  // stop the old task of a global service there, which frees the port.
+  const own = { ports, deploy: { replicas: 3, update_config: { order: "start-first" } } };
+  const taken = /_proxy finds no node: .*host-mode port already in use/;
   await stack.deploy({ services: { proxy: version(1, own) } });
   await stack.refuses(
     { services: { api: sleeper({ mem_reservation: "64g" }) } },
     /services.api: it reserves more memory/,
   );
+  const other = new DirectStack(stack.world, "same-port");
   assert.match(
-    await stack.fails({ services: { proxy: version(2, own) } }),
-    /_proxy finds no node: .*host-mode port already in use/,
+    await other.fails({ services: { proxy: sleeper({ ports, deploy: { mode: "global" } }) } }),
+    taken,
   );
+  assert.match(await stack.fails({ services: { proxy: version(2, own) } }), taken);
 }
 
 async function ignoresEarlierFailure(stack: DirectStack): Promise<void> {
@@ -120,7 +123,7 @@ async function ignoresEarlierFailure(stack: DirectStack): Promise<void> {
   await world.eventually(60, "the feed to fail", async () =>
     assert.match(await world.onControl(`docker service ps ${name}_feed`), /Failed/),
   );
-  assert.match(await stack.deploy(file(2)), /warning: \S+_feed is unchanged, and fails as it did before/);
+  assert.match(await stack.deploy(file(2)), /warning: \S+_feed is unchanged, and was already failing/);
   assert.equal(await stack.exec("api", "echo $V"), "2");
 
   // A service that has never been healthy is no such bystander.
