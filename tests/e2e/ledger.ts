@@ -13,9 +13,6 @@ export const POSTGRES = {
   volumes: ["rows:/var/lib/postgresql/data"],
 };
 
-/** The pause between two rows. Each row costs about a second of CPU time, as it runs the docker CLI on every droplet. */
-const SAMPLE_MS = 2000;
-
 /** Writes rows to every container of the database that runs, wherever that is. */
 export class Ledger {
   private readonly acknowledged: number[] = [];
@@ -31,7 +28,7 @@ export class Ledger {
     await this.world.eventually(120, "the table to be created", () =>
       this.ask("CREATE TABLE IF NOT EXISTS rows (id int)").then(),
     );
-    this.poller = poll(SAMPLE_MS, async () => {
+    this.poller = poll(700, async () => {
       for (const container of await containersOf(this.world, "_postgres")) {
         const id = this.next++;
         const { stdout, stderr } = await this.run(container, `INSERT INTO rows VALUES (${id})`);
