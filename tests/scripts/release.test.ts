@@ -20,6 +20,10 @@ const shop = (V: number, migrate = "true", web = "runs") => ({
 const variableOf = ({ engine }: FakeHost, key: string) =>
   engine.specs.all.get(`shop_${key}`)?.Spec.TaskTemplate.ContainerSpec.Env?.[0]?.slice("V=".length);
 
+/** Lets time pass for the stack's tasks: on the fake engine, they age whenever they are listed. */
+const advanceTasks = (specs: FakeHost["engine"]["specs"]) =>
+  specs.listTasks(new URLSearchParams({ filters: '{"label":["com.docker.stack.namespace=shop"]}' }));
+
 /** Deploys one file, and then returns what came of the next one. */
 async function second(
   first: object,
@@ -206,7 +210,7 @@ describe("whose failure it is", () => {
     });
     const outcome = await second(file(1, 1), file(V, 2), {}, ({ engine: { specs } }) => {
       specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Args ? "fails" : "runs");
-      specs.listTasks(new URLSearchParams({ filters: '{"label":["com.docker.stack.namespace=shop"]}' }));
+      advanceTasks(specs);
     });
     expect([outcome.code, outcome.stderr, outcome.versionOf("api")]).toEqual([
       code,
@@ -218,12 +222,10 @@ describe("whose failure it is", () => {
   test("one in a crash loop gets its warning even if it has just been restarted", async () => {
     const file = (V: number) => ({ services: { feed: service(1, { command: "feed" }), api: service(V) } });
     const outcome = await second(file(1), file(2), {}, ({ engine: { specs } }) => {
-      const look = () =>
-        specs.listTasks(new URLSearchParams({ filters: '{"label":["com.docker.stack.namespace=shop"]}' }));
       specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Args ? "fails" : "runs");
-      look();
+      advanceTasks(specs);
       specs.fateOf = () => "runs";
-      for (let i = 0; i < 4; i++) look();
+      for (let i = 0; i < 4; i++) advanceTasks(specs);
       expect(specs.events.slice(-2)).toEqual(["shop_feed fails", "shop_feed starts"]);
     });
     expect(outcome.code).toBe(0);

@@ -91,8 +91,8 @@ async function stopsFailedJob(stack: DirectStack): Promise<void> {
 
 async function endsAtCertainFailure(stack: DirectStack): Promise<void> {
   const ports = [{ target: 80, published: 80, mode: "host" }];
-  // The service is not global, because any change of a node, such as another stack's network, makes the swarm
-  // stop the old task of a global service there, which frees the port.
+  // The service is not global: beside other deployments, the swarm may stop a global service's old tasks
+  // despite `start-first`, which frees the port.
   const own = { ports, deploy: { replicas: 3, update_config: { order: "start-first" } } };
   const taken = /_proxy finds no node: .*host-mode port already in use/;
   await stack.deploy({ services: { proxy: version(1, own) } });
