@@ -47,7 +47,7 @@ interface Task {
   age: number;
   NodeID?: string;
   DesiredState: string;
-  Status: { State: string; Err?: string; ContainerStatus?: { ContainerID: string } };
+  Status: { State: string; Err?: string; ContainerStatus?: { ContainerID: string; PID?: number } };
 }
 
 /** A service as a test describes it. */
@@ -288,6 +288,9 @@ export class FakeServices {
   /** Lets a task meet its fate. As in a swarm, any early end pauses the update that has made the task. */
   private advance(task: Task): void {
     const [service, fate] = [this.all.get(task.ServiceID), this.fateOf(task.Spec)];
+    // A container that exits with 0 before it is healthy is listed as running for a moment, without a process.
+    if (fate === "ends" && task.Status.State === "starting")
+      task.Status = { State: "running", ContainerStatus: { ContainerID: task.ID, PID: 0 } };
     if (++task.age < 2 || !service || !["starting", "running"].includes(task.Status.State)) return;
     if (fate !== "ends" && fate !== "fails") return;
     stop(task, fate === "ends" ? "complete" : "failed");

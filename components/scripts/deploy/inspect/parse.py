@@ -61,7 +61,7 @@ def parse_task(task: Json, is_per_node: bool = False) -> Task:
         node_id=task.get("NodeID", ""),
         replica=str(task.get("NodeID" if is_per_node else "Slot", 0)),
         template=TaskTemplate(task["Spec"]),
-        state=State(status["State"]),
+        state=parse_state(status),
         desired_state=State(task["DesiredState"]),
         created_at=parse_time(task["CreatedAt"]),
         state_since=parse_time(status.get("Timestamp", task["CreatedAt"])),
@@ -69,6 +69,17 @@ def parse_task(task: Json, is_per_node: bool = False) -> Task:
         container_id=(status.get("ContainerStatus") or {}).get("ContainerID", ""),
         job_iteration=index_of(task.get("JobIteration")),
     )
+
+
+def parse_state(status: Json) -> State:
+    """Returns a task's state, in which `running` means that the task has passed its health check, if it has
+    one. The swarm also lists a task as running, for a moment and with PID 0, if its container has exited with
+    status 0 before passing the check. Such a task counts as starting until the swarm lists it as complete.
+    See Start() in https://github.com/moby/moby/blob/v26.1.5/daemon/cluster/executor/container/controller.go
+    """
+    state = State(status["State"])
+    has_exited = (status.get("ContainerStatus") or {}).get("PID") == 0
+    return State.STARTING if state is State.RUNNING and has_exited else state
 
 
 def parse_network(network: Json) -> Network:
