@@ -81,7 +81,9 @@ check_membership() {
     say "the node's certificate expired while the node was off: leaving the swarm to join again"
   else
     matches_managers_entry && return
-    say "the managers do not list this host as node $SWARM_NODE with its current role: leaving the swarm to join again"
+    local entry=" as node $SWARM_NODE with its current role"
+    [[ $SWARM_NODE != - ]] || entry=''
+    say "the managers do not list this host$entry: leaving the swarm to join again"
   fi
   docker swarm leave --force >/dev/null
   read_swarm_state
@@ -99,6 +101,8 @@ matches_managers_entry() {
     # A manager's engine stays "pending" forever if the swarm was rebuilt without that manager. So a pending host counts as a
     # member only if the swarm's node list still has it.
     pending) [[ $KNOWN == manager || " $KNOWN " == *" $SWARM_NODE:manager "* ]] ;;
+    # The engine of a manager that was removed during its demotion keeps failing to start its swarm, and may report no node ID.
+    error) [[ $KNOWN != nothing ]] ;;
     *) return 0 ;;
   esac
 }

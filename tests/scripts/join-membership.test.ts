@@ -46,18 +46,30 @@ describe("a host's own view of its membership", () => {
     expect(host.read("membership")).toBe("0 again\n");
   });
 
-  test("is not checked if the engine is locked or its swarm does not run: the error says so", async () => {
+  test("is not checked if the engine is locked: the error says so", async () => {
     const locked = new FakeHost().is({ state: "locked", nodeId: "me" });
     const { code, stderr } = await join(locked, { KNOWN: "nothing" });
     expect(code).toBe(1);
     expect(stderr).toMatch(/error: the engine's swarm state is locked: unlock it/);
-    const broken = new FakeHost().is({ state: "error", nodeId: "me", error: "disk full" });
-    const outcome = await join(broken, { KNOWN: "nothing" });
-    expect(outcome).toMatchObject({
-      code: 1,
-      stderr: expect.stringMatching(/cannot start the swarm: disk full/) as string,
-    });
-    expect([left(locked), left(broken)]).toEqual([0, 0]);
+    expect(left(locked)).toBe(0);
+  });
+});
+
+describe("a host whose engine cannot start its swarm", () => {
+  const broken = () => new FakeHost().is({ state: "error", error: "context deadline exceeded" });
+
+  test("joins again if the managers do not list it", async () => {
+    const host = broken();
+    const { code, stderr } = await join(host, { KNOWN: "nothing" });
+    expect([code, left(host)]).toEqual([0, 1]);
+    expect(stderr).toMatch(/^web-0: the managers do not list this host: leaving the swarm to join again\n/);
+  });
+
+  test.each(["", "manager", "me:manager", "me:worker"])("keeps its state if KNOWN is %j", async KNOWN => {
+    const host = broken();
+    const { code, stderr } = await join(host, { KNOWN }, 1);
+    expect([code, left(host)]).toEqual([1, 0]);
+    expect(stderr).toContain("cannot start the swarm: context deadline exceeded");
   });
 });
 

@@ -18,6 +18,8 @@ const LOSS = ["iifname eth1 numgen random mod 100 < 20"];
 export const CUT_OFF: Dropped = { arriving: SWARM, leaving: SWARM };
 /** The other nodes cannot dial the node's manager port, but it can dial theirs. */
 export const DEAF: Dropped = { arriving: ["tcp dport 2377"] };
+/** The node cannot dial a manager, but keeps the connections that it has. */
+export const NO_NEW_CONNECTIONS: Dropped = { leaving: ["tcp dport 2377 tcp flags & (syn | ack) == syn"] };
 /** The node neither sends nor receives the traffic of overlay networks. */
 export const NO_OVERLAY: Dropped = { arriving: VXLAN, leaving: VXLAN };
 /** One packet in five that comes from the VPC is lost. */

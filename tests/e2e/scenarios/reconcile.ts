@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { must } from "../faults/fault";
+import { drop, NO_NEW_CONNECTIONS } from "../faults/network";
 import type { Scenario } from "../scenario";
 import { members, settled, wellFormed } from "../swarm";
 import type { World } from "../world";
@@ -16,12 +17,14 @@ async function demoted(world: World, name: string): Promise<void> {
   const by = world.node(name === "manager-0" ? "manager-1" : "manager-0");
   const { nodeId } = world.node(name);
   await must(world, by, `docker node demote ${nodeId}`);
-  await world.eventually(60, `${name} to be no manager`, async () => {
-    const { stdout } = await world.inside(
-      world.node(name),
-      "docker info --format '{{.Swarm.ControlAvailable}}'",
-    );
-    assert.equal(stdout.trim(), "false");
+  await engineReports(world, name, "ControlAvailable", "false");
+}
+
+/** Waits until a field of `docker info`'s section on the swarm has a value. */
+async function engineReports(world: World, name: string, field: string, value: string): Promise<void> {
+  await world.eventually(180, `${name} to report ${field} as ${value}`, async () => {
+    const { stdout } = await world.inside(world.node(name), `docker info --format '{{.Swarm.${field}}}'`);
+    assert.equal(stdout.trim(), value);
   });
 }
 
@@ -31,8 +34,12 @@ export const RECONCILE: readonly Scenario[] = [
     "a worker and a demoted manager are removed by hand: their hosts join again in their roles with another `reconcile`",
     async world => {
       const removed = [world.node("worker-2"), world.node("manager-2")];
+      // A manager that is removed before it has its certificate as a worker ends up with an engine in the state "error".
+      const heal = await drop(world, world.node("manager-2"), NO_NEW_CONNECTIONS);
       await demoted(world, "manager-2");
       for (const { nodeId } of removed) await world.onControl(`docker node rm --force ${nodeId}`);
+      await heal();
+      await engineReports(world, "manager-2", "LocalNodeState", "error");
       await world.up(reconciled("after-removal"));
       for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
     },
