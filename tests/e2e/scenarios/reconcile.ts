@@ -38,9 +38,12 @@ export const RECONCILE: readonly Scenario[] = [
       const heal = await drop(world, world.node("manager-2"), NO_NEW_CONNECTIONS);
       await demoted(world, "manager-2");
       for (const { nodeId } of removed) await world.onControl(`docker node rm --force ${nodeId}`);
-      await heal();
       await engineReports(world, "manager-2", "LocalNodeState", "error");
-      await world.up(reconciled("after-removal"));
+      // The fault lasts until the host has left. Otherwise it may or may not become a hidden manager, which `up` cannot remove.
+      await Promise.all([
+        world.up(reconciled("after-removal")),
+        engineReports(world, "manager-2", "LocalNodeState", "inactive").then(heal),
+      ]);
       for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
     },
     { from: GROWN },
