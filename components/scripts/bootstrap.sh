@@ -67,8 +67,7 @@ leave_lost_swarm() {
   [[ $SWARM_STATE != inactive ]] || return 0
   [[ $SWARM_STATE == active && $SWARM_MANAGER != true ]] || join_in_progress || return 0
   refuse_if_others_serve_swarm
-  docker swarm leave --force >/dev/null
-  read_swarm_state
+  leave_swarm
 }
 
 # Fails if another manager is still running a swarm, because a new swarm would take over the nodes of that swarm.

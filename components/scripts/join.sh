@@ -85,8 +85,7 @@ check_membership() {
     [[ $SWARM_NODE != - ]] || entry=''
     say "the managers do not list this host$entry: leaving the swarm to join again"
   fi
-  docker swarm leave --force >/dev/null
-  read_swarm_state
+  leave_swarm
 }
 matches_managers_entry() {
   [[ $KNOWN ]] || return 0

@@ -65,6 +65,20 @@ describe("a host whose engine cannot start its swarm", () => {
     expect(stderr).toMatch(/^web-0: the managers do not list this host: leaving the swarm to join again\n/);
   });
 
+  test("repeats a request to leave that has timed out", async () => {
+    const host = broken();
+    host.engine.when(/^docker swarm leave/, times => (times < 3 ? refuse("timed out") : undefined));
+    expect(await join(host, { KNOWN: "nothing" })).toMatchObject({ code: 0, stdout: "joined-node\n" });
+  });
+
+  test("fails with the engine's answer if it cannot leave, and is checked again by the next run", async () => {
+    const host = broken();
+    host.engine.when(/^docker swarm leave/, () => refuse("timed out"));
+    const { code, stderr } = await join(host, { KNOWN: "nothing" }, 1);
+    expect([code, host.read("membership")]).toEqual([1, ""]);
+    expect(stderr).toMatch(/error: the engine could not leave its swarm: .*timed out.* Run 'systemctl/);
+  });
+
   test.each(["", "manager", "me:manager", "me:worker"])("keeps its state if KNOWN is %j", async KNOWN => {
     const host = broken();
     const { code, stderr } = await join(host, { KNOWN }, 1);
