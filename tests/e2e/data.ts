@@ -41,7 +41,7 @@ export function startCommand(
     ...world.driver.place,
     all: true,
     reject: false,
-    timeout: 900_000,
+    timeout: 900_000 * world.labs,
     ...options,
     env: { ...world.driver.place.env, ...options.env },
   });

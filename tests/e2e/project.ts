@@ -164,7 +164,7 @@ export class UserProject {
       env: { ...this.environment, DIGITALOCEAN_API_URL: lab.endpoint },
       input: lab.token,
       all: true,
-      timeout: LONGEST_MS,
+      timeout: LONGEST_MS * this.world.labs,
     });
     run.all?.on("data", (text: Buffer) => report(text.toString()));
     return (await run).stdout;

@@ -88,7 +88,7 @@ export class Reader {
       [/value: /, this.world.lab.token],
       [/Do you want to perform this \w+\?|Continue\? \(yes\/no\)/, "yes"],
     ];
-    return this.terminal.paste(commands, answers, LONGEST);
+    return this.terminal.paste(commands, answers, LONGEST * this.world.labs);
   }
 
   /** Types into the terminal, while a command runs. */
@@ -117,7 +117,7 @@ export class Reader {
       extendEnv: false,
       all: true,
       stdin: "ignore",
-      timeout: LONGEST,
+      timeout: LONGEST * this.world.labs,
     });
     this.world.report(all);
     return stdout;

@@ -66,7 +66,7 @@ stty cols 120 rows 50
    * @throws If one of them fails, or they do not end within `timeoutMs`.
    */
   public async paste(commands: string, answers: Answers, timeoutMs: number): Promise<void> {
-    await this.prompt([], 10_000);
+    await this.prompt([], timeoutMs);
     rmSync(this.failed, { force: true });
     this.prompts++;
     this.screen = "";

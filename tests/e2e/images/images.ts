@@ -201,7 +201,7 @@ async function build(world: World, name: ImageName, tag: string): Promise<string
         ...(earlierRelease ? [earlierRelease, "trixie"].map(sourceOf) : mirror === "" ? [] : [mirror]),
       ],
       environment: { LAB_MIRROR: mirror },
-      timeoutMs: BUILD_MS,
+      timeoutMs: BUILD_MS * world.labs,
       what: `the image ${name}`,
       report: world.report,
     });

@@ -69,9 +69,10 @@ export const RULES_IN_PULUMI: readonly Scenario[] = [
     const isRefused = () => Promise.resolve(output.includes("stack store: error") || undefined);
     const [refusal] = await Promise.all([
       world.upFails(moved, { onOutput: text => (output += text) }),
-      waitFor({ what: "the new stack to be refused", timeoutMs: 300_000, intervalMs: 500 }, isRefused).then(
-        () => inContainer(world, `${owner}_web`, "touch /tmp/ready"),
-      ),
+      waitFor(
+        { what: "the new stack to be refused", timeoutMs: 300_000 * world.labs, intervalMs: 500 },
+        isRefused,
+      ).then(() => inContainer(world, `${owner}_web`, "touch /tmp/ready")),
     ]);
     assert.match(refusal, /remove it there first, in a `pulumi up` of its own/);
     assert.deepEqual(await containersOf(world, "store_db"), []);

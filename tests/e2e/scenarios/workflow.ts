@@ -145,7 +145,7 @@ class Team {
       },
       all: true,
       stdin: "ignore",
-      timeout: 20 * 60_000,
+      timeout: 20 * 60_000 * this.world.labs,
     });
     this.world.report(all);
     return stdout;
