@@ -17,12 +17,18 @@ async function demoted(world: World, name: string): Promise<void> {
   const by = world.node(name === "manager-0" ? "manager-1" : "manager-0");
   const { nodeId } = world.node(name);
   await must(world, by, `docker node demote ${nodeId}`);
-  await engineReports(world, name, "ControlAvailable", "false");
+  await engineReports(world, name, "ControlAvailable", "false", 60);
 }
 
 /** Waits until a field of `docker info`'s section on the swarm has a value. */
-async function engineReports(world: World, name: string, field: string, value: string): Promise<void> {
-  await world.eventually(180, `${name} to report ${field} as ${value}`, async () => {
+async function engineReports(
+  world: World,
+  name: string,
+  field: string,
+  value: string,
+  seconds: number,
+): Promise<void> {
+  await world.eventually(seconds, `${name} to report ${field} as ${value}`, async () => {
     const { stdout } = await world.inside(world.node(name), `docker info --format '{{.Swarm.${field}}}'`);
     assert.equal(stdout.trim(), value);
   });
@@ -38,11 +44,11 @@ export const RECONCILE: readonly Scenario[] = [
       const heal = await drop(world, world.node("manager-2"), NO_NEW_CONNECTIONS);
       await demoted(world, "manager-2");
       for (const { nodeId } of removed) await world.onControl(`docker node rm --force ${nodeId}`);
-      await engineReports(world, "manager-2", "LocalNodeState", "error");
+      await engineReports(world, "manager-2", "LocalNodeState", "error", 180);
       // The fault lasts until the host has left. Otherwise it may or may not become a hidden manager, which `up` cannot remove.
       await Promise.all([
         world.up(reconciled("after-removal")),
-        engineReports(world, "manager-2", "LocalNodeState", "inactive").then(heal),
+        engineReports(world, "manager-2", "LocalNodeState", "inactive", 180).then(heal),
       ]);
       for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
     },
