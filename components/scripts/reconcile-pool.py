@@ -11,7 +11,7 @@ In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nod
 """
 
 from data.pins import announce_drains, require_pins
-from shared.engine import Json
+from shared.engine import Json, ask
 from shared.leftovers import remove_dead, remove_nameless
 from shared.listing import reachability
 from shared.newcomers import look_at_newcomers
@@ -58,6 +58,8 @@ def main(
         demote_promoted(pool)
     pool.update()
     remove_nameless(pool, others)
+    if role == "manager":
+        warn_of_removed_voters(node)
 
 
 def refuse_other_ports(who: str, swarm: Json, listen_port: int, data_path_port: int) -> None:
@@ -120,6 +122,29 @@ def require_reachable(pool: Pool, listen_port: int) -> None:
     for node in pool.nodes.values():
         if node.id not in pool.seen or not is_reachable(pool.seen[node.id]):
             fail(node.name, f"is not reachable by the other managers, on port {listen_port}/tcp")
+
+
+def warn_of_removed_voters(who: str) -> None:
+    """Warns if the Raft group has a member that is not a node: a manager that is removed right after its
+    demotion can rejoin the group. Only a new leader removes it, and a restart of the leader stops its tasks,
+    so the user decides when."""
+    addresses: list[str] = []
+
+    def voters_are_nodes() -> bool:
+        voters = ask("GET", "/info")["Swarm"].get("RemoteManagers") or []
+        ids = {node["ID"] for node in list_nodes()}
+        addresses[:] = [voter["Addr"] for voter in voters if voter["NodeID"] not in ids]
+        return not addresses
+
+    # The engine's list of managers lags behind a removal.
+    wait_until(who, WAIT_SECONDS // 2, "removed managers to leave the Raft group", voters_are_nodes)
+    for address in addresses:
+        say(
+            who,
+            f"warning: a manager that was removed, at {address}, still counts for the quorum. Run 'systemctl"
+            " restart docker' on the leader (see 'docker node ls') while all other managers are reachable. Its"
+            " tasks restart, and with autolock it then needs 'digitalocean-swarm unlock'",
+        )
 
 
 run_step(main)

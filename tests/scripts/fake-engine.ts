@@ -41,6 +41,8 @@ export class FakeEngine {
   public promotesAtOnce = true;
   /** Whether a demoted node leaves the managers at once. */
   public demotesAtOnce = true;
+  /** Members of the Raft group that are not nodes. */
+  public removedVoters: { NodeID: string; Addr: string }[] = [];
   public joinAnswer = refuse("", 200);
   public readonly joins: string[] = [];
   public readonly swarm = newSwarm();
@@ -224,9 +226,11 @@ export class FakeEngine {
         LocalNodeState: this.state,
         ControlAvailable: this.manager,
         Error: this.error,
-        RemoteManagers: [...this.nodes.values()].flatMap(({ ID: NodeID, ManagerStatus }) =>
-          ManagerStatus ? [{ NodeID, Addr: ManagerStatus.Addr }] : [],
-        ),
+        RemoteManagers: [...this.nodes.values()]
+          .flatMap(({ ID: NodeID, ManagerStatus }) =>
+            ManagerStatus ? [{ NodeID, Addr: ManagerStatus.Addr }] : [],
+          )
+          .concat(this.removedVoters),
         ...(this.manager ? { Cluster: { ID: this.hasLeader ? ID : "" } } : {}),
       },
     };

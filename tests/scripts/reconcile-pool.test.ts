@@ -26,6 +26,24 @@ describe("managers", () => {
     expect(host.engine.count(/^POST/)).toBe(1);
   });
 
+  test("one that was removed and stays in the Raft group causes a warning, one that is just leaving does not", async () => {
+    const removedVoters = [{ NodeID: "removed", Addr: "10.0.0.9:2377" }];
+    const host = new FakeHost().manager().node("m1", MANAGER).is({ removedVoters });
+    const { code, stderr } = await host.run("reconcile-pool", variables("manager", one));
+    expect(code).toBe(0);
+    expect(stderr).toMatch(
+      /warning: a manager that was removed, at 10.0.0.9:2377, still counts for the quorum. Run 'systemctl restart docker' on the leader/,
+    );
+    const asked = host.engine.count(/^GET \/info/);
+    host.engine.when(/^GET \/info/, () => {
+      if (host.engine.count(/^GET \/info/) > asked + 3) host.is({ removedVoters: [] });
+    });
+    expect(await host.run("reconcile-pool", variables("manager", one))).toMatchObject({
+      code: 0,
+      stderr: "",
+    });
+  });
+
   test("nothing is promoted while another change holds the lock", async () => {
     const host = await new FakeHost().manager().node("m1").heldLock();
     const { code, stderr } = await host.run("reconcile-pool", variables("manager", one), {
