@@ -98,11 +98,9 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
     await world.lab.act(lost, "power_off");
     await sleep(AFTER_LOSS_MS);
   });
-  const isServed = () =>
-    world.eventually(120, "every request to be answered", async () => {
-      for (let i = 0; i < 12; i++) await pageOf(site);
-    });
-  await isServed();
+  await world.eventually(120, "every request to be answered", async () => {
+    for (let i = 0; i < 12; i++) await pageOf(site);
+  });
   const inSwarm = (line: string) => inside(world, managers[0]?.hostname ?? "", line);
   assert.equal((await inSwarm("docker node ls")).code, 0, "two of three managers have no quorum");
 
@@ -114,7 +112,13 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   );
   const filter = "/var/lib/docker/volumes/ingress_questions/_data/filter";
   assert.match((await inSwarm(`curl -sS -m 30 --unix-socket ${filter} localhost/tasks`)).stderr, /timed out/);
-  await isServed();
+  // The routes still include the dead manager's tasks, up to two of the four. A request whose three attempts all go to
+  // those gets 504. A route that was dropped would give 404.
+  await world.eventually(120, "most requests to be answered, and the others to time out", async () => {
+    const errors: string[] = [];
+    for (let i = 0; i < 12; i++) await pageOf(site).catch((error: unknown) => errors.push(String(error)));
+    assert.ok(errors.length <= 4 && errors.every(error => error.endsWith("answered 504")), errors.join(", "));
+  });
   for (const { hostname } of managers.slice(1)) await world.lab.act(hostname, "power_on");
   await world.eventually(180, "the cluster to be whole", () => command("status"));
 
