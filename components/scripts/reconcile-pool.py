@@ -142,8 +142,8 @@ def warn_of_removed_voters(who: str) -> None:
         say(
             who,
             f"warning: a manager that was removed, at {address}, still counts for the quorum. Run 'systemctl"
-            " restart docker' on the leader (see 'docker node ls') while all other managers are reachable. Its"
-            " tasks restart, and with autolock it then needs 'digitalocean-swarm unlock'",
+            " restart docker' on the leader (see 'docker node ls') while all other managers are reachable."
+            " Its tasks restart, and with autolock it then needs 'digitalocean-swarm unlock'",
         )
 
 
