@@ -61,7 +61,12 @@ export class Networks {
     });
   }
 
-  /** Removes a VPC's network. Waits up to 15 s for the last droplet to be detached from it. */
+  /**
+   * Removes a VPC's network. Waits up to 15 s for the last droplet to be detached from it.
+   *
+   * Docker sometimes refuses to remove an empty network until the engine restarts, which would stop the droplets of all labs.
+   * Such a network is left for `labDown`. It affects no later VPC, which gets another name and another range in Docker.
+   */
   public async removeVpc(network: HostNetwork): Promise<void> {
     const name = this.vpcName(network.id);
     await waitFor(
@@ -74,14 +79,17 @@ export class Networks {
       async () => {
         const existing = await this.find(name);
         if (existing === undefined) return true;
+        const inDocker = this.docker.getNetwork(existing.Id);
         try {
-          await this.docker.getNetwork(existing.Id).remove();
+          await inDocker.remove();
           return true;
         } catch (error) {
           if (statusOf(error) === 404) return true;
-          if (statusOf(error) === 403) return undefined;
-          throw new Error(`the network ${name} could not be removed`, { cause: error });
+          if (statusOf(error) !== 403)
+            throw new Error(`the network ${name} could not be removed`, { cause: error });
         }
+        const { Containers: attached = {} } = await inDocker.inspect();
+        return Object.keys(attached).length === 0 || undefined;
       },
     );
   }
