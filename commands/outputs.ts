@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 
-import { CommandFailed, messageOf, run } from "./process";
+import { CommandFailed, messageOf, type Result, run } from "./process";
 
 /** The stack or the file that outputs are read from. */
 export interface Source {
@@ -15,6 +15,9 @@ export interface Source {
 /** Pulumi does not prompt for the passphrase when its output is piped, so this message tells the user how to provide it. */
 const NO_PASSPHRASE =
   "Pulumi lacks the passphrase of the stack's secrets. Run `read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`, type the passphrase, and run this command again";
+
+/** The time limit for a Pulumi CLI command, in seconds. It may have to transfer a large state and decrypt many secrets. */
+const PULUMI_SECONDS = 300;
 
 /** Reads all outputs by name, with secrets in clear text. */
 export async function readOutputs(source: Source): Promise<Readonly<Record<string, unknown>>> {
@@ -45,14 +48,23 @@ export async function pulumi(
   stdin?: string,
 ): Promise<string> {
   const which = stack === undefined ? [] : ["--stack", stack];
-  const { code, stdout, stderr } = await run("pulumi", [...args, ...which, "--non-interactive"], { stdin });
-  if (code !== 0) {
-    const todo = stderr.includes("PULUMI_CONFIG_PASSPHRASE")
-      ? NO_PASSPHRASE
-      : "run this in the directory of the Pulumi project, and select the stack with --stack";
-    throw new CommandFailed(`\`pulumi ${args.join(" ")}\` failed; ${todo}:\n${stderr.trim()}`);
-  }
-  return stdout;
+  const result = await run("pulumi", [...args, ...which, "--non-interactive"], {
+    stdin,
+    seconds: PULUMI_SECONDS,
+  });
+  if (result.code === 0) return result.stdout;
+  throw new CommandFailed(
+    `\`pulumi ${args.join(" ")}\` failed; ${adviceFor(result)}:\n${result.stderr.trim()}`.trimEnd(),
+  );
+}
+
+/** Returns what to do about a failed Pulumi CLI command. */
+function adviceFor({ code, stderr }: Result): string {
+  if (code === null)
+    return "it was killed before it finished. Run `pulumi stack` to check that this machine can read the stack, and then run this command again";
+  return stderr.includes("PULUMI_CONFIG_PASSPHRASE")
+    ? NO_PASSPHRASE
+    : "run this in the directory of the Pulumi project, and select the stack with --stack";
 }
 
 /**

@@ -26,6 +26,13 @@ test.each([
   },
 );
 
+test("if Pulumi is killed, as it is at the time limit, the error does not blame the directory", async () => {
+  fake = new FakePrograms({ pulumi: "kill -KILL $$" });
+  const { code, stderr } = await fake.start("status").end;
+  expect([code, stderr]).toEqual([2, expect.stringContaining("it was killed before it finished")]);
+  expect(stderr).not.toContain("directory");
+});
+
 test("without the passphrase of the stack's secrets, no Docker context is made, and the error says how to give it", async () => {
   const said = "error: passphrase must be set with PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE";
   fake = new FakePrograms({ pulumi: `echo '${said}' >&2; exit 1`, docker: "" });
