@@ -11,6 +11,7 @@ export interface ApiResponse {
 interface Droplet {
   readonly id: number;
   readonly name: string;
+  readonly status: string;
   readonly vpc_uuid: string;
   readonly tags: readonly string[];
   readonly volume_ids: readonly string[];
@@ -70,6 +71,7 @@ export class Api {
     return (await this.list<Droplet>("droplets", "droplets")).map(droplet => ({
       id: String(droplet.id),
       name: droplet.name,
+      status: droplet.status,
       vpcId: droplet.vpc_uuid,
       tags: droplet.tags,
       volumeIds: droplet.volume_ids,

@@ -11,10 +11,11 @@ import { DOCKER_MIRROR } from "../components/nodes/user-data";
 import { addAccess } from "./access";
 import { Api } from "./api";
 import { bundle } from "./bundle/bundle";
-import { type Cluster, nodeOf, readCluster } from "./cluster";
+import { type Cluster, nodeOf } from "./cluster";
 import { readConfig } from "./config";
 import { confirm } from "./confirm";
 import { makeSshContext, makeTlsContext, removeContext } from "./context";
+import { currentCluster } from "./current-cluster";
 import { checksText } from "./doctor/check";
 import { doctor, type DoctorOptions } from "./doctor/doctor";
 import { wantedOf } from "./doctor/wanted";
@@ -26,7 +27,7 @@ import { CommandFailed, messageOf } from "./process";
 import { batchesOf, planOf, replace } from "./replace";
 import { Ssh } from "./ssh";
 import { CONTROL } from "./ssh-files";
-import { readState, type StateResource } from "./state";
+import { readState } from "./state";
 import { accountOf } from "./status/account";
 import { checkPorts } from "./status/ports";
 import { reportOn, textOf } from "./status/report";
@@ -36,7 +37,6 @@ import { addTaskCommands } from "./tasks";
 import { mermaid } from "./topology/mermaid";
 import { topologyOf } from "./topology/model";
 import { svg } from "./topology/svg";
-import { withUnlisted } from "./unlisted-nodes";
 import { unlock } from "./unlock";
 import { addVolumes } from "./volumes/commands";
 import { describeMove, moveToSuccessors, pendingMoves } from "./volumes/follow";
@@ -85,19 +85,8 @@ const program = new Command("digitalocean-swarm")
     "read the stack's outputs from a JSON file (- for stdin) instead of from Pulumi",
   );
 const source = () => program.opts<Source>();
-const clusterOf = async (): Promise<Cluster> => readCluster(await readOutputs(source()));
-/**
- * Reads the cluster, including droplets that are in the stack's state but not in its outputs. With `--outputs` the state
- * cannot be read, so only the nodes in the outputs are returned.
- */
-async function clusterAndState(): Promise<{ cluster: Cluster; state: readonly StateResource[] }> {
-  const [cluster, state] = await Promise.all([
-    clusterOf(),
-    source().outputs === undefined ? readState(source()) : [],
-  ]);
-  return { cluster: withUnlisted(cluster, state), state };
-}
-const clusterWithUnlisted = async (): Promise<Cluster> => (await clusterAndState()).cluster;
+const clusterAndState = () => currentCluster(source());
+const clusterOf = async (): Promise<Cluster> => (await clusterAndState()).cluster;
 
 program
   .command("status")
@@ -128,12 +117,12 @@ program
   .argument("[command...]", "the command to run instead of a shell")
   .passThroughOptions()
   .action(async (name: string | undefined, command: readonly string[]) => {
-    const cluster = await clusterWithUnlisted();
+    const cluster = await clusterOf();
     const host = name === undefined ? CONTROL : nodeOf(cluster, name).name;
     process.exitCode = await Ssh.within(cluster, ssh => ssh.shell(host, command));
   });
 
-addTaskCommands(program, clusterWithUnlisted);
+addTaskCommands(program, clusterOf);
 
 program
   .command("context")
@@ -222,12 +211,12 @@ program
   .option("--yes", "do not ask for confirmation")
   .action(
     async (target: string, { parallel, yes }: { readonly parallel: number; readonly yes?: boolean }) => {
-      const plan = await planOf(await clusterOf(), source(), target);
+      const { cluster, state } = await clusterAndState();
+      const plan = await planOf(cluster, source(), target);
       if (plan.begun) say("First, `pulumi up` finishes the interrupted replacement.\n");
       batchesOf(plan.nodes, parallel).forEach((batch, i) => {
         say(`${i + 1}. replace ${batch.map(({ name }) => name).join(", ")}\n`);
       });
-      const { cluster, state } = await clusterAndState();
       // Continue if this query fails: the control endpoint may point to the dead node that is being replaced. Skipping the
       // query is safe, because `pulumi up` itself refuses to remove a node that has data.
       const moves = await pendingMoves(cluster, state, plan.nodes).catch((error: unknown) => {
@@ -247,7 +236,7 @@ program
     },
   );
 
-addVolumes(program, clusterWithUnlisted);
+addVolumes(program, clusterOf);
 
 addAccess(program, source);
 

@@ -21,6 +21,8 @@ export interface Cluster {
   readonly nodes: readonly NodeOutput[];
   /** Droplets of the cluster that are in the stack's state but not in its outputs, as after a failed `pulumi up`. */
   readonly unlisted?: readonly NodeOutput[];
+  /** The names of the Docker stacks that the Pulumi stack's state has on this cluster. */
+  readonly stacks?: readonly string[];
   /** The address at which clients reach one of the swarm's managers. */
   readonly controlEndpoint: string;
   readonly user: string;

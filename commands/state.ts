@@ -6,6 +6,7 @@ export interface StateResource {
   readonly urn: string;
   readonly type: string;
   readonly parent?: string;
+  readonly deletedWith?: string;
   readonly id?: string;
   /** Whether the resource was replaced and is pending deletion. */
   readonly delete?: boolean;

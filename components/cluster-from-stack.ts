@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "./common/errors";
 import { OUTPUTS, type Presence } from "./outputs";
-import { openPortsElsewhere } from "./ssh/access";
+import { otherClusters } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { SwarmCluster } from "./swarm-cluster";
@@ -53,7 +53,10 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
     });
   const get = () => {
     const access = accessOf(reference);
-    openPortsElsewhere.set(access, reference.getOutput("openPorts"));
+    otherClusters.set(access, {
+      openPorts: reference.getOutput("openPorts"),
+      clusterId: reference.getOutput("clusterId"),
+    });
     return access;
   };
   return Object.defineProperty(outputs, "access", { get }) as ClusterOutputs;

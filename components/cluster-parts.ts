@@ -3,7 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ClusterGates } from "./cluster-gates";
 import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
+import { requireRunning } from "./guards/lost-managers";
 import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
+import { lastSwarm } from "./last-state/swarm";
 import { Network } from "./network/network";
 import type { SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
@@ -79,10 +81,15 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
 export function createSwarm(context: ClusterContext, network: Network, key: LoginKey, pools: Pools): Swarm {
   const { name, settings, gates, child } = context;
   const { managers, workers, firstManager } = pools;
+  const { generation } = settings.swarm;
+  const first =
+    generation > 0
+      ? requireRunning(firstManager, generation, Promise.all([gates.found, lastSwarm(name)]))
+      : firstManager;
   return new Swarm(
     name,
     {
-      nodes: [managers, ...workers].flatMap(({ nodes }) => nodes),
+      nodes: [first, ...[managers, ...workers].flatMap(({ nodes }) => nodes).slice(1)],
       ssh: { ...settings.ssh, privateKey: key.privateKey },
       controlAddress:
         network.reservedIp?.ipAddress ?? firstManager.host.apply(({ publicAddress }) => publicAddress),

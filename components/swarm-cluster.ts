@@ -152,6 +152,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       privateKey: this.sshPrivateKey,
       ports: settings.swarm.ports,
       openPorts: this.openPorts,
+      sshFrom: settings.network.firewall.sshFrom,
       site: {
         region: settings.region,
         tag: this.tag,

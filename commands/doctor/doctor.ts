@@ -1,7 +1,8 @@
 import type { Check } from "../../components/account/checks";
 import { Api } from "../api";
-import { type Cluster, readCluster } from "../cluster";
+import type { Cluster } from "../cluster";
 import { readConfig } from "../config";
+import { currentCluster } from "../current-cluster";
 import { inspectCluster } from "../inspect/inspect";
 import { readOutputs, type Source } from "../outputs";
 import { CommandFailed } from "../process";
@@ -61,14 +62,16 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
 /** Reads the cluster from the stack's outputs. Returns `undefined` if `pulumi up` has not created a cluster yet. */
 async function existingCluster(source: Source, isFile: boolean): Promise<Cluster | undefined> {
   if (isFile && source.outputs === undefined) return undefined;
-  const outputs = await readOutputs(source);
-  return Object.keys(outputs).length === 0 ? undefined : readCluster(outputs);
+  const outputs = readOutputs(source);
+  return Object.keys(await outputs).length === 0
+    ? undefined
+    : (await currentCluster(source, outputs)).cluster;
 }
 
 async function checkCluster(cluster: Cluster, source: Source): Promise<Check[]> {
-  const { findings } = await accountOf(cluster, source)();
+  const account = await accountOf(cluster, source)();
   const found = await Ssh.within(cluster, async ssh =>
-    diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), findings),
+    diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), account),
   );
   return found.length === 0
     ? [{ what: "nothing is wrong with the cluster" }]

@@ -1,5 +1,6 @@
 /** Detects changes made in DigitalOcean's console by comparing the account with the stack's state. */
 import { inOtherVpc, withoutTag } from "../../components/account/checks";
+import { outagesOf } from "../../components/account/outages";
 import { clusterIn, type LastCluster } from "../../components/last-state/cluster";
 import { byUrn, LastState } from "../../components/last-state/read";
 import { attachAgain } from "../../components/nodes/missing-volumes";
@@ -16,6 +17,8 @@ import type { Finding } from "./finding";
 export interface AccountView {
   readonly findings: readonly Finding[];
   readonly unasked?: string;
+  /** The names of the nodes whose droplets are known to be running. */
+  readonly running?: readonly string[];
 }
 
 const REFRESH = "Run `pulumi up --refresh`";
@@ -60,18 +63,17 @@ async function compareAccount(
   const droplets = new Map(
     (await api.droplets()).filter(({ id }) => ids.has(id)).map(droplet => [droplet.id, droplet]),
   );
-  if (droplets.size === 0)
-    return {
-      findings: [],
-      unasked:
-        "the token's account has none of the droplets: they were deleted, or belong to another account",
-    };
+  const nodes = cluster.nodes.map(node => ({ ...node, droplet: droplets.get(node.dropletId ?? "") }));
+  const outages = outagesOf(
+    nodes,
+    nodes.filter(({ role }) => role === "manager"),
+  );
+  // The token may belong to another account, in which all other resources would seem deleted too.
+  if (droplets.size === 0) return { findings: outages, running: [] };
   const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
-  const ofNodes = cluster.nodes.map(async ({ name: node, dropletId = "" }): Promise<Finding[]> => {
-    const droplet = droplets.get(dropletId);
+  const ofNodes = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Finding[]> => {
     const finding = (what: string, todo: string) => ({ about: node, what, todo });
-    if (!droplet)
-      return [finding(`the droplet of ${node} was deleted`, `${REFRESH} to create a new droplet`)];
+    if (!droplet) return [];
     if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
     const lacking = last.nodeRecords
       .get(`${name}-${node}`)
@@ -94,7 +96,10 @@ async function compareAccount(
     todo: REFRESH,
   };
   const others = await Promise.all([ofFirewall(last, api), ofAddresses(last, api, droplets), ...ofNodes]);
-  return { findings: [...(untagged.length > 0 ? [ofTag] : []), ...others.flat()] };
+  return {
+    running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
+    findings: [...outages, ...(untagged.length > 0 ? [ofTag] : []), ...others.flat()],
+  };
 }
 
 async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<Finding[]> {

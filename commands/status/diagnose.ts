@@ -3,10 +3,12 @@ import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { ClusterView, HostView, Inspected, SwarmView } from "../inspect/inspect";
 import { TOO_SLOW } from "../ssh";
+import type { AccountView } from "./account";
 import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
 import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
 import type { Finding } from "./finding";
-import { ofChecks, ofStacks } from "./services";
+import { ofDamagedState, ofUnreachable } from "./outages";
+import { ofChecks, ofMissingStacks, ofStacks } from "./services";
 
 /**
  * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
@@ -17,48 +19,41 @@ const MIN_FRACTION = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 }
 /**
  * Returns all problems of the cluster. Problems of the swarm as a whole come first.
  *
- * @param ofAccount - The problems already found in the DigitalOcean account, such as a deleted droplet. Their consequences,
+ * @param account - The problems already found in the DigitalOcean account, such as a deleted droplet. Their consequences,
  * such as that droplet's node being down, are not reported as separate problems.
  */
 export function diagnose(
   cluster: Cluster,
   inspection: ClusterView,
   now = new Date(),
-  ofAccount: readonly Finding[] = [],
+  account: AccountView = { findings: [] },
 ): Finding[] {
-  const explained = new Set(ofAccount.map(({ about }) => about));
+  const unreachable = ofUnreachable(inspection, account);
+  if (unreachable) return [...account.findings, ...unreachable];
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
-  const unreachable = [...inspection.hosts].flatMap(([name, host]) =>
-    "error" in host && host.error !== TOO_SLOW ? [`${name}: ${host.error}`] : [],
-  );
-  if (unreachable[0] !== undefined && unreachable.length === inspection.hosts.size)
-    return [
-      ...ofAccount,
-      {
-        about: "swarm",
-        what: `this machine cannot connect to any node over SSH (${unreachable[0]})`,
-        todo: "`digitalocean-swarm doctor` checks whether `firewall.sshFrom` has your address. If it does, check that the droplets are powered on",
-      },
-    ];
+  const causes = [...account.findings, ...ofDamagedState(inspection)];
+  const explained = new Set(causes.map(({ about }) => about));
+  const isExplained =
+    !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
   return [
-    ...ofAccount,
-    ...ofSwarm(
-      cluster,
-      explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
-    ),
+    ...causes,
+    ...(isExplained
+      ? []
+      : ofSwarm(
+          cluster,
+          explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
+        )),
     ...(swarm
       ? [...ofBackups(swarm, "backup", now), ...ofBackups(swarm, "snapshots", now), ...ofIngress(swarm)]
       : []),
-    ...cluster.nodes
-      .filter(({ name }) => !explained.has(name))
-      .flatMap(node => {
-        const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
-        const findings =
-          "error" in host
-            ? []
-            : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
-        return [...ofNode(node, swarm, host), ...findings];
-      }),
+    ...cluster.nodes.flatMap(node => {
+      const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
+      const findings =
+        "error" in host
+          ? []
+          : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
+      return [...(explained.has(node.name) ? [] : ofNode(node, swarm, host)), ...findings];
+    }),
     ...(swarm
       ? [
           ...mixedUp(cluster, swarm),
@@ -68,6 +63,7 @@ export function diagnose(
           ...ofChecks(swarm),
           ...ofAnonymous(cluster, inspection),
           ...ofStacks(swarm),
+          ...ofMissingStacks(cluster, swarm),
         ]
       : []),
   ];

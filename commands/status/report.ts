@@ -79,7 +79,7 @@ export function reportOn(
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => statusOf(node, swarm, inspection));
   const findings = [
-    ...diagnose(cluster, inspection, now, account?.findings),
+    ...diagnose(cluster, inspection, now, account),
     ...causesOf({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
   ];
   return {

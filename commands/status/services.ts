@@ -1,4 +1,5 @@
 /** Finds problems with the services of a swarm. */
+import type { Cluster } from "../cluster";
 import type { SwarmView } from "../inspect/inspect";
 import { stackOf } from "./facts";
 import type { Finding } from "./finding";
@@ -36,4 +37,15 @@ export function ofStacks({ services }: SwarmView): Finding[] {
         todo: "Change the value of `redeploy` on its `SwarmStack`, and run `pulumi up`",
       }));
   });
+}
+
+/** Finds the stacks that Pulumi's state has and the swarm lacks. */
+export function ofMissingStacks({ stacks = [] }: Cluster, { services }: SwarmView): Finding[] {
+  return stacks
+    .filter(stack => !services.some(service => stackOf(service) === stack))
+    .map(stack => ({
+      about: stack,
+      what: `the stack ${stack} is in Pulumi's state, but has no service in the swarm`,
+      todo: "Run `pulumi up`, which deploys it or names the data that it waits for. If that changes nothing, change the value of `redeploy` on its `SwarmStack`",
+    }));
 }

@@ -5,6 +5,7 @@ import { createGunzip } from "node:zlib";
 
 import { nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
+import { CONTROL } from "../ssh-files";
 import { Disk, FilesChanged, type Session } from "./disk";
 import { ANONYMOUS, findAnonymous } from "./list";
 import { awaitStop, type Hold, Manager, reportCompleted } from "./manager";
@@ -19,7 +20,7 @@ const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Options of `volumes export`. */
 export interface ExportOptions {
-  /** The node to export from, if the volume or path exists on several nodes. */
+  /** The node to export from, if the volume or path exists on several nodes. It need not be in a swarm. */
   readonly from?: string;
   /** Whether to stop the services that use the data during the export. */
   readonly stop?: boolean;
@@ -38,11 +39,7 @@ export async function exportData(
     name: requested,
     hostname,
   };
-  await Manager.with(session, { action: "export", name, source, stop }, async manager => {
-    const plan = await manager.answer<{ from: string; writers: string[]; hold?: Hold }>();
-    const { writers, hold } = plan;
-    const origin = new Disk(session, plan.from);
-    if (hold) await awaitStop(session, origin, [name], hold);
+  const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
     if (writers.length > 0)
       report(
         `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
@@ -50,7 +47,7 @@ export async function exportData(
     const stdin = new PassThrough();
     stdin.pipe(out, { end: false });
     const to = { stdin, done: finished(stdin), kill: () => undefined };
-    const sending = origin.start("send", name);
+    const sending = origin.start("send", name, ...paused);
     const done = sending.done.catch((error: unknown) => {
       if (stop || !(error instanceof FilesChanged)) throw error;
       report(`warning: ${error.message}, so the archive may have them in an inconsistent state`);
@@ -58,8 +55,51 @@ export async function exportData(
     await transfer({ ...sending, done }, to, bytes =>
       report(`exporting ${requested} from ${origin.name}: ${bytes}`),
     );
-    if (hold) await manager.finish();
+  };
+  if (source && !(await isReady(session, source))) {
+    const origin = new Disk(session, source);
+    const writers = await writersOn(origin, name);
+    report(`${origin.name} is not a ready node of the swarm, so ${requested} is read from its disk alone`);
+    if (stop && writers.length > 0) report(`pausing ${writers.join(", ")}`);
+    return stop ? send(origin, [], writers) : send(origin, writers);
+  }
+  await Manager.with(session, { action: "export", name, source, stop }, async manager => {
+    const plan = await manager.answer<{ from: string; writers: string[]; hold?: Hold }>();
+    const origin = new Disk(session, plan.from);
+    if (plan.hold) await awaitStop(session, origin, [name], plan.hold);
+    await send(origin, plan.writers);
+    if (plan.hold) await manager.finish();
   });
+}
+
+/** Returns whether the control endpoint leads to a working swarm in which a host is ready. */
+async function isReady({ ssh, report }: Session, hostname: string): Promise<boolean> {
+  try {
+    const { stdout } = await ssh.bash(
+      CONTROL,
+      "timeout 30 docker node ls --format '{{.Hostname}} {{.Status}}'",
+      [],
+      { seconds: 90 },
+    );
+    return stdout.split("\n").includes(`${hostname} Ready`);
+  } catch (error) {
+    report(`warning: the control endpoint does not respond: ${messageOf(error)}`);
+    return false;
+  }
+}
+
+/** Returns the containers that write to a volume or path. @throws CommandFailed if the host has no such data to export. */
+async function writersOn(origin: Disk, name: string): Promise<string[]> {
+  const { content, containers = [] } = (await origin.inspect([name], false))[name] ?? {};
+  if (content === "missing")
+    throw new CommandFailed(
+      `${name} does not exist on ${origin.name}, whose volumes are: ${(await origin.inventory()).volumes.join(", ") || "none"}`,
+    );
+  if (content === "file" || (content === "device" && containers.length === 0))
+    throw new CommandFailed(
+      `${name} on ${origin.name} is a single file, or a device that is not mounted. Copy it with \`digitalocean-swarm ssh ${origin.name}\``,
+    );
+  return [...new Set(containers.filter(({ writes }) => writes).map(container => container.name))];
 }
 
 /**

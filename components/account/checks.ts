@@ -31,6 +31,8 @@ export interface Image {
 export interface AccountDroplet {
   readonly id: string;
   readonly name: string;
+  /** `new`, `active`, `off` or `archive`. Absent if the droplet is known only from Pulumi's state. */
+  readonly status?: string;
   readonly vpcId: string;
   readonly tags: readonly string[];
   readonly volumeIds: readonly string[];
@@ -155,7 +157,7 @@ export function checkSameName(
   return [
     {
       what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${some}. \`pulumi up\` will create a second cluster next to them`,
-      todo: 'If the droplets belong to another stack, give this cluster another name to tell them apart. If this stack has lost its state, see "The state is lost" in docs/troubleshooting.md',
+      todo: 'If the droplets belong to another stack, give this cluster another name to tell them apart. If this stack has lost its state, see "The state is lost" in docs/recovery.md',
       isWarning: true,
     },
   ];

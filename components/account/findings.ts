@@ -38,6 +38,11 @@ export class Findings {
     return this.all !== undefined || this.last.isKnown;
   }
 
+  /** Returns a droplet of the account. */
+  public droplet(id: string): AccountDroplet | undefined {
+    return this.all?.find(droplet => droplet.id === id);
+  }
+
   /** Returns whether a droplet is known to be deleted. A droplet that is powered off, renamed or untagged still exists. */
   public isGone(id: string): boolean {
     return this.all?.every(droplet => droplet.id !== id) ?? false;

@@ -8,9 +8,11 @@ import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
 import { Findings } from "../account/findings";
 import { lastCluster } from "../last-state/cluster";
+import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseFixedSettings } from "./fixed-settings";
+import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
 import { refuseNewerState } from "./state-format";
@@ -34,9 +36,15 @@ export async function runPreflightChecks(
   opts: pulumi.InvokeOptions,
 ): Promise<PreflightResult> {
   const account = new Account(opts);
-  const [last, droplets] = await Promise.all([lastCluster(name), account.droplets(), refuseNewerState()]);
+  const [last, swarm, droplets] = await Promise.all([
+    lastCluster(name),
+    lastSwarm(name),
+    account.droplets(),
+    refuseNewerState(),
+  ]);
   const found = new Findings(name, account, last, droplets);
   await refuseFixedSettings(wanted, found);
+  checkManagers(wanted, found, swarm);
   const missing = await missingVolumes(wanted, found);
   const volumes = await checkVolumes(wanted, found, missing);
   await checkNewDroplets(wanted, found);

@@ -96,6 +96,24 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
   }
 });
 
+/**
+ * Returns the remote Commands that were replaced, and that a failed `pulumi up` has not deleted yet. The engine's function
+ * omits them, so they are read from an export. Their secrets stay encrypted.
+ */
+export const pendingCommands = oncePerRun(async (): Promise<readonly LastResource<object>[]> => {
+  if (!hasEngine() || (await lastState()).all("Command").length === 0) return [];
+  try {
+    return (await read(stack => exported(stack, false)))
+      .filter(resource => resource.delete)
+      .flatMap(resource => new LastState({ [resource.urn]: resource }).all("Command"));
+  } catch (error) {
+    void pulumi.log.warn(
+      `\`pulumi stack export\` failed (${reasonOf(error)}), so this \`up\` may refuse to finish the removal of a node that an earlier \`up\` began. Make sure that \`pulumi\` is on the PATH`,
+    );
+    return [];
+  }
+});
+
 const STATE_ADVICE =
   "Make `pulumi stack export --show-secrets` work without a prompt, for example by setting PULUMI_CONFIG_PASSPHRASE";
 
@@ -109,7 +127,7 @@ export function withoutState(risk: string): UserError {
   );
 }
 
-async function read(from: (stack: string) => Promise<OutputsByUrn>): Promise<OutputsByUrn> {
+async function read<State>(from: (stack: string) => Promise<State>): Promise<State> {
   const stack = pulumi.getStack();
   const byFullName = async () => from(`${pulumi.getOrganization()}/${pulumi.getProject()}/${stack}`);
   for (let tries = 1; ; tries++)
@@ -145,12 +163,23 @@ async function fromEngine(stackName: string): Promise<OutputsByUrn> {
 
 /** Reads the state with `pulumi stack export`, which is a stable interface but slower than querying the engine. */
 async function fromExport(stack: string): Promise<OutputsByUrn> {
-  const args = ["stack", "export", "--show-secrets", "--non-interactive", "--stack", stack];
+  return byUrn(await exported(stack, true));
+}
+
+async function exported(stack: string, withSecrets: boolean): Promise<Exported[]> {
+  const args = [
+    "stack",
+    "export",
+    ...(withSecrets ? ["--show-secrets"] : []),
+    "--non-interactive",
+    "--stack",
+    stack,
+  ];
   const { stdout } = await promisify(execFile)("pulumi", args, { maxBuffer: Infinity, timeout: EXPORT_MS });
-  const { deployment } = JSON.parse(stdout, revealSecrets) as {
+  const { deployment } = JSON.parse(stdout, withSecrets ? revealSecrets : undefined) as {
     deployment?: { resources?: Exported[] };
   };
-  return byUrn(deployment?.resources ?? []);
+  return deployment?.resources ?? [];
 }
 
 /** Indexes the resources of an exported state by URN, excluding replaced resources that are pending deletion. */

@@ -1,6 +1,6 @@
 /** Extracts facts about `SwarmStack`s from the Pulumi state saved by the last update. */
 import { oncePerRun } from "../common/run";
-import { lastState } from "./read";
+import { type LastState, lastState } from "./read";
 import type { CommandOutputs } from "./swarm";
 
 /** A Docker stack that is recorded in the last Pulumi state. */
@@ -8,6 +8,16 @@ interface LastStack {
   /** The Docker stack's name in the swarm. */
   readonly name: string;
   readonly removesVolumes: boolean;
+}
+
+/** What Pulumi's state remembers of a stack's data. See stack/mounts.ts. */
+export interface MountRecord {
+  /** The Docker stack's name in the swarm. */
+  readonly stack: string;
+  /** The volumes and host paths that any deployment of the stack was to mount. */
+  readonly mounts: readonly string[];
+  /** The swarm of the last deployment. Set only for a cluster in another Pulumi stack. */
+  readonly clusterId?: string;
 }
 
 /**
@@ -30,6 +40,8 @@ export interface StackHistory {
   readonly deployedFor?: readonly string[];
   /** The keys of the volumes that the last deployment created from local folders. */
   readonly folders: readonly string[];
+  /** Absent if the stack is new, or if the state has format 4 or lower. */
+  readonly record?: MountRecord;
 }
 
 const namesInProgram = oncePerRun(() => new Set<string>());
@@ -44,19 +56,16 @@ const namesInProgram = oncePerRun(() => new Set<string>());
 export async function historyOf(stem: string, name: string): Promise<StackHistory> {
   const present = namesInProgram().add(name);
   const state = await lastState();
-  const last = state.all<CommandOutputs>("Command").flatMap(({ urn, outputs }): LastStack[] => {
-    // Parses the delete command that stack/removal.ts generates.
-    const [, stack, volumes] = / bash -s (\S+) \d+ (keep|remove)-volumes /.exec(outputs.delete ?? "") ?? [];
-    return stack && urn.includes(":SwarmStack$")
-      ? [{ name: stack, removesVolumes: volumes === "remove" }]
-      : [];
-  });
+  const last = stacksIn(state);
   const [copiedFor = "#0"] =
     state.byName<CommandOutputs>("CopyToRemote").get(`${stem}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${stem}-stack-deploy`)?.triggers;
   // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
+  const records = mountRecords(state);
   return {
+    // A renamed `SwarmStack` finds its record by the name in the swarm.
+    record: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !last.some(stack => stack.name === name),
     removed: last.filter(stack => !present.has(stack.name)),
@@ -64,4 +73,28 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
     deployedFor,
     folders: Object.keys(settings?.versions?.folders ?? {}),
   };
+}
+
+/** Returns the Docker stacks in a state, including those whose deployment has failed. */
+export function stacksIn(state: LastState): LastStack[] {
+  return state.all<CommandOutputs>("Command").flatMap(({ urn, outputs }) => {
+    // Parses the delete command that stack/removal.ts generates.
+    const [, name, volumes] = / bash -s (\S+) \d+ (keep|remove)-volumes /.exec(outputs.delete ?? "") ?? [];
+    return name && urn.includes(":SwarmStack$") ? [{ name, removesVolumes: volumes === "remove" }] : [];
+  });
+}
+
+/** Returns the volumes and host paths that the last state records for any stack. */
+export async function lastMounts(): Promise<string[]> {
+  return [...mountRecords(await lastState()).values()].flatMap(({ mounts }) => mounts);
+}
+
+function mountRecords(state: LastState): Map<string, MountRecord> {
+  return new Map(
+    state
+      .all<CommandOutputs>("local Command")
+      .flatMap(({ name, outputs: { stdin } }) =>
+        name.endsWith("-stack-mounts") && stdin ? [[name, JSON.parse(stdin) as MountRecord] as const] : [],
+      ),
+  );
 }

@@ -1,5 +1,5 @@
 /** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
-import { type LastState, lastState } from "./read";
+import { type LastResource, type LastState, lastState, pendingCommands } from "./read";
 
 /** The outputs of a `Command` or `CopyToRemote` resource. */
 export interface CommandOutputs {
@@ -37,20 +37,24 @@ export interface LastLeave {
    * for data loss.
    */
   readonly isUnguarded: boolean;
-  /** Whether the Command belongs to an earlier, abandoned swarm. It is no longer known which of its nodes have data. */
-  readonly isOfAnotherSwarm: boolean;
 }
 
 /** The Commands of one swarm in the last state. The methods accept Command names without the `<swarm name>-` prefix. */
 export class LastSwarm {
   private readonly commands: ReadonlyMap<string, Partial<CommandOutputs>>;
+  /** The remote Commands, including those that are pending deletion. */
+  private readonly withPending: readonly LastResource<CommandOutputs>[];
   private readonly copies: ReadonlyMap<string, Partial<CommandOutputs>>;
   private readonly localCommands: ReadonlyMap<string, Partial<CommandOutputs>>;
 
   public constructor(
     state: LastState,
     private readonly stem: string,
+    pending: readonly LastResource<CommandOutputs>[] = [],
   ) {
+    this.withPending = [...state.all<CommandOutputs>("Command"), ...pending]
+      .filter(({ name }) => name.startsWith(`${stem}-`))
+      .map(command => ({ ...command, name: command.name.slice(stem.length + 1) }));
     this.commands = state.byName("Command");
     this.copies = state.byName("CopyToRemote");
     this.localCommands = state.byName("local Command");
@@ -110,22 +114,42 @@ export class LastSwarm {
 
   /** Returns whether the node's leave Command comes from an earlier release, which does not check for data loss. */
   public isUnguarded(node: string): boolean {
-    return this.command(`${node}-leave`)?.delete?.includes("leave.py") === false;
+    return isUnguarded(this.command(`${node}-leave`));
   }
 
-  /** Returns the Commands that remove nodes from this swarm, or from an earlier swarm that this one replaced. */
-  public leaves(clusterId: string): LastLeave[] {
-    return [...this.commands]
-      .filter(([name]) => name.startsWith(`${this.stem}-`) && name.endsWith("-leave"))
-      .flatMap(([fullName, leave]) => {
-        const name = fullName.slice(this.stem.length + 1, -"-leave".length);
-        const [identity = "", nodeId = ""] = leave.triggers ?? [];
-        const isOfAnotherSwarm = !leave.stdin?.includes(clusterId);
-        // Skip the Commands of another cluster whose name has the same prefix, such as `prod-eu` when this cluster is
-        // `prod`.
-        if (isOfAnotherSwarm && !leave.delete?.endsWith(`leave.py ${name}`)) return [];
-        return [{ name, identity, nodeId, isUnguarded: this.isUnguarded(name), isOfAnotherSwarm }];
-      });
+  /** The Commands that remove nodes from this swarm or from an earlier one, including those that are pending deletion. */
+  public get leaves(): LastLeave[] {
+    return this.withPending.flatMap(({ name: command, outputs: leave }) => {
+      // The script's last argument is the node's name. Comparing it skips the Commands of another cluster whose name has
+      // the same prefix, such as `prod-eu` when this cluster is `prod`.
+      const name = command.slice(0, -"-leave".length);
+      const isOwn = typeof leave.delete !== "string" || leave.delete.replaceAll("'", "").endsWith(` ${name}`);
+      if (!command.endsWith("-leave") || !isOwn) return [];
+      return [
+        {
+          name,
+          identity: leave.triggers?.[0] ?? "",
+          nodeId: leave.triggers?.[1] ?? "",
+          isUnguarded: isUnguarded(leave),
+        },
+      ];
+    });
+  }
+
+  /** The values of `swarm.generation` for which a swarm was initialised or recovered. */
+  public get generations(): number[] {
+    return this.withPending.flatMap(({ name }) =>
+      /^bootstrap(-g\d+)?$/.test(name) ? Number(name.slice("bootstrap-g".length)) : [],
+    );
+  }
+
+  /** Returns a cluster's managers that have joined the swarm of a generation, and have not been removed since. */
+  public managersOf(generation: number): { readonly name: string; readonly dropletId: string }[] {
+    return this.withPending.flatMap(({ name, outputs: { triggers = [] } }) =>
+      /^manager-\d.*-join$/.test(name) && parseInt(triggers[1] ?? "0") === generation
+        ? { name: name.slice(0, -"-join".length), dropletId: triggers[0] ?? "" }
+        : [],
+    );
   }
 
   private command(name: string): Partial<CommandOutputs> | undefined {
@@ -133,9 +157,13 @@ export class LastSwarm {
   }
 }
 
+function isUnguarded(leave?: Partial<CommandOutputs>): boolean {
+  return typeof leave?.delete === "string" && !leave.delete.includes("leave.py");
+}
+
 /** Returns the named swarm's Commands from the last Pulumi state. */
 export async function lastSwarm(name: string): Promise<LastSwarm> {
-  return new LastSwarm(await lastState(), name);
+  return new LastSwarm(await lastState(), name, await pendingCommands());
 }
 
 /**

@@ -11,6 +11,7 @@
 . shared/host-firewall.sh
 . shared/pool-overlap.sh
 . shared/expired.sh
+. shared/damaged.sh
 . shared/age.sh
 
 # This file exists while `docker swarm init` runs, so that the next run can detect an interrupted initialisation.
@@ -39,7 +40,7 @@ find_or_init() {
         say "initialised the swarm"
       else
         init
-        say "initialised a new swarm, which has no service, secret, config or network of an earlier one"
+        say "warning: initialised a new swarm, which has no service, secret, config or network of an earlier one. The volumes on the nodes are kept. Run 'pulumi up' in other projects that have stacks on this cluster, and recreate what you deployed by hand; see docs/recovery.md"
       fi
       ;;
     active) say "already in a swarm" ;;
@@ -62,12 +63,12 @@ leave_partly_initialised_swarm() {
 }
 
 # During recovery from a lost quorum, makes this host leave the old swarm if it has no copy of the swarm's state. That is the
-# case if the host is a worker, or if its join never finished.
+# case if the host is a worker, if its join never finished, or if its copy is damaged.
 leave_lost_swarm() {
   [[ $SWARM_STATE != inactive ]] || return 0
-  [[ $SWARM_STATE == active && $SWARM_MANAGER != true ]] || join_in_progress || return 0
+  [[ $SWARM_STATE == active && $SWARM_MANAGER != true ]] || join_in_progress || is_damaged || return 0
   refuse_if_others_serve_swarm
-  leave_swarm
+  if is_damaged; then set_damaged_state_aside; else leave_swarm; fi
 }
 
 # Fails if another manager is still running a swarm, because a new swarm would take over the nodes of that swarm.
@@ -78,6 +79,8 @@ refuse_if_others_serve_swarm() {
     answers "$address" || continue
     [[ $name != - ]] ||
       fail "a new swarm is not initialised while the control endpoint points to a running swarm, at $address. To keep that swarm, set swarm.generation back to its previous value; if you no longer need that swarm, copy the data off its managers' disks, and delete their droplets. Then run 'pulumi up' again"
+    ! is_damaged ||
+      fail "a new swarm is not initialised while $name still runs a swarm at $address, although this host's copy of its state is damaged. If that swarm has a leader, set swarm.generation back, and swarm.reconcile to another value. Otherwise make $name the first manager (add all lower manager numbers to managers.skip). Then run 'pulumi up' again"
     fail "a new swarm is not initialised while $name still runs a swarm at $address. To keep that swarm, make $name the first manager (add all lower manager numbers to managers.skip); if you no longer need anything on $name, replace it. Then run 'pulumi up' again"
   done 3<<<"$OTHERS"
   await_others

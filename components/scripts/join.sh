@@ -12,7 +12,7 @@
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/port-responder.sh
-. shared/disk.sh
+. shared/damaged.sh
 . shared/expired.sh
 . shared/api-server.sh
 . shared/units.sh
@@ -40,9 +40,13 @@ main() {
   # Turning on the Docker API over TLS restarts the engine, so do it before joining. A manager that is restarted right after
   # joining cannot find the other managers again.
   [[ $SWARM_STATE != inactive || ! ${CERTIFICATE-} ]] || is_served || serve
-  local deadline=$((SECONDS + JOIN_SECONDS)) reason='' asked=''
+  local deadline=$((SECONDS + JOIN_SECONDS)) reason='' asked='' report_at=$((SECONDS + 30))
   while [[ $SWARM_STATE != active || $SWARM_NODE == - ]]; do
     ((SECONDS < deadline)) || give_up "$reason"
+    if ((SECONDS >= report_at)); then
+      say "waiting up to $((deadline - SECONDS)) s more to join through a manager at: $MANAGERS"
+      report_at=$((SECONDS + 60))
+    fi
     case $SWARM_STATE in
       locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again" ;;
       inactive) join_through_first_answering || sleep 0.2 ;;
@@ -65,7 +69,7 @@ main() {
 give_up() {
   local -r recovery='raise swarm.generation by one'
   case $1 in
-    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Start them, or unlock them ('docker info' on a manager shows its state), or let this host reach them at those addresses; if half of the managers or more are gone for good, $recovery" ;;
+    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Start them, or unlock them ('digitalocean-swarm status' shows what is wrong with each), or let this host reach them at those addresses; if half of the managers or more are gone for good, $recovery" ;;
     *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer: bring them back; if they are gone for good, $recovery ($1)" ;;
     *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or that of the managers is wrong: see 'timedatectl' on them, then run 'pulumi up' again ($1)" ;;
     *) fail "could not join within $JOIN_SECONDS s: $1" ;;
@@ -75,6 +79,10 @@ give_up() {
 # Leaves the swarm if the managers do not list this host with the node ID and role that its engine reports. The check runs
 # once for each new value of swarm.generation or swarm.reconcile. A host that has joined since that change is trusted.
 check_membership() {
+  if [[ $KNOWN ]] && is_damaged && another_manager_answers; then
+    set_damaged_state_aside
+    return
+  fi
   # The first manager never leaves because of an expired certificate, as it may have the only copy of the swarm's state.
   # bootstrap.sh handles that case.
   if [[ $KNOWN && $KNOWN != manager ]] && has_expired; then
@@ -86,6 +94,11 @@ check_membership() {
     say "the managers do not list this host$entry: leaving the swarm to join again"
   fi
   leave_swarm
+}
+another_manager_answers() {
+  local manager
+  for manager in $MANAGERS; do ! answers "$manager" || return 0; done
+  return 1
 }
 matches_managers_entry() {
   [[ $KNOWN ]] || return 0
@@ -157,6 +170,7 @@ leave_failed_join() {
   reason=$(swarm_field .Swarm.Error) || true
   ! has_expired || fail "the node's certificate expired while the node was off. If the managers have a leader, set swarm.reconcile to another value, or replace the node if it is the first manager. If they have no leader, raise swarm.generation by one"
   if [[ ! $asked ]] && ! join_in_progress; then
+    ! is_damaged || fail "the swarm's state on this host is damaged ($reason). Its volumes are not affected. If the other managers have a leader, set swarm.reconcile to another value. Otherwise raise swarm.generation by one. Then run 'pulumi up'; see docs/recovery.md"
     # An engine that could not start its swarm component may retry automatically, so wait before failing.
     wait_until "$WAIT_SECONDS" "the engine to start its swarm" has_recovered && return
     fail "is a swarm member, but its engine cannot start the swarm: $reason. Repair the engine (see 'journalctl -u docker' on the host) or replace the node; nothing was changed"

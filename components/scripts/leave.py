@@ -12,6 +12,7 @@ import os
 import time
 from typing import NoReturn, Optional
 
+from data.former import record_safe_removal, refuse_unchecked
 from data.leaving import data_in_the_way, tied_services, volumes_of_global_services
 from data.pins import pin_services, start_anew
 from data.survey import Survey
@@ -22,11 +23,9 @@ from shared.removal import demote, remove
 from shared.settings import MISSING_LABEL
 from shared.swarm import LEAVING_LABEL, LOCK, change_node, find_node, is_manager, labels_of, leaving
 from shared.swarm import list_nodes, look_at_swarm, membership_lock, name_of, require_manager_of
-from shared.swarm import without_label
+from shared.swarm import noted_generation, without_label
 from shared.tasks import is_up, left_worse_off, run_with, runs_nothing, services, starts, worse_off
 
-# Holds the values of swarm.generation and swarm.reconcile at which this host's membership was last checked.
-MEMBERSHIP = os.environ.get("MEMBERSHIP", "/var/lib/digitalocean-swarm/membership")
 # Written if a node could not be spared. Nodes that wait for their turn at that time are not drained.
 STAYS = f"{LOCK}.stays"
 
@@ -66,6 +65,7 @@ def main(
         was_manager = last is not None and is_manager(last)
         if was_manager:
             demote(node, node_id)
+        record_safe_removal(node, node_id)
         remove(node, node_id)
         # The successor of a node that leaves first is not there yet: record-data.py does this then.
         if not leaves_first:
@@ -77,23 +77,27 @@ def main(
 
 
 def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Optional[Json]:
-    """Returns the node that is to leave. If there is nothing to do, says why and returns None."""
+    """Returns the node that is to leave. If there is nothing to do, says why and returns None. Fails if
+    the swarm does not have the node, and its droplet may have data."""
     if swarm_was_given_up(node, cluster, generation):
+        refuse_unchecked(node, node_id)
         say(node, f"swarm {cluster} was given up for another: there is nothing to leave")
         return None
     here = look_at_engine().get("Swarm", {})
     is_itself = here.get("NodeID") == node_id
-    if is_itself and not here.get("ControlAvailable"):
-        say(node, "is no longer a manager, and its host is being removed")
-        return None
     if is_itself and noted_generation() > generation:
+        refuse_unchecked(node, node_id)
         say(node, "its place in the swarm was taken by this host, which began with a backup")
         return None
     require_manager_of(node, cluster)
     seen = find_node(node, node_id)
     if not seen:
+        refuse_unchecked(node, node_id)
         say(node, f"node {node_id} has left the swarm before")
         return None
+    if noted_generation() > generation:
+        # After a restore, the node with this ID may be another host.
+        refuse_unchecked(node, node_id, is_listed=True)
     if name_of(seen) not in ("", node):
         say(
             node,
@@ -146,14 +150,6 @@ def swarm_was_given_up(node: str, cluster: str, generation: int) -> bool:
         return False
     swarm = wait_until(node, WAIT_SECONDS, "the swarm to have a leader", look_at_swarm)
     return swarm is not None and swarm["ID"] != cluster
-
-
-def noted_generation() -> int:
-    """Returns the swarm's generation when this host's membership was last checked; -1 if it never was."""
-    if not os.path.exists(MEMBERSHIP):
-        return -1
-    with open(MEMBERSHIP, encoding="utf-8") as file:
-        return int((file.read().split() or [-1])[0])
 
 
 def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool) -> list[str]:

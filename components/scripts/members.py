@@ -1,4 +1,4 @@
-"""Lists the nodes that the managers know, on the control endpoint. join.sh compares this list with what each
+"""Lists the nodes that the managers know, on the first manager. join.sh compares this list with what each
 host takes itself for.
 
 In: cluster: the swarm's ID. asked: swarm.generation and swarm.reconcile; another value asks again.

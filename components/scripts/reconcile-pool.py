@@ -7,7 +7,8 @@ Nodes that remain of lost hosts are removed: see leftovers.py.
 In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nodes to be ready. listen_port:
     the managers' port. data_path_port: 0 if it is not to be checked. reconcile: another value puts back what
     was changed by hand. roster: for each node id, name, availability and labels, and former_name if its
-    pool was renamed. The rest is for managers: see settings.py.
+    pool was renamed. generation: another value makes the script run again.
+    The rest is for managers: see settings.py.
 """
 
 from data.pins import announce_drains, require_pins
@@ -35,6 +36,7 @@ def main(
     autolock: str = "",
     external_cas: str = "",
     allow_missing_replicas: str = "",
+    generation: int = 0,
 ) -> None:
     pool = Pool(node, role, reconcile, roster)
     swarm = require_manager_of(node, cluster)

@@ -8,16 +8,20 @@ asked: the values of swarm.generation and swarm.reconcile.
 disks: reports of some nodes, each with id, lasting (the data that survives the droplet), found (the data that
 the node found on disk when it joined), and former_name.
 gone: the IDs of nodes whose droplets no longer exist.
+former: for the ID of each node that Pulumi is about to remove, the name of the droplet that is deleted with
+it. The name is empty if the droplet is gone, or has joined again.
 unguarded: the IDs of nodes that are about to be removed by a script that has no check for data.
-unmatched: the names in deleteData that are not block volumes.
+unmatched: the names in deleteData that are not block volumes, droplets or a stack's data in the state.
 start_seconds: how long to wait for services whose data is available again.
 """
 
 from collections import defaultdict
 
 from data import labels
+from data.former import guard_earlier_versions, record_former_members, refuse_unchecked
 from data.labels import key_of, mark_of, pin_to_node, pinned_to, records_of
 from data.leaving import data_in_the_way
+from data.mounts import name_in_report
 from data.pins import change_service, pin_services, placed, start_anew, takes_tasks
 from data.survey import Survey, title_of
 from shared.engine import Json
@@ -37,6 +41,7 @@ def main(
     asked: str,
     disks: list[Json],
     gone: list[str],
+    former: dict[str, str],
     unguarded: list[str],
     unmatched: list[str],
     start_seconds: int,
@@ -59,9 +64,12 @@ def main(
     label_swarm(node, {labels.KNOWN_LABEL: "true"})
 
     pass_on_records(survey, members)
-    remove_lost(survey, gone)
+    remove_lost(survey, [node_id for node_id in gone if node_id not in members])
     record_findings(survey, reports, asked)
     pin_services(survey.record_services())
+    # This must follow the records of the hosts that have joined again, which protect their data from now on.
+    record_former_members(node, former, members, [swarm_node["ID"] for swarm_node in survey.nodes])
+    guard_earlier_versions()
     recorded = {name for swarm_node in survey.nodes for name in records_of(swarm_node)} | {
         name for name, _ in survey.missing_data()
     }
@@ -69,13 +77,15 @@ def main(
         say(
             node,
             f"warning: deleteData names {name}, but no node has such data: correct the name, or remove it"
-            " from deleteData",
+            " from deleteData, unless a stack of another project waits for that data",
         )
     start_anew(survey)
     for swarm_node in survey.nodes:
         reason = data_in_the_way(survey, swarm_node) if swarm_node["ID"] in unguarded else ""
         if reason:
             fail(name_of(swarm_node) or hostname_of(swarm_node), f"stays in the swarm, as {reason}")
+    for node_id in unguarded:
+        refuse_unchecked(node, node_id, is_listed=survey.node(node_id) is not None)
     warn_of_missed_data(survey)
     await_starts(survey, stopped, start_seconds)
 
@@ -148,7 +158,7 @@ def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str
     for node, disk in reports:
         if disk["found"] and labels_of(node["Spec"]).get(labels.REPORTED_LABEL) != asked:
             survey.label(node, labels.REPORTED_LABEL, asked)
-            for name in disk["found"]:
+            for name in sorted(set(filter(None, map(name_in_report, disk["found"])))):
                 if name not in records_of(node) and not survey.needs_no_record(name):
                     finders[name].append(node)
     for name, nodes in finders.items():

@@ -28,6 +28,7 @@ def main(
 ) -> None:
     engine = look_at_engine()
     state = f"{engine['DockerRootDir']}/swarm"
+    volumes = f"{engine['DockerRootDir']}/volumes"
     if engine["Swarm"]["LocalNodeState"] == "inactive":
         place = Storage(**json.loads(storage))
         key = backup or newest_backup(node, place)
@@ -35,17 +36,35 @@ def main(
         # The backup leaves out the file that says how the engine was in a swarm: so the engine accepts this
         # state at once.
         addresses = {"AdvertiseAddr": advertise, "ListenAddr": listen, "DataPathAddr": data_path}
-        ask("POST", "/swarm/init", {"ForceNewCluster": True, **addresses})
+        allow_new_volumes(node, volumes, False)
+        try:
+            ask("POST", "/swarm/init", {"ForceNewCluster": True, **addresses})
+        except EngineError as error:
+            # Without an answer, the engine may have started the swarm.
+            allow_new_volumes(node, volumes, error.status != 0)
+            raise
         say(node, f"restored the swarm of the backup {key}")
     if not os.path.exists(f"{state}/{UNFINISHED}"):
         return
     if not wait_until(node, WAIT_SECONDS, "the swarm to have a leader", look_at_swarm):
         fail(node, why_no_manager(node))
+    remove_labels(node)
     what = f"the swarm to find this manager at {advertise}"
     if not wait_until(node, WAIT_SECONDS, what, lambda: correct_address(f"{state}/certificates", advertise)):
         fail(node, "the restored swarm takes this manager for one at another address; run 'pulumi up' again")
     remove_others(node)
+    allow_new_volumes(node, volumes, True)
     os.remove(f"{state}/{UNFINISHED}")
+
+
+def allow_new_volumes(node: str, folder: str, is_allowed: bool) -> None:
+    """Allows or forbids the creation of volumes. This host takes the place of the manager that made the
+    backup. Until that manager's labels are removed, the swarm would start its services here, on empty
+    volumes."""
+    command = ["sh", "-c", 'chattr "$0" "$1/."', "-i" if is_allowed else "+i", folder]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode:
+        say(node, f"warning: could not keep services from creating empty volumes: {done.stderr.strip()}")
 
 
 def put_in_place(node: str, place: Storage, key: str, identity: str, state: str) -> None:
@@ -104,19 +123,22 @@ def correct_address(certificates: str, address: str) -> bool:
 
 
 def remove_others(node: str) -> None:
-    """Removes all other nodes, and the program's labels from this one: this host was another node, or
-    replaces it, and gets new labels."""
+    """Removes all other nodes."""
     own = look_at_engine()["Swarm"]["NodeID"]
     for other in list_nodes():
         if other["ID"] != own:
             remove(node, other["ID"])
+
+
+def remove_labels(node: str) -> None:
+    """Removes the program's labels from this node: this host was another node, or replaces it."""
 
     def nameless(spec: Json) -> Json:
         labels = labels_of(spec)
         kept = {key: text for key, text in labels.items() if not key.startswith("digitalocean-swarm.")}
         return {**spec, "Labels": kept}
 
-    change_node(node, own, nameless)
+    change_node(node, look_at_engine()["Swarm"]["NodeID"], nameless)
 
 
 run_step(main)

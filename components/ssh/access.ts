@@ -60,6 +60,8 @@ export interface OwnCluster {
   readonly privateKey: pulumi.Output<string>;
   readonly ports: SwarmPorts;
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
+  /** The value of `firewall.sshFrom`. */
+  readonly sshFrom: pulumi.Input<readonly string[]>;
   readonly site: ClusterSite;
   /**
    * The cluster's ingress. Set only if the cluster was looked up through `ingress.access`. Stacks use the ingress's
@@ -73,11 +75,14 @@ export interface OwnCluster {
 /** The clusters that this program creates, keyed both by their `access` output and by their managers' SSH host key. */
 const clusters = oncePerRun(() => new Map<unknown, OwnCluster>());
 
-/**
- * The open firewall ports of clusters in other Pulumi stacks, keyed by `access`. The value resolves to `undefined` if
- * the cluster was deployed by an earlier version of this package, which did not export the ports.
- */
-export const openPortsElsewhere = new WeakMap<object, pulumi.Output<OpenPortsOutput | undefined>>();
+/** The outputs of a cluster in another Pulumi stack. Each resolves to `undefined` if that stack does not export it. */
+interface OtherCluster {
+  readonly openPorts: pulumi.Output<OpenPortsOutput | undefined>;
+  readonly clusterId: pulumi.Output<string | undefined>;
+}
+
+/** The clusters in other Pulumi stacks, keyed by `access`. */
+export const otherClusters = new WeakMap<object, OtherCluster>();
 
 /**
  * Records a cluster so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its cluster waits for it

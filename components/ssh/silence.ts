@@ -34,7 +34,7 @@ export class SilenceWatch {
    * @param isSilent - Returns whether a connection attempt to a host gets no response at all.
    */
   public constructor(
-    private readonly resource: pulumi.Resource,
+    private readonly resource?: pulumi.Resource,
     private readonly patience = PATIENCE,
     private readonly isSilent = dropsPackets,
   ) {}
@@ -68,7 +68,8 @@ export class SilenceWatch {
  */
 export function adviceOn({ host, port, sshFrom }: SshAddress, own: readonly string[]): string {
   const silent = `no response to SSH at ${host}:${port}, not even a refused connection: the host is off, or a firewall drops this machine's packets`;
-  if (!sshFrom) return `${silent}. Allow this machine in the host's firewall`;
+  if (!sshFrom)
+    return `${silent}. Allow this machine in the host's firewall, which for the nodes of a cluster is its firewall.sshFrom`;
   const shut = own.filter(address => !isIn(address, sshFrom));
   const allowed = `firewall.sshFrom allows ${sshFrom.join(", ")}`;
   if (own.length > 0 && shut.length === own.length)

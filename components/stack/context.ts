@@ -28,6 +28,8 @@ export interface StackContext {
   readonly cluster?: OwnCluster;
   /** The ports that the cluster's firewall opens, if this program knows them. */
   readonly openPorts?: pulumi.Output<OpenPortsOutput | undefined>;
+  /** The swarm's ID, if the cluster comes from `clusterFromStack`. */
+  readonly clusterId?: pulumi.Output<string | undefined>;
   readonly connection: pulumi.Output<Connection>;
   /** `timeoutSeconds`, or its default. */
   readonly seconds: number;

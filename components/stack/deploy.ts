@@ -4,7 +4,9 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { oncePerRun } from "../common/run";
 import type { OwnCluster } from "../ssh/access";
+import { SilenceWatch } from "../ssh/silence";
 import { relayWarnings } from "../swarm/commands/result";
 import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
 import type { Compose } from "./compose/compose";
@@ -12,6 +14,7 @@ import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { foldersForManager } from "./folders";
 import { loginsIn } from "./logins";
+import { mountsOf, recordMounts } from "./mounts";
 import type { Plan } from "./plan";
 
 /**
@@ -54,13 +57,16 @@ export function deploy(
     hidden: real.hidden,
     registries,
   };
-  // `release`, `plain`, `built` and the local folders are sent on stdin but left out of the triggers, because they only
+  // `release`, `plain`, `built`, the mounts and the local folders are sent on stdin but left out of the triggers, because they only
   // affect how a change is applied. For example, editing only `depends_on` does not redeploy the stack. Neither does
   // editing the files in a local folder whose bind mount was replaced by a volume.
   const { release, plain, built } = real;
+  const mounts = real.apply(async ({ file }) => mountsOf(name, file, await context.history));
   const stdin = pulumi
-    .all([asked, real.apply(compose => foldersForManager(name, compose))])
-    .apply(([values, folders]) => pulumi.jsonStringify({ ...values, ...folders, release, plain, built }));
+    .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
+    .apply(([values, folders, known]) =>
+      pulumi.jsonStringify({ ...values, ...folders, ...known, release, plain, built }),
+    );
   // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly
   // from the cluster. The cluster's `access` output also has the key, but depends on the node pools, so using `access`
   // would redeploy the stack whenever a pool changes.
@@ -75,8 +81,9 @@ export function deploy(
       };
     }),
   );
-  const attempt = pulumi.interpolate`${versions.all} #${context.history.then(last => last.attempt)}`;
+  const attempt = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`;
   const copied = copyScripts(context, attempt);
+  watchManager(context, attempt, copied);
   const deployed = new remote.Command(
     `${resourceName}-stack-deploy`,
     {
@@ -98,7 +105,7 @@ export function deploy(
     {
       parent,
       protect: false,
-      dependsOn: [removal, copied],
+      dependsOn: [removal, copied, recordMounts(context, mounts, copied)],
       deleteBeforeReplace: true,
       // Redeploy only when the triggers change. In particular, `create` contains the names of other stacks that were
       // removed, and removing another stack must not redeploy this one.
@@ -111,6 +118,31 @@ export function deploy(
     context.history.then(last => last.deployedFor),
   );
   return deployed;
+}
+
+/** Returns the number of this attempt. It also increases, which redeploys the stack, if another project has formed a new swarm. */
+function attemptNumber({ history, clusterId }: StackContext): pulumi.Output<number> {
+  return pulumi.unsecret(pulumi.output(clusterId)).apply(async id => {
+    const { attempt, record } = await history;
+    return id && record?.clusterId && id !== record.clusterId ? attempt + 1 : attempt;
+  });
+}
+
+/** All stacks share one watch, so that they warn only once. */
+const silence = oncePerRun(() => new SilenceWatch());
+
+/** Warns if the manager does not respond to SSH while the upload of the scripts is waiting for it. */
+function watchManager(
+  { connection, cluster }: StackContext,
+  attempt: pulumi.Output<string>,
+  copied: pulumi.Resource,
+): void {
+  if (pulumi.runtime.isDryRun()) return;
+  // The upload begins when `attempt` has resolved, which is after the images are built.
+  pulumi.output({ login: connection, sshFrom: cluster?.sshFrom, attempt }).apply(({ login, sshFrom }) => {
+    const { host, port = 22 } = login.proxy ?? login;
+    copied.urn.apply(silence().begin({ host, port, sshFrom: login.proxy ? undefined : sshFrom }));
+  });
 }
 
 /**

@@ -7,7 +7,7 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
 import { historyOf } from "../last-state/stacks";
-import { openPortsElsewhere, withOwnCluster } from "../ssh/access";
+import { otherClusters, withOwnCluster } from "../ssh/access";
 import { deadAgent } from "../ssh/agent";
 import { resultOf } from "../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
@@ -81,7 +81,8 @@ export class SwarmStack extends pulumi.ComponentResource {
       const context = {
         ...common,
         cluster,
-        openPorts: cluster?.openPorts ?? openPortsElsewhere.get(args.cluster),
+        openPorts: cluster?.openPorts,
+        ...otherClusters.get(args.cluster),
       };
       return servicesOf(context, deploy(context, planOf(context), removal(context)));
     });

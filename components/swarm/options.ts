@@ -110,8 +110,9 @@ export interface SwarmOptions {
   /**
    * Increase by one to recover a swarm that has permanently lost half or more of its managers, or whose certificates expired
    * while the managers were powered off. If the first manager still has the swarm's state, it becomes the only manager, and
-   * the cluster ID, services and secrets are preserved. If no manager has the state, the services and secrets are lost
-   * unless you set `backup.restore`. All other nodes then join again. A swarm that still works is left unchanged. @default 0
+   * the cluster ID, services and secrets are preserved. If no manager has an intact state, the services and secrets are lost
+   * unless you set `backup.restore`. A stack is deployed again only when its data is there.
+   * All other nodes then join again. A swarm that still works is left unchanged. @default 0
    * @change applied
    */
   readonly generation?: number;

@@ -74,10 +74,11 @@ async function withConnection<T>(inputs: Props, work: (client: Client) => Promis
 export const localCommand: Handler = {
   replaceOn: ["triggers"],
   create: (inputs, name) => {
-    if (Object.keys(inputs).some(key => key !== "triggers"))
-      throw new Unsupported("supports a local Command only if `triggers` is its only input");
+    if (Object.keys(inputs).some(key => key !== "triggers" && key !== "stdin"))
+      throw new Unsupported("supports a local Command only if `triggers` and `stdin` are its only inputs");
     return Promise.resolve({ id: newId(name), outputs: {} });
   },
+  update: () => Promise.resolve({}),
 };
 
 /** Returns a resource ID with a random suffix, as Pulumi's command provider does. */

@@ -41,7 +41,7 @@ test("without the passphrase of the stack's secrets, no Docker context is made, 
     2,
     expect.stringContaining("&& export PULUMI_CONFIG_PASSPHRASE`, type the passphrase"),
   ]);
-  expect(fake.calls()).toEqual([expect.stringMatching(/^pulumi stack output /)]);
+  expect(fake.calls().filter(call => !call.startsWith("pulumi stack "))).toEqual([]);
 });
 
 test("if an output that is needed to reach the cluster is missing, no Docker context is made, and the error names it", async () => {

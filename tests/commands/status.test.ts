@@ -311,7 +311,7 @@ test("a sound first manager is not blamed if the control endpoint does not lead 
     expect.stringMatching(/^The first manager works/),
   ]);
   const deleted = { about: CLUSTER.controlEndpoint, what: "it was deleted", todo: "Make another one" };
-  expect(diagnose(CLUSTER, look, NOW, [deleted])).toEqual([deleted]);
+  expect(diagnose(CLUSTER, look, NOW, { findings: [deleted] })).toEqual([deleted]);
 });
 
 test("nobody is told to replace a node while no manager can say whether it has data", () => {

@@ -35,7 +35,7 @@ const ERRORS: readonly (readonly string[])[] = [
 ];
 
 /** The page without its code. It quotes errors as `"is off"` or `"no manager of swarm ... answered"`. */
-const PROSE = pageAt("docs/troubleshooting.md").replaceAll(/```[^]*?```/g, "");
+const PROSE = (pageAt("docs/troubleshooting.md") + pageAt("docs/recovery.md")).replaceAll(/```[^]*?```/g, "");
 const QUOTED = [...PROSE.matchAll(/"([^"\n]+(?:\\"[^"\n]+)*)"/g)].map(([, text = ""]) =>
   text.replaceAll('\\"', '"').split(" ... "),
 );
@@ -44,7 +44,7 @@ function isExplained(error: readonly string[]): boolean {
   return QUOTED.some(quoted => quoted.every(part => error.some(words => words.includes(part))));
 }
 
-test("every error that a script on a node can end with is in docs/troubleshooting.md, or clear by itself", () => {
+test("every error that a script on a node can end with is in the manual, or clear by itself", () => {
   expect(ERRORS.length).toBeGreaterThan(50);
   const forgotten = ERRORS.filter(error => !isExplained(error)).map(error => error.join("..."));
   expect(forgotten.filter(error => !CLEAR.some(start => error.startsWith(start)))).toEqual([]);

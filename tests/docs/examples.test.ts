@@ -23,9 +23,7 @@ test("the first example of docs/configure.md has every key", () => {
 });
 
 test.each(EXAMPLES)("$place is a configuration that the program accepts", async ({ text }) => {
-  // A password is set by a command.
-  const withPassword = text.replace("username: me", "$&, password: secret");
-  await configure({ ...GOOD, ...Object.fromEntries(keysOf(withPassword)) });
+  await configure({ ...GOOD, ...Object.fromEntries(keysOf(text)) });
   const { name, args } = readConfig();
   expect(() => resolve(name, args)).not.toThrow();
 });

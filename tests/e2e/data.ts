@@ -126,3 +126,13 @@ export async function write(world: World, service: string): Promise<void> {
 export async function hasFile(world: World, service: string): Promise<void> {
   assert.equal(await inContainer(world, service, "cat /data/file"), "orders");
 }
+
+/** Runs a `volumes export` command line, and returns the archive. */
+export async function exported(world: World, line: string): Promise<Buffer> {
+  const { exitCode, stdout, stderr } = await startCommand(world, line.split(" "), {
+    encoding: "latin1",
+    stripFinalNewline: false,
+  });
+  assert.equal(exitCode, 0, stderr);
+  return Buffer.from(stdout, "latin1");
+}

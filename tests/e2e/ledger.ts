@@ -24,11 +24,11 @@ export class Ledger {
   public constructor(private readonly world: World) {}
 
   /** Creates the table, and begins to write. */
-  public async open(): Promise<void> {
+  public async open(everyMs = 700): Promise<void> {
     await this.world.eventually(120, "the table to be created", () =>
       this.ask("CREATE TABLE IF NOT EXISTS rows (id int)").then(),
     );
-    this.poller = poll(700, async () => {
+    this.poller = poll(everyMs, async () => {
       for (const container of await containersOf(this.world, "_postgres")) {
         const id = this.next++;
         const { stdout, stderr } = await this.run(container, `INSERT INTO rows VALUES (${id})`);
@@ -56,6 +56,11 @@ export class Ledger {
       "acknowledged rows are lost",
     );
     return expected.length;
+  }
+
+  /** Stops expecting all but the first `count` rows, because the database is restored from an earlier copy. */
+  public rewind(count: number): void {
+    this.acknowledged.length = count;
   }
 
   public async close(): Promise<void> {

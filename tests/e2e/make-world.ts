@@ -88,3 +88,8 @@ async function removeWorld(name: string): Promise<void> {
 function stateOf(name: string): string {
   return path.join(ROOT, ".e2e", name);
 }
+
+/** The CLI and the program take half of a long run's time. With GOGC, Go collects its garbage less often. */
+export function speedUpPulumi(): void {
+  Object.assign(process.env, { SWARM_QUICK_START: "1", GOGC: "400" });
+}

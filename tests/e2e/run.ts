@@ -7,7 +7,7 @@ import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
 import { type Choice, choose, type Group, parseShard } from "./choose";
-import { renewWorld, say, withWorlds } from "./make-world";
+import { renewWorld, say, speedUpPulumi, withWorlds } from "./make-world";
 import { Run } from "./outcomes";
 import { runScenario } from "./run-scenario";
 import { GROUPS } from "./scenarios";
@@ -51,8 +51,7 @@ async function main(): Promise<void> {
     .option("--verbose", "show what the driver prints")
     .parse()
     .opts<Options>();
-  // The CLI and the program take half of a long run's time. With GOGC, Go collects its garbage less often.
-  Object.assign(process.env, { SWARM_QUICK_START: "1", GOGC: "400" });
+  speedUpPulumi();
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
   const groups = runnable(options, driver).filter(group => !group.every(({ name }) => run.has(name)));

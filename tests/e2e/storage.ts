@@ -94,9 +94,9 @@ export class Storage {
   }
 
   /** Returns the cloud-config that makes nodes trust the storage's certificate. */
-  public get cloudInit(): string {
+  public cloudInit(...commands: readonly string[]): string {
     const file = { path: "/usr/local/share/ca-certificates/storage.crt", content: this.certificate };
-    return `#cloud-config\n${JSON.stringify({ write_files: [file], runcmd: ["update-ca-certificates"] })}`;
+    return `#cloud-config\n${JSON.stringify({ write_files: [file], runcmd: ["update-ca-certificates", ...commands] })}`;
   }
 
   /** The program's argument `backup`. */

@@ -19,8 +19,9 @@ describe("a later generation, on a host that is in no swarm", () => {
     const { code, stdout, stderr } = await bootstrap(host);
     expect({ code, stderr }).toEqual({
       code: 0,
-      stderr:
-        "manager-0: initialised a new swarm, which has no service, secret, config or network of an earlier one\n",
+      stderr: expect.stringMatching(
+        /^manager-0: warning: initialised a new swarm, which has no service, secret.*\n$/,
+      ) as string,
     });
     expect(clusterIn(stdout)).toBe("born-cluster");
     expect(host.read("membership")).toBe("2\n");

@@ -19,6 +19,7 @@ const record = (host: FakeHost, more: Partial<Inputs["record-data"]> = {}) =>
     ASKED: "0 ",
     DISKS: [],
     GONE: [],
+    FORMER: {},
     UNGUARDED: [],
     UNMATCHED: [],
     START_SECONDS: 5,
@@ -129,13 +130,51 @@ test("deleteData is written to the swarm, and the leave.py of an earlier version
   // The script looks beside its own folder, so that must not be a link into the repository.
   await host.bash(["-c", `rm ${PLACE} && cp -r ${SCRIPTS} ${PLACE}`]);
   host
-    .write("swarm-steps/older/leave.py", "old")
-    .write("swarm-steps/newer/leave.py", "new")
-    .write("swarm-steps/newer/data/x", "");
+    .write("swarm-steps/0000001/leave.py", "old")
+    .write("swarm-steps/0000001/data/labels.py", "")
+    .write("swarm-steps/0000002/leave.py", "new")
+    .write("swarm-steps/0000002/data/former.py", "");
   for (const NAMES of [["shop_rows"], []]) {
     expect(await host.run("permit-deletion", { CLUSTER: "the-cluster", NAMES })).toMatchObject({ code: 0 });
     expect(host.engine.swarm.Spec.Labels?.[`${DATA}.delete`]).toBe(NAMES[0] && '["shop_rows"]');
   }
-  expect(readlinkSync(host.path("swarm-steps/older/leave.py"))).toBe(host.path(`${PLACE}/leave.py`));
-  expect(host.read("swarm-steps/newer/leave.py")).toBe("new");
+  expect(readlinkSync(host.path("swarm-steps/0000001/leave.py"))).toBe(host.path(`${PLACE}/leave.py`));
+  expect(host.read("swarm-steps/0000002/leave.py")).toBe("new");
+});
+
+test("of a host's report, devices and bound folders are data, and network shares and system paths are not", async () => {
+  const host = swarmWith();
+  const found = ["disk\t/dev/sda", "bound\t/srv/x/\tbind", "share\t:/export", "/var/run/docker.sock"];
+  await record(host, { DISKS: [disk("web-0", { found })] });
+  expect(records(host)).toEqual(["web-0 /srv/x=here", "web-0 disk=here"]);
+});
+
+describe.each([
+  ["of an earlier swarm", "earlier", "old"],
+  ["that was removed by hand", "the-cluster", "old"],
+  ["whose ID the control host took in a restore", "the-cluster", "control-node"],
+  ["whose ID another host took in a restore", "the-cluster", "web-1"],
+])("a member %s", (_, CLUSTER, NODE_ID) => {
+  async function leave(host: FakeHost, droplet: string) {
+    await record(host.write("membership", "1 \n"), { FORMER: { [NODE_ID]: droplet } });
+    return host.run("leave", { CLUSTER, GENERATION: 0, NODE_ID, DRAIN_SECONDS: 1 });
+  }
+
+  test("is refused each time, until its droplet is gone or has joined again", async () => {
+    const host = swarmWith({}, ["shop_rows", "web-0"]);
+    for (let run = 0; run < 2; run++) {
+      const { code, stderr } = await leave(host, "droplet-1");
+      expect([code, stderr]).toEqual([1, expect.stringContaining("--from droplet-1 NAME")]);
+    }
+    expect(await leave(host, "")).toMatchObject({ code: 0 });
+  });
+
+  test("is given up if deleteData names its droplet", async () => {
+    expect(await leave(swarmWith({}, ["droplet-1"]), "droplet-1")).toMatchObject({ code: 0 });
+  });
+});
+
+test("it refuses an unlisted node that the script of an earlier release would remove", async () => {
+  const { code, stderr } = await record(swarmWith(), { UNGUARDED: ["old"], FORMER: { old: "droplet-1" } });
+  expect([code, stderr]).toEqual([1, expect.stringContaining("droplet-1 may have data")]);
 });

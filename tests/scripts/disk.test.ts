@@ -8,18 +8,24 @@ test("a join reports named volumes, and paths with content on a host that has be
   const host = new FakeHost().is({ state: "active", nodeId: "me" }).write("full/file", "");
   mkdirSync(host.path("empty"));
   host.engine.volumes = [
-    "shop_rows com.docker.stack.namespace=shop ",
-    `${"a".repeat(64)} `,
-    "cache digitalocean-swarm.disposable=true ",
-    "kept digitalocean-swarm.disposable=False ",
-    "",
+    `shop_rows\t${host.path("full")}\t\t`,
+    `${"a".repeat(64)}\t${host.path("full")}\t\t`,
+    `kept\t${host.path("empty")}\t\t`,
+    "share\t/none\t//server/files\tusername=me,password=secret",
+    "bound\t/none\t/srv/my files\trw,bind",
   ];
   const join = async () =>
     (await host.run("join", { ...JOIN, PATHS: `${host.path("full")}\n${host.path("empty")}\n/nowhere` }))
       .stdout;
-  const volumes = "disk: found shop_rows\ndisk: found kept\nme\n";
+  const volumes =
+    "disk: found shop_rows\ndisk: found kept\ndisk: found share\t//server/files\ndisk: found bound\t/srv/my files\tbind\nme\n";
   expect(await join()).toBe(volumes);
   expect(await join()).toBe(`disk: found ${host.path("full")}\n${volumes}`);
+  // An empty volume counts only if a task wrote to it.
+  host.write("written", "shop_rows\n");
+  expect(await join()).not.toContain("kept");
+  host.write("written", "kept\n");
+  expect(await join()).toContain("kept");
 });
 
 test.each([

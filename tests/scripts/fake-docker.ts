@@ -9,7 +9,7 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
   const line = args.join(" ");
   if (line === "version --format {{.Server.Version}}") return `${engine.version}\n`;
   if (line.startsWith("service logs")) return "its last words\n";
-  if (line.startsWith("volume ls")) return lines(engine.volumes.map(one => one.split(" ")[0] ?? ""));
+  if (line.startsWith("volume ls")) return lines(engine.volumes.map(one => one.split("\t")[0] ?? ""));
   if (line.startsWith("volume inspect")) return lines(engine.volumes);
   if (args[0] === "info") return `${info(engine, args[2] ?? "")}\n`;
   if (line.startsWith("swarm init")) return init(engine, line);
@@ -37,6 +37,7 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
   if (line === "node ls --filter role=manager --quiet") return lines(managers(engine).map(({ ID }) => ID));
   if (line === "ps --quiet --filter label=com.docker.swarm.task.id")
     return lines(engine.tasks[engine.nodeId] ?? []);
+  if (line.startsWith("ps --all --quiet --filter")) return "";
   if (line === "node ls --quiet") return lines([...engine.nodes.keys()]);
   if (line === "node ls --format {{.Status}} {{.ManagerStatus}}")
     return lines(

@@ -87,7 +87,7 @@ export class FakeHost {
     symlinkSync(where("curl"), path.join(this.bin, "real-curl"));
     for (const fake of ["docker", "curl", "systemctl"]) this.install(fake, fake);
     mkdirSync(this.path("units"));
-    this.install("hostname").write("out-hostname", "the-host\n").routes({});
+    this.install("chattr").install("hostname").write("out-hostname", "the-host\n").routes({});
   }
 
   /** Replaces the host's scripts with those of a folder. */
@@ -210,6 +210,7 @@ export class FakeHost {
         MARKER: this.path("marker"),
         PROGRESS: this.path("progress"),
         MEMBERSHIP: this.path("membership"),
+        WRITTEN: this.path("written"),
         INITIALISING: this.path("initialising"),
         FSTAB: this.path("fstab"),
         CLOUD: this.path("cloud"),

@@ -40,7 +40,7 @@ describe("an inactive host", () => {
     const { code, stdout, stderr } = await join(host, { JOIN_SECONDS: 1, MANAGERS });
     expect([code, stdout, host.engine.changes]).toEqual([1, "", []]);
     expect(stderr).toBe(
-      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Start them, or unlock them ('docker info' on a manager shows its state), or let this host reach them at those addresses; if half of the managers or more are gone for good, raise swarm.generation by one\n`,
+      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Start them, or unlock them ('digitalocean-swarm status' shows what is wrong with each), or let this host reach them at those addresses; if half of the managers or more are gone for good, raise swarm.generation by one\n`,
     );
   });
 

@@ -2,22 +2,22 @@ import { FakeHost } from "./fake-host";
 
 /** The input for a node of the swarm's first generation, whose host is being deleted. */
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 1 };
-const SAID = "web-0: swarm the-cluster was given up for another: there is nothing to leave\n";
+const REFUSED = { code: 1, stderr: expect.stringContaining("error: web-0 may have data") as string };
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
 
 describe("if the control host is of a later generation, a node that leaves", () => {
   const later = (cluster?: string) =>
     new FakeHost().manager(cluster).node("gone").write("membership", "1 again\n");
 
-  test("has nothing to leave if its swarm was given up for another", async () => {
+  test("needs a record if its swarm was given up for another", async () => {
     const host = later("another");
-    expect(await host.run("leave", VARIABLES)).toEqual({ code: 0, stdout: "", stderr: SAID });
+    expect(await host.run("leave", VARIABLES)).toMatchObject(REFUSED);
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("has nothing to leave if the control host was restored from its backup, and so has its node ID", async () => {
+  test("needs a record if the control host was restored from its backup, and so has its node ID", async () => {
     const host = later().is({ nodeId: "gone" });
-    expect(await host.run("leave", VARIABLES)).toMatchObject({ code: 0, stdout: "" });
+    expect(await host.run("leave", VARIABLES)).toMatchObject(REFUSED);
     expect(host.engine.changes).toEqual([]);
   });
 

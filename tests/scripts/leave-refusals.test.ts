@@ -13,13 +13,9 @@ describe("refusals", () => {
     return stderr;
   };
 
-  test("the control endpoint's host can be deleted if it is no longer a manager", async () => {
+  test("the control endpoint's host is not deleted unchecked if it is no longer a manager", async () => {
     const host = new FakeHost().manager("the-cluster", "gone").is({ manager: false });
-    expect(await host.run("leave", VARIABLES)).toEqual({
-      code: 0,
-      stdout: "",
-      stderr: "web-0: is no longer a manager, and its host is being removed\n",
-    });
+    expect(await refused(host)).toContain("is not a manager of the swarm");
   });
 
   test("the control endpoint does not remove itself", async () => {
@@ -56,11 +52,11 @@ describe("refusals", () => {
     const host = new FakeHost()
       .manager()
       .node("gone", { Role: "manager", State: "down", Availability: "drain" });
-    host.engine.when(/^POST/, () =>
+    host.engine.when(/^POST \/nodes/, () =>
       refuse("rpc error: code = NotFound desc = can't find manager in raft memberlist"),
     );
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.changes).toEqual(["locked remove gone by force"]);
+    expect(host.engine.changes).toEqual(["locked update swarm Labels", "locked remove gone by force"]);
   });
 
   test("a demoted node that stays a manager is not removed", async () => {

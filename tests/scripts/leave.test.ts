@@ -156,6 +156,7 @@ describe("a node that leaves", () => {
     expect(host.engine.changes).toEqual([
       ...DRAINED,
       "locked update gone Role=worker",
+      "locked update swarm Labels",
       "locked remove gone by force",
     ]);
   });
@@ -169,7 +170,9 @@ describe("a node that leaves", () => {
   });
 
   test("changes nothing if it has left before", async () => {
-    const host = new FakeHost().manager();
+    const host = new FakeHost().manager().node("gone");
+    await host.run("leave", VARIABLES);
+    host.engine.changes.length = 0;
     expect(await host.run("leave", VARIABLES)).toEqual({
       code: 0,
       stdout: "",
@@ -213,6 +216,6 @@ describe("a node that leaves", () => {
       times === 1 ? refuse("rpc error: code = Unknown desc = raft proposal dropped") : undefined,
     );
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.count(/^POST|^DELETE/)).toBe(8);
+    expect(host.engine.count(/^POST|^DELETE/)).toBe(9);
   });
 });

@@ -24,7 +24,7 @@ const replaced = (predecessor: NodeState, address = "127.0.0.12") =>
 const reconcile = (host: FakeHost, bounds = {}) =>
   host.run("reconcile-pool", variables("manager", roster({ nodeId: "m0" }, { nodeId: "m1" })), { bounds });
 const REMOVED = "node-1: removed node old, whose host is lost\n";
-const GOES = ["locked update old Role=worker", "locked remove old by force"];
+const GOES = ["locked update old Role=worker", "locked update swarm Labels", "locked remove old by force"];
 const PROMOTED = "locked update m1 Role=manager Labels";
 
 test.each<[string, NodeState, string]>([

@@ -25,7 +25,7 @@ const cluster = (nodes: Readonly<Record<string, NodeState>>) =>
 const reconcile = (host: FakeHost) =>
   host.run("reconcile-pool", variables("manager", roster({ nodeId: "m0" })), { node: "node" });
 const UNWANTED = "whose droplet the program has no more";
-const GOES = ["locked remove left by force"];
+const GOES = ["locked update swarm Labels", "locked remove left by force"];
 
 test.each([
   ["a host that joined again", OWN, "which a failed join had left"],
@@ -114,7 +114,7 @@ describe("a node that a failed join left behind", () => {
     const host = cluster({ left: { ...LEFT, Hostname: OWN } });
     host.engine.when(/^DELETE/, () => host.engine.nodes.delete("left"));
     expect((await reconcile(host)).code).toBe(0);
-    expect(host.engine.changes).toEqual([]);
+    expect(host.engine.changes).toEqual(["locked update swarm Labels"]);
   });
 });
 

@@ -112,7 +112,7 @@ test("a run that was interrupted after the swarm was restored continues", async 
     .write(KEY_FILE, KEY);
   expect(await bootstrap(host, storage)).toMatchObject({ code: 0 });
   expect(storage.asked).toEqual([]);
-  expect(steps(host)).toEqual(["remove lost-manager", "remove worker", "update kept-node"]);
+  expect(steps(host)).toEqual(["update kept-node", "remove lost-manager", "remove worker"]);
   expect(existsSync(host.path(MARK))).toBe(false);
 });
 

@@ -285,7 +285,7 @@ test.each([
   async (_, readStackResourceOutputs) => {
     const world = await startRecording({ answers: { readStackResourceOutputs } });
     await expect(program()).rejects.toThrow(
-      /newer version of this program: its state has format 5, and this version writes 4\. Nothing was changed\. Update/,
+      /newer version of this program: its state has format 6, and this version writes 5\. Nothing was changed\. Update/,
     );
     expect(world.resources).toEqual([]);
   },

@@ -124,7 +124,7 @@ test("the swarm is told which of the nodes that leave have no droplet any more",
       "Swarm",
       COMMAND,
       `demo-${name}-leave`,
-      { stdin: CLUSTER_ID, delete: line, triggers: [droplet, `id-of-${name}`] },
+      { stdin: CLUSTER_ID, delete: `${line} ${name}`, triggers: [droplet, `id-of-${name}`] },
     ] as const;
   const answers = {
     ...lastState(leave("web-8", "8", "python3 -ES leave.py"), leave("web-9", "9", "python3 -I -S - leave")),
@@ -132,6 +132,7 @@ test("the swarm is told which of the nodes that leave have no droplet any more",
   };
   expect(sentTo(await makeCluster({}, { answers }), "demo-data")).toMatchObject({
     GONE: '["id-of-web-8"]',
+    FORMER: '{"id-of-web-8":"","id-of-web-9":"demo-web-9"}',
     UNGUARDED: '["id-of-web-9"]',
   });
 });

@@ -108,7 +108,9 @@ describe("fixed settings", () => {
     };
     const moved = { ...db(), region: "nyc3" };
     expect((await guarded(moved, without("Droplet"))).refusal).toContain("region: is nyc3");
-    expect((await guarded(moved, without("Droplet", "Volume", "NodePool"))).refusal).toBeUndefined();
+    expect(
+      (await guarded(moved, without("Droplet", "Volume", "NodePool", "Command"))).refusal,
+    ).toBeUndefined();
   });
 
   test("the configuration's name is that of a cluster which an `up` has completed", async () => {

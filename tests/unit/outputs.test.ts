@@ -65,7 +65,7 @@ describe("stack outputs", () => {
       tag: "swarm-tag",
       firewallId: "swarm-id",
       openPorts: { toAll: [], toSome: [] },
-      stateFormat: 4,
+      stateFormat: 5,
       vpcId: "the-default",
       vpcRange: "10.114.0.0/20",
     });

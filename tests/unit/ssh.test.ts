@@ -108,7 +108,7 @@ describe("the warning about a silent host", () => {
       "a host that is not behind that firewall",
       { host: DOOR.host, port: 2222 },
       [],
-      "Allow this machine in the host's firewall",
+      "Allow this machine in the host's firewall, which for the nodes of a cluster is its firewall.sshFrom",
     ],
   ])("has advice for %s", (_, door, own, end) => {
     const said = adviceOn(door, own);

@@ -27,7 +27,7 @@ const RUNS_ANEW = ["unlock-key"];
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
-/** The upgrade deploys the proxy again, as the changelog says. It deploys no other stack. */
+/** The upgrade from fc6bd78 deploys the proxy again, as the changelog says. It deploys no other stack. */
 const PROXY = ["ingress-stack-deploy", "ingress-stack-scripts"];
 /** It is updated in place, for its timeout and the PROXY protocol, and keeps its address. */
 const BALANCER = "LoadBalancer ingress";
@@ -36,6 +36,7 @@ const BALANCER = "LoadBalancer ingress";
 const MADE = [
   ...["default", "docker-api", "managers-settings", "rotation", "data", "delete-data"],
   ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
+  ...["shop-stack-mounts", "ingress-stack-mounts"],
   // 6a7ebbe gave nodes no names.
   ...["manager-reconcile", "worker-reconcile"],
 ];
@@ -153,10 +154,12 @@ function nameOf(urn: string): string {
 }
 
 const cli = spawnSync("pulumi", ["version"]).status === 0;
-(cli ? describe : describe.skip).each(keptStates())("the cluster of %s", (_name, kept) => {
+(cli ? describe : describe.skip).each(keptStates())("the cluster of %s", (title, kept) => {
   test("is taken over: nothing is replaced, and no node joins again", async () => {
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
-    const proxy = resources.map(({ urn }) => nameOf(urn)).filter(name => PROXY.includes(name));
+    const proxy = resources
+      .map(({ urn }) => nameOf(urn))
+      .filter(name => title.includes("fc6bd78") && PROXY.includes(name));
     expect(Object.values(others).flat()).toEqual(expect.arrayContaining(proxy));
     expect([...RUNS_ANEW, ...COPIES, ...proxy]).toEqual(expect.arrayContaining(Object.values(others).flat()));
     expect(GONE).toEqual(expect.arrayContaining(gone));

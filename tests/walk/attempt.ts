@@ -1,6 +1,7 @@
 /** Runs a walk, reports each step, and looks for a shorter walk if it fails. */
 import { say } from "../e2e/make-world";
 import type { World } from "../e2e/world";
+import { walkImpatiently } from "./impatient";
 import { type Numbered, sensible } from "./plan";
 import { shrink } from "./shrink";
 import { StepFailed, walk } from "./walk";
@@ -8,6 +9,7 @@ import { StepFailed, walk } from "./walk";
 /** One cluster's steps. */
 export interface Planned {
   readonly seed: number;
+  readonly impatient?: boolean;
   /** How many steps were planned from the seed. Some may be left out of {@link steps}. */
   readonly length: number;
   readonly steps: readonly Numbered[];
@@ -22,10 +24,13 @@ export interface Failure {
 }
 
 /** Runs a walk and prints each step. Returns the failure, if there is one. */
-export async function attempt(world: World, { seed, steps }: Planned): Promise<Failure | undefined> {
+export async function attempt(
+  world: World,
+  { seed, steps, impatient }: Planned,
+): Promise<Failure | undefined> {
   const numberOf = (done?: number) => (done === undefined ? "" : String(steps[done]?.number ?? ""));
   try {
-    await walk(
+    await (impatient ? walkImpatiently : walk)(
       world,
       steps.map(({ text }) => text),
       (step, seconds, done) => {
@@ -33,6 +38,7 @@ export async function attempt(world: World, { seed, steps }: Planned): Promise<F
           `seed ${seed} ${numberOf(done).padStart(4)}  ${step.padEnd(72)} ${seconds.toFixed(1).padStart(6)} s`,
         );
       },
+      seed,
     );
     return undefined;
   } catch (error) {
@@ -57,18 +63,19 @@ export function reasonOf({ step, message }: StepFailed): string {
  * @param again - The command that repeats the whole walk.
  */
 export async function shorten(world: World, failed: Planned, again: string, minutes: number): Promise<void> {
+  const possible = (steps: readonly Numbered[]) => (failed.impatient ? steps : sensible(steps));
   const until = Date.now() + minutes * 60_000;
   const found = await shrink(
     failed.steps,
     async candidate => {
-      const steps = sensible(candidate);
+      const steps = possible(candidate);
       say(`\nDoes it fail with ${steps.length} of them?`);
       await world.clear();
       return (await attempt(world, { ...failed, steps })) !== undefined;
     },
     () => Date.now() < until,
   );
-  const steps = sensible(found);
+  const steps = possible(found);
   say("\nThe shortest walk that was found to fail:");
   for (const { text } of steps) say(`  ${text}`);
   say(`To walk it again:\n  ${again} --only ${steps.map(({ number }) => number).join(",")}`);

@@ -11,14 +11,17 @@ const SERVICE = "keeper";
 const FILE = "/var/lib/docker/volumes/rows/_data/file";
 const PIN = "node.labels.digitalocean-swarm.data.volume.rows==here";
 const REFUSED = /stays in the swarm, as it has data that would be lost with its droplet, ([\w-]+):/;
-const UNSEEN = /the new swarm cannot tell whether .* so they were not deleted: (.*)/;
+const UNSEEN = /error: (\S+) may have data, so it is not deleted/;
 /** The most refusals of one `up`. The data may be moved to a node that is to leave, too. */
-const MOST_REFUSALS = 4;
+const MOST_REFUSALS = 8;
 
 /** The data of one walk. */
 export class Data {
   /** The droplet that has it. `undefined` if there is none. */
   private hostname?: string;
+
+  /** The former members that the walk has given up. */
+  private readonly deleteData: string[] = [];
 
   public constructor(private readonly world: World) {}
 
@@ -31,13 +34,17 @@ export class Data {
   public async up(asked: Asked, options: UpOptions): Promise<UpResult> {
     for (let refusals = 0; ; refusals++)
       try {
-        return await this.world.up({ ...asked }, refusals === 0 ? options : { ...options, replace: [] });
+        return await this.world.up(
+          { ...asked, deleteData: this.deleteData },
+          refusals === 0 ? options : { ...options, replace: [] },
+        );
       } catch (error) {
         if (!(error instanceof RunFailed) || refusals === MOST_REFUSALS) throw error;
         const [holder, unseen] = [REFUSED, UNSEEN].map(pattern => pattern.exec(error.log)?.[1]);
         if (unseen) {
-          await this.giveUp(unseen);
-          options = { ...options, refresh: true };
+          this.deleteData.push(unseen);
+          this.lost(unseen);
+          say(`     ${unseen} is given up`);
           continue;
         }
         if (!holder) throw error;
@@ -81,16 +88,6 @@ export class Data {
       `docker service inspect ${SERVICE} >/dev/null || docker service create --quiet --detach --no-resolve-image --init ` +
         `--name ${SERVICE} --constraint ${PIN} --mount source=rows,target=/data lab/workload:1 sleep 100000`,
     );
-  }
-
-  /** Deletes the droplets that an error names. */
-  private async giveUp(named: string): Promise<void> {
-    for (const { id, hostname } of await this.world.lab.droplets())
-      if (named.includes(`(droplet ${id})`)) {
-        await this.world.lab.deleteDroplet(hostname);
-        this.lost(hostname);
-        say(`     ${hostname} is given up by hand`);
-      }
   }
 
   private async moveAway(holder: string): Promise<void> {

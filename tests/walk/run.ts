@@ -4,10 +4,11 @@ import "../../lab/broken-pipe";
 import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
-import { say, withWorlds } from "../e2e/make-world";
+import { say, speedUpPulumi, withWorlds } from "../e2e/make-world";
 import { Run } from "../e2e/outcomes";
 import type { World } from "../e2e/world";
 import { attempt, type Planned, shorten } from "./attempt";
+import { planImpatient } from "./impatient";
 import { plan, sensible } from "./plan";
 import { sideBySide } from "./side-by-side";
 
@@ -15,6 +16,7 @@ interface Options {
   readonly steps: number;
   readonly length: number;
   readonly seed: number;
+  readonly impatient?: boolean;
   readonly only?: string;
   readonly driver?: Driver["kind"];
   readonly lab: string;
@@ -32,6 +34,7 @@ async function main(): Promise<void> {
     .option("--steps <count>", "how many steps in all", Number, 100)
     .option("--length <count>", "after how many steps a new cluster is made, with the next seed", Number, 25)
     .option("--seed <number>", "decides the steps", Number, 1)
+    .option("--impatient", "try commands at random on a swarm without a quorum; needs the Pulumi CLI")
     .addOption(
       new Option(
         "--only <numbers>",
@@ -53,6 +56,7 @@ async function main(): Promise<void> {
     .option("--verbose", "show what the driver prints")
     .parse()
     .opts<Options>();
+  speedUpPulumi();
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
   const walks = planAll(options);
@@ -64,18 +68,19 @@ async function main(): Promise<void> {
 }
 
 /** Splits the steps into walks, each with the next seed. */
-function planAll({ steps, length, seed, only }: Options): Planned[] {
+function planAll({ steps, length, seed, only, impatient }: Options): Planned[] {
   const numbers = only?.split(",").map(Number);
   return Array.from({ length: numbers ? 1 : Math.ceil(steps / length) }, (_, i) => {
-    const whole = plan(seed + i, Math.min(length, steps - i * length));
+    const whole = (impatient ? planImpatient : plan)(seed + i, Math.min(length, steps - i * length));
     const taken = whole
       .map((text, at) => ({ number: at + 1, text }))
       .filter(({ number }) => numbers?.includes(number) ?? true);
-    return { seed: seed + i, length: whole.length, steps: sensible(taken) };
+    return { seed: seed + i, length: whole.length, impatient, steps: impatient ? taken : sensible(taken) };
   });
 }
 
-const nameOf = ({ seed, steps }: Planned) => `seed ${seed}, ${steps.length} steps`;
+const nameOf = ({ seed, steps, impatient }: Planned) =>
+  `seed ${seed}, ${steps.length} ${impatient ? "impatient " : ""}steps`;
 
 /** Runs a walk, unless the results already have it. Returns whether to go on with the next seed. */
 async function walkOne(world: World, one: Planned, run: Run, options: Options): Promise<boolean> {
@@ -89,7 +94,7 @@ async function walkOne(world: World, one: Planned, run: Run, options: Options): 
   const seconds = (Date.now() - started) / 1000;
   run.add({ name, seconds, result: failure ? "failed" : "passed", detail: failure?.summary });
   if (!failure) return true;
-  const again = `npm run walk -- --driver ${world.driver.kind} --seed ${seed} --steps ${length} --length ${length}`;
+  const again = `npm run walk -- --driver ${world.driver.kind} --seed ${seed} --steps ${length} --length ${length}${one.impatient ? " --impatient" : ""}`;
   say(`To walk so again:\n  ${again}`);
   if (goOn) await world.clear();
   else if (!keep)

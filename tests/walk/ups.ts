@@ -18,7 +18,7 @@ interface Way {
   readonly replace: readonly string[];
 }
 
-/** Returns the `up` that docs/troubleshooting.md advises for the cluster's troubles. */
+/** Returns the `up` that docs/recovery.md advises for the cluster's troubles. */
 export function wayOut(model: Model): Way {
   const { troubles, unfinished, drained, standing } = model;
   const isInterrupted = unfinished.length > 0;

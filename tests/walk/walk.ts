@@ -25,6 +25,20 @@ export class StepFailed extends Error {
   }
 }
 
+/** Returns a function that performs a step and reports it. @param done - Returns how many steps are done. */
+export function performing(tell: Tell, done: () => number) {
+  return async (text: string, act?: () => Promise<void>, number?: number) => {
+    const started = Date.now();
+    try {
+      await act?.();
+    } catch (error) {
+      throw new StepFailed(done(), text, error);
+    } finally {
+      tell(text, (Date.now() - started) / 1000, number);
+    }
+  };
+}
+
 /**
  * Makes a cluster, performs the steps, and runs `up` until everything is mended. One more `up` must find nothing to do. Then
  * it destroys the cluster.
@@ -35,16 +49,7 @@ export class StepFailed extends Error {
 export async function walk(world: World, steps: readonly string[], tell: Tell): Promise<void> {
   let done = 0;
   let model = START;
-  const perform = async (text: string, act?: () => Promise<void>, number?: number) => {
-    const started = Date.now();
-    try {
-      await act?.();
-    } catch (error) {
-      throw new StepFailed(done, text, error);
-    } finally {
-      tell(text, (Date.now() - started) / 1000, number);
-    }
-  };
+  const perform = performing(tell, () => done);
   const take = async (text: string, number?: number) => {
     const step = find(model, text);
     assert.ok(step, `"${text}" makes no sense here`);

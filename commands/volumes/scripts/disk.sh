@@ -90,10 +90,15 @@ await_stop() {
   done
 }
 
-# send NAME: writes the content of the volume or path to stdout, as a tar archive.
+# send NAME [CONTAINER...]: writes the content of the volume or path to stdout, as a tar archive. Pauses the containers meanwhile.
 send() {
   local folder status=0
   folder=$(folder_of "$1")
+  if (($# > 1)); then
+    PAUSED=("${@:2}")
+    trap 'docker unpause "${PAUSED[@]}" >/dev/null' EXIT
+    docker pause "${PAUSED[@]}" >/dev/null
+  fi
   # The posix format preserves sub-second timestamps.
   "${TAR[@]}" --create --format posix --sparse --warning no-file-ignored --directory "$folder" . || status=$?
   # https://www.gnu.org/software/tar/manual/html_section/Synopsis.html

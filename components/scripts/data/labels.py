@@ -31,6 +31,10 @@ RETIRING_LABEL = f"{PREFIX}retiring"
 KNOWN_LABEL = f"{PREFIX}known"
 # Swarm label: the cluster's `deleteData` argument, as JSON.
 DELETE_LABEL = f"{PREFIX}delete"
+# Swarm label: the nodes that have left the swarm while Pulumi still has to remove them. See former.py.
+FORMER_LABEL = f"{PREFIX}former"
+# Swarm label, followed by a stack's name: the stack's volumes and paths that are new since the last recovery.
+NEW_LABEL = f"{PREFIX}new."
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 

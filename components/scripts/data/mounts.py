@@ -6,6 +6,7 @@ import re
 from typing import Optional
 
 from shared.engine import Json
+from shared.service_labels import OWNER_LABEL
 
 # A label for a volume or a service, which says that its files may be lost, like those of a cache.
 DISPOSABLE_LABEL = "digitalocean-swarm.disposable"
@@ -37,8 +38,8 @@ def disposable_of(spec: Json) -> set[str]:
 def marked_disposable(spec: Json) -> set[str]:
     """Returns the volumes and paths of a service that a label marks as disposable (safe to lose). For a
     global service, a label on the service itself is ignored and only labels on its volumes count, because the
-    service may also mount another service's data."""
-    if not is_global(spec):
+    service may also mount another service's data. The ingress can recreate all its files."""
+    if not is_global(spec) or ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, ""):
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
 
@@ -108,6 +109,14 @@ def name_on_node(mount: Json) -> Optional[str]:
         return own_path(device)
     # A device outside /dev is a tmpfs or a network file system, which stores nothing on this node.
     return mount.get("Source") if not device or device.startswith("/dev/") else None
+
+
+def name_in_report(line: str) -> Optional[str]:
+    """Returns the data that a line of a host's report stands for, if any. See shared/disk.sh."""
+    name, device, options = [*line.split("\t"), "", ""][:3]
+    volume = {"DriverConfig": {"Options": {"device": device, "o": options}}}
+    kind = "bind" if is_path(name) else "volume"
+    return name_on_node({"Type": kind, "Source": name, "VolumeOptions": volume})
 
 
 def own_path(path: str) -> Optional[str]:

@@ -14,6 +14,7 @@ from deploy.apply.client import StackClient
 from deploy.apply.journal import UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.records import pin_running_services, save_records
+from deploy.apply.recovery import find_templated, track_mounts
 from deploy.apply.report import routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
@@ -33,13 +34,15 @@ from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
 from deploy.verify.proxy import Proxy
 from shared.engine import EngineError, look_at_engine
-from shared.swarm import HERE
+from shared.swarm import HERE, refuse_damaged
 
 
 def main() -> None:
     request = Request(name=sys.argv[1], removed_stacks=sys.argv[2:], **json.load(sys.stdin))
     console = Console(request)
-    if not look_at_engine().get("Swarm", {}).get("ControlAvailable"):
+    here = look_at_engine().get("Swarm", {})
+    refuse_damaged(console.who, here)
+    if not here.get("ControlAvailable"):
         console.fail(
             f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info'"
         )
@@ -64,6 +67,7 @@ class Preparation:
         self.client = client
         self.lock = lock
         self.request = request = client.request
+        self.before_recovery = track_mounts(client.who, request)
         self.swarm_lock = SwarmLock(client.console, 2 * request.seconds)
         running = parse_services(list_of_stack(client.who, "services", request.name), [])
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
@@ -86,9 +90,17 @@ class Preparation:
         stack."""
         who, request = self.client.who, self.request
         survey = Survey(who).record_services()
+        find_templated(survey, self.before_recovery)
         swarm = inspect_for_plan(survey, request)
         searches = search_volumes(who, request, swarm, volumes_to_search(request, swarm))
-        facts = Facts(self.lookups, searches, UNPROVEN.read(), UNFINISHED.read(), *claims_of_others())
+        facts = Facts(
+            self.lookups,
+            searches,
+            UNPROVEN.read(),
+            UNFINISHED.read(),
+            *claims_of_others(),
+            before_recovery=self.before_recovery,
+        )
         fallback = list((self.lock.inherited or {}).values())
         plan = plan_deployment(request, swarm, facts, fallback)
         if plan.paths_to_search and not plan.refusals:

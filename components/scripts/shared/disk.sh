@@ -1,25 +1,56 @@
 # shellcheck shell=bash
-# For join.sh: reports which volumes and paths have data on this host. The report is used to restore the node labels that
+# Reports which volumes and paths have data on this host. The report is used to restore the node labels that
 # record this data, which are lost when the host rejoins as a new node.
 
 FSTAB=${FSTAB:-/etc/fstab}
+# The volumes and paths that replicated tasks wrote to when this host left a swarm, one per line.
+WRITTEN=${WRITTEN:-/var/lib/digitalocean-swarm/written}
+
+# Adds the writable mounts of this host's replicated tasks to WRITTEN. Call it before the host leaves a swarm, which removes
+# the containers. A replicated task has a slot number in its name, where a global task has the node's ID.
+save_mounts() {
+  local ids
+  # Without any container, nothing shows which volumes were written.
+  [[ $(docker ps --all --quiet --filter label=com.docker.swarm.task.id) ]] || return 0
+  ids=$(docker ps --all --quiet --filter 'name=\.[0-9]+\.[a-z0-9]{25}$')
+  mkdir -p "$(dirname "$WRITTEN")"
+  # Ignore errors, because a container may be removed between listing and inspecting it.
+  xargs -r docker inspect --format '{{range .Mounts}}{{if .RW}}{{println (or .Name .Source)}}{{end}}{{end}}' \
+    <<<"$ids" >>"$WRITTEN" 2>/dev/null || true
+  sync "$WRITTEN"
+}
 
 # report_data PATHS: prints "disk: found NAME" for each named local volume, and for each non-empty path in PATHS (one per
-# line). Prints "disk: lasting volumes" if the engine stores its volumes on a block volume.
+# line) or in WRITTEN. data/mounts.py decides which of them are data. Prints "disk: lasting volumes" if the engine stores its
+# volumes on a block volume.
 report_data() {
-  local path volumes
+  local path volumes name folder device options
   while IFS= read -r path; do
     [[ ! $path || ! $(ls -A "$path" 2>/dev/null) ]] || echo "disk: found $path"
-  done <<<"$1"
+  done <<<"$1"$'\n'"$(grep -s ^/ "$WRITTEN" | sort -u)"
   ! volumes_are_persistent || echo "disk: lasting volumes"
   # Most hosts have no volumes. Check that with curl, which starts faster than the docker CLI.
   volumes=$(curl --silent --show-error --fail --max-time 60 --unix-socket "$DOCKER_SOCKET" http://docker/volumes)
   [[ $volumes == *'"Mountpoint"'* ]] || return 0
-  # shellcheck disable=SC2016 # variables of the template
-  docker volume ls --quiet --filter driver=local | xargs -r docker volume inspect \
-    --format '{{if not .Options}}{{.Name}} {{with .Labels}}{{range $key, $value := .}}{{$key}}={{$value}} {{end}}{{end}}{{end}}' |
-    awk 'NF && !(length($1) == 64 && $1 ~ /^[0-9a-f]+$/) &&
-      (!/ digitalocean-swarm\.disposable=/ || tolower($0) ~ /disposable=(false|no|off|0) /) { print "disk: found " $1 }'
+  docker volume ls --quiet --filter driver=local |
+    xargs -r docker volume inspect --format '{{printf "%s\t%s\t%s\t%s" .Name .Mountpoint (index .Options "device") (index .Options "o")}}' |
+    # Unlike tabs, adjacent unit separators are not merged by `read`.
+    tr '\t' '\037' | while IFS=$'\037' read -r name folder device options; do
+    [[ ! $name || $name =~ ^[0-9a-f]{64}$ ]] || report_volume "$name" "$folder" "$device" "$options"
+  done
+}
+
+# report_volume NAME FOLDER DEVICE OPTIONS: a volume's device and its option `bind` follow its name, separated by tabs. Other
+# options are left out, because they may contain a password.
+report_volume() {
+  local bind=''
+  if [[ $3 ]]; then
+    [[ ! ,$4, =~ ,r?bind, ]] || bind=$'\tbind'
+    printf 'disk: found %s\t%s%s\n' "$1" "$3" "$bind"
+  # A task that only reads a volume creates an empty one on its node, which must not be mistaken for the lost original.
+  elif [[ ! -e $WRITTEN || $(ls -A "$2") ]] || grep -qFx -- "$1" "$WRITTEN"; then
+    echo "disk: found $1"
+  fi
 }
 
 volumes_are_persistent() {

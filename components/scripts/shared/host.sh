@@ -3,6 +3,7 @@
 . shared/lib.sh
 . shared/engine.sh
 . shared/whole.sh
+. shared/disk.sh
 
 PREPARATION_LOG=/var/log/digitalocean-swarm-prepare.log
 # This file holds the values of swarm.generation and swarm.reconcile for which this host's swarm membership was last checked.
@@ -65,6 +66,7 @@ resume_preparation() {
 # so it is repeated.
 leave_swarm() {
   local answer
+  save_mounts
   wait_until "$WAIT_SECONDS" "the engine to leave its swarm" has_left ||
     fail "the engine could not leave its swarm: $answer. Run 'systemctl restart docker' on the host, then run 'pulumi up' again"
   read_swarm_state

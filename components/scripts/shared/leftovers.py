@@ -8,6 +8,7 @@ joined by hand have other hostnames, and stay.
 import re
 from typing import Optional
 
+from data.former import record_safe_removal
 from data.survey import Survey
 from shared.engine import Json
 from shared.listing import hostname_of, reachability
@@ -130,5 +131,6 @@ def drain(hostname: str, node_id: str) -> None:
 def take_out(who: str, node_id: str, what: str) -> None:
     with membership_lock(who):
         demote(who, node_id)
+        record_safe_removal(who, node_id)
         remove(who, node_id)
     say(who, f"removed node {node_id}, {what}")

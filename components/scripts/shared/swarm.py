@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import re
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -15,6 +16,10 @@ from shared.progress import WAIT_SECONDS, fail, retry, wait_until
 LOCK = os.environ.get("LOCK", "/run/lock/digitalocean-swarm.lock")
 # If many nodes leave at once, the last one waits for all others.
 LOCK_SECONDS = int(os.environ.get("LOCK_SECONDS", "3600"))
+# Holds the values of swarm.generation and swarm.reconcile at which this host's membership was last checked.
+MEMBERSHIP = os.environ.get("MEMBERSHIP", "/var/lib/digitalocean-swarm/membership")
+# Matches the errors of an engine that cannot read its Raft log or snapshot. damaged.sh has the same pattern.
+DAMAGED = "WAL|wal:|walpb:|snap:|snapshot"
 # On each node: its name in the program. It shows if a host claims the node ID of another one.
 NAME_LABEL = "digitalocean-swarm.node"
 # On each node: the availability that the program gave it, and the value of swarm.reconcile at that time.
@@ -61,6 +66,26 @@ def require_manager_of(who: str, cluster: str) -> Json:
 HERE = f"this host ({os.uname().nodename})"
 
 
+def noted_generation() -> int:
+    """Returns the swarm's generation when this host's membership was last checked; -1 if it never was."""
+    if not os.path.exists(MEMBERSHIP):
+        return -1
+    with open(MEMBERSHIP, encoding="utf-8") as file:
+        return int((file.read().split() or [-1])[0])
+
+
+def refuse_damaged(who: str, here: Json) -> None:
+    """Fails if this manager cannot read its copy of the swarm's state. here: `Swarm` of the engine's info."""
+    error = here.get("Error", "")
+    if here.get("LocalNodeState") == "error" and re.search(DAMAGED, error) and "no space left" not in error:
+        fail(
+            who,
+            f"the swarm's state on {HERE} is damaged ({error}). Its volumes are not affected. If the other"
+            " managers have a leader, set swarm.reconcile to another value. Otherwise raise swarm.generation"
+            " by one. Then run 'pulumi up'; see docs/recovery.md",
+        )
+
+
 def why_no_manager(who: str) -> str:
     """Returns why the engine does not manage a swarm, if that may pass. Otherwise fails with the reason at
     once."""
@@ -88,6 +113,7 @@ def why_no_manager(who: str) -> str:
             f" {engine['DockerRootDir']}. Make room there, run 'systemctl restart docker' on it, then run"
             " 'pulumi up' again",
         )
+    refuse_damaged(who, here)
     if not here["ControlAvailable"]:
         fail(
             who,

@@ -10,13 +10,14 @@ from data.pins import best_of, nodes_for, pin_services
 from data.survey import Survey
 from deploy.inspect.swarm import inspect_swarm
 from deploy.model.swarm import Node, Swarm
+from deploy.model.volume_templates import is_template, template_of
+from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import labels_of, membership_lock
 from volumes import obstacles
 from volumes.dialog import COMMAND, Content, OnDisk, Refusal, expect, inspect_disk, reply
 from volumes.group import group_to_export, pinned_group
 from volumes.hold import held, prepare, restart
 from volumes.records import LISTED, find_node, find_origin, listed, refuse_tmpfs, set_records
-from volumes.templates import is_template, template_of
 
 
 def export(name: str, source: str, stop: bool) -> None:
@@ -145,7 +146,8 @@ def replaced_records(survey: Survey, swarm: Swarm, name: str) -> Mapping[Node, O
         else:
             raise Refusal(
                 f"there is a {name} on {node.title} already, and nothing is overwritten. Import under"
-                " another name, and set that as the volume's `name` in the compose file"
+                " another name, and set that as the volume's `name` in the compose file. Then give its"
+                f" services the label `{UNMOUNT_LABEL}: {name}` in `deploy.labels`, for one deployment"
             )
     return values
 

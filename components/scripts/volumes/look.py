@@ -9,10 +9,10 @@ from data.survey import Survey
 from deploy.inspect.swarm import inspect_swarm
 from deploy.model.service import Lifecycle, Service
 from deploy.model.swarm import Node, Swarm
+from deploy.model.volume_templates import is_template, patterns_of
 from deploy.verify.checks import isolation_violations, task_counts, violations
 from shared.engine import Json
 from volumes.dialog import COMMAND, reply
-from volumes.templates import is_template, patterns_of
 
 
 def look() -> None:

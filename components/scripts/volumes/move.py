@@ -12,6 +12,7 @@ from deploy.inspect.swarm import inspect_swarm
 from deploy.model.service import Service, Task
 from deploy.model.spec import Restart
 from deploy.model.swarm import Node, Swarm, titles
+from deploy.model.volume_templates import template_of
 from shared.engine import Json
 from shared.swarm import membership_lock
 from shared.tasks import STEADY_SECONDS
@@ -20,7 +21,6 @@ from volumes.dialog import COMMAND, Content, Refusal, expect, inspect_disk, repl
 from volumes.group import Group, group_to_move, live_tasks
 from volumes.hold import held, poll, restart
 from volumes.records import find_node, find_origin, listed, refuse_tmpfs, set_records
-from volumes.templates import template_of
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600

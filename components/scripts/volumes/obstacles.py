@@ -9,10 +9,10 @@ from data.mounts import is_path
 from deploy.model.service import Lifecycle, Service, State
 from deploy.model.spec import ServiceSpec
 from deploy.model.swarm import Availability, Node, Swarm, titles
+from deploy.model.volume_templates import is_template
 from deploy.plan.capacity import exceeded, reservations
 from volumes.dialog import Content, OnDisk, Refusal
 from volumes.group import Group, live_tasks, would_run_again
-from volumes.templates import is_template
 
 MIB = 2**20
 # The disk space that must stay free on the target node, because the services need room to start.

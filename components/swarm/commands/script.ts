@@ -106,6 +106,7 @@ export interface Inputs {
     readonly ASKED: string;
     readonly DISKS: readonly DiskReport[];
     readonly GONE: readonly string[];
+    readonly FORMER: Readonly<Record<string, string>>;
     readonly UNGUARDED: readonly string[];
     readonly UNMATCHED: readonly string[];
     readonly START_SECONDS: number;
@@ -199,6 +200,8 @@ export interface SwarmWide {
   readonly CERT_HOURS: number;
   readonly AUTOLOCK: "true" | "false" | "";
   readonly EXTERNAL_CAS: string;
+  /** Makes the script run again after a restore, which can leave all its other inputs unchanged. Omitted if it is 0. */
+  readonly GENERATION?: number;
   /** Omitted unless `allowMissingReplicas` is true. */
   readonly ALLOW_MISSING_REPLICAS?: "true";
 }

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
-import { resultOf } from "../commands/result";
+import { relayWarnings, resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange } from "../updates/software";
 import { engineAddresses } from "./addresses";
@@ -116,6 +116,11 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
         timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.args.backup?.restore ? RESTORE_SECONDS : 0),
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
+  );
+  // The Command has no triggers, so it has run now unless it is in the last state.
+  relayWarnings(
+    command,
+    context.last.then(last => (last.generations.includes(settings.generation) ? undefined : [])),
   );
   const report = resultOf(command, "report of the swarm").apply(
     text => JSON.parse(text) as Bootstrap & { readonly tokens?: JoinTokens },

@@ -2,7 +2,8 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../../common/errors";
+import type { Findings } from "../../account/findings";
+import { lastMounts } from "../../last-state/stacks";
 import type { LastLeave } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
@@ -62,10 +63,9 @@ export function recordData(
           `${name} still stores Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
         );
     const [last, found] = await Promise.all([context.last, cluster?.found]);
-    const removed = last.leaves(CLUSTER).filter(node => !identities.includes(node.identity));
-    if (found)
-      refuseUncheckedNodes(removed.filter(node => node.isOfAnotherSwarm && !found.isGone(node.identity)));
-    const leaving = removed.filter(node => !node.isOfAnotherSwarm);
+    const stays = new Set(disks.map(({ id }, i) => `${identities[i]} ${id}`));
+    const former = last.leaves.filter(node => !stays.has(`${node.identity} ${node.nodeId}`));
+    const leaving = former.filter(node => !identities.includes(node.identity));
     const gone = leaving.filter(node => found?.isGone(node.identity)).map(node => node.nodeId);
     return {
       CLUSTER,
@@ -75,6 +75,7 @@ export function recordData(
       // `GONE` lists the removed nodes whose droplets no longer exist. If there are none this time, reuse the list from the
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
+      FORMER: dropletsOf(former, leaving, found),
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
   });
@@ -84,17 +85,26 @@ export function recordData(
       script: "record-data",
       about: "swarm",
       on: context.firstManager,
-      stdin: pulumi.all([values, cluster?.unmatched ?? [...deleteData]]).apply(([most, UNMATCHED]) =>
-        input({
+      stdin: pulumi.all([values, cluster?.unmatched ?? [...deleteData]]).apply(async ([most, names]) => {
+        const matched = [
+          ...Object.values(most.FORMER),
+          ...nodes.map(({ name }) => name),
+          ...(await lastMounts()),
+        ];
+        return input({
           ...most,
-          UNMATCHED,
+          UNMATCHED: names.filter(name => !matched.includes(name)),
           START_SECONDS: settings.timeouts.drain,
-        } satisfies Inputs["record-data"]),
-      ),
+        } satisfies Inputs["record-data"]);
+      }),
       seconds: BOUNDS.LOCK_SECONDS + settings.timeouts.drain + 600,
-      triggers: values.apply(({ MEMBERS, ASKED, DISKS, GONE }) => [
+      triggers: values.apply(async ({ MEMBERS, ASKED, DISKS, GONE, FORMER }) => [
         digest(JSON.stringify([MEMBERS, ASKED, DISKS, deleteData])),
         GONE.join(" "),
+        // Like `GONE`, this trigger keeps its value once the nodes have been removed.
+        ...(Object.keys(FORMER).length > 0
+          ? [digest(JSON.stringify(FORMER))]
+          : ((await context.last).triggersOf("data")?.slice(2) ?? [])),
       ]),
     },
     { dependsOn: [...after] },
@@ -107,16 +117,18 @@ export function recordData(
 }
 
 /**
- * Refuses to delete nodes that belong to the swarm from before `generation` was increased. They never joined the new swarm,
- * so it cannot check their disks for data.
- * @throws UserError if `nodes` is not empty.
+ * Maps the node ID of each former member to the name of the droplet that is deleted with it, for scripts/data/former.py. The
+ * name is empty if the host has joined again, is gone, or belongs to a standalone `Swarm`, which deletes no hosts.
  */
-function refuseUncheckedNodes(nodes: readonly LastLeave[]): void {
-  if (nodes.length === 0) return;
-  const names = nodes.map(({ name, identity }) => `${name} (droplet ${identity})`).join(", ");
-  throw new UserError(
-    `the new swarm cannot tell whether these nodes of the old swarm hold data, so they were not deleted: ${names}. Keep them in the program for one \`pulumi up\`, and remove them in the next. Or, if they hold nothing that you need, delete their droplets yourself, and run \`pulumi up --refresh\``,
-  );
+function dropletsOf(
+  former: readonly LastLeave[],
+  leaving: readonly LastLeave[],
+  found?: Findings,
+): Record<string, string> {
+  const droplets = Object.fromEntries(former.map(({ nodeId }) => [nodeId, ""]));
+  for (const { name, identity, nodeId } of leaving)
+    if (found && !found.isGone(identity)) droplets[nodeId] = found.droplet(identity)?.name ?? name;
+  return droplets;
 }
 
 /** Parses the `disk:` lines in the output of a node's join script. See scripts/shared/disk.sh. */

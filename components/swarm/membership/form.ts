@@ -44,11 +44,9 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const { bootstrapped } = initialised;
   const { clusterId } = bootstrapped;
   const tokens = joinTokens(context, initialised);
-  const known = knownMembers(context, clusterId);
   const triggers = joinsAgainFor(settings, bootstrapped);
   // Before other hosts join, the managers may be queried for an existing swarm node of that host. Skip the query for the
-  // first manager. Either it initialised the swarm and is a member already, or it is a replacement host. In the second
-  // case the query would go to the control endpoint, which is about to point to the replacement itself.
+  // first manager. Either it initialised the swarm and is a member already, or it is a replacement host.
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
     known: () => pulumi.output({ KNOWN: "manager" }),
@@ -62,6 +60,7 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
     ),
   );
   const controlAddress = assignToFirstManager(context, firstHost);
+  const known = knownMembers(context, clusterId, first.joined);
   const asWorker = admission(context, bootstrapped, tokens.worker);
   const members = args.nodes.map(other =>
     other === node

@@ -25,24 +25,33 @@ const JOIN_SECONDS = 900;
 /**
  * Queries the managers for their list of nodes whenever `generation` or `reconcile` changes, to learn which hosts must join
  * again. A host's own engine may still consider itself a member after `docker node rm`, or after a new swarm was initialised.
+ *
+ * @param joined - The join Command of the first manager, which is queried. The control endpoint may still point to its predecessor.
  */
-export function knownMembers(context: SwarmContext, clusterId: pulumi.Output<string>): MembershipOf {
+export function knownMembers(
+  context: SwarmContext,
+  clusterId: pulumi.Output<string>,
+  joined: pulumi.Resource,
+): MembershipOf {
   const { generation, reconcile } = context.settings;
   if (generation === 0 && reconcile === "") return () => pulumi.output({ KNOWN: "" });
-  const query = context.apply({
-    name: "members",
-    script: "members",
-    about: "control endpoint",
-    on: "control",
-    stdin: clusterId.apply(CLUSTER =>
-      input({
-        CLUSTER,
-        ASKED: `${generation} ${reconcile}`,
-        JOIN_SECONDS,
-      } satisfies Inputs["members"]),
-    ),
-    seconds: JOIN_SECONDS + 240,
-  });
+  const query = context.apply(
+    {
+      name: "members",
+      script: "members",
+      about: context.firstManager.name,
+      on: context.firstManager,
+      stdin: clusterId.apply(CLUSTER =>
+        input({
+          CLUSTER,
+          ASKED: `${generation} ${reconcile}`,
+          JOIN_SECONDS,
+        } satisfies Inputs["members"]),
+      ),
+      seconds: JOIN_SECONDS + 240,
+    },
+    { dependsOn: joined },
+  );
   const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(pathsIn)]);
   return ({ name, host }) =>
     list.apply(([text, paths]) =>

@@ -91,6 +91,7 @@ function usesAdvertisedDataPath({ advertise, dataPath = advertise }: SwarmSettin
  */
 function swarmWide(settings: SwarmSettings, externalCas: readonly string[]): SwarmWide {
   return {
+    ...(settings.generation > 0 ? { GENERATION: settings.generation } : {}),
     CERT_HOURS: 24 * (settings.certificateDays ?? 0),
     AUTOLOCK: settings.autolock === undefined ? "" : settings.autolock ? "true" : "false",
     EXTERNAL_CAS: externalCas.join(" "),

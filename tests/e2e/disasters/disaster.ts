@@ -98,3 +98,14 @@ export async function engineSays(world: World, node: OutputNode, expected: RegEx
 export async function unlock(world: World, nodes: readonly OutputNode[], key: string): Promise<void> {
   await Promise.all(nodes.map(({ publicAddress }) => world.on(publicAddress, "docker swarm unlock", key)));
 }
+
+/** Overwrites a part of a manager's Raft log while its engine is stopped. Returns false if the host has no such log. */
+export async function damage(world: World, { hostname }: Pick<OutputNode, "hostname">): Promise<boolean> {
+  const script = `set -e; logs=$(ls /var/lib/docker/swarm/raft/wal-v3-encrypted/*.wal) || exit 9
+    systemctl stop docker.socket docker
+    for log in $logs; do printf %064d 0 | dd of=$log bs=1 seek=600 conv=notrunc,fsync; done
+    systemctl reset-failed; systemctl start docker`;
+  const { code, stderr } = await world.lab.exec(hostname, ["bash", "-c", script], 120 * world.labs);
+  assert.ok(code === 0 || code === 9, stderr);
+  return code === 0;
+}

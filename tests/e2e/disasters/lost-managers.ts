@@ -5,7 +5,9 @@ import { lose } from "../swarm";
 import type { World } from "../world";
 import {
   apply,
+  damage,
   type Disaster,
+  engineSays,
   managersOf,
   nextGeneration,
   powerOff,
@@ -71,7 +73,7 @@ const NONE_SURVIVES: Disaster = {
   name: "all three managers are deleted, with Docker API, autolock and rotations",
   strike: world => lose(world, "manager-0", "manager-1", "manager-2"),
   unaware: NAMES_GENERATION,
-  back: (world, config) => apply(world, nextGeneration(config)),
+  back: (world, config) => apply(world, nextGeneration(config), { refresh: true }),
   lost: ALL,
 };
 
@@ -108,11 +110,29 @@ const FORCED_BY_HAND: Disaster = {
   back: (world, config) => apply(world, withSwarm(config, { reconcile: "again" })),
 };
 
+async function damageAll(world: World, ...names: string[]): Promise<void> {
+  for (const name of names) assert.ok(await damage(world, world.node(name)));
+  for (const name of names) await engineSays(world, world.node(name), /^error .*WAL/);
+}
+
+const FIRST_DAMAGED: Disaster = {
+  name: "the first manager's Raft log is damaged, and the others have a leader",
+  strike: world => damageAll(world, "manager-0"),
+  unaware: { changes: nextGeneration, says: /a new swarm is not initialised while manager-1 still runs/ },
+  back: (world, config) => apply(world, withSwarm(config, { reconcile: "damaged" })),
+};
+
+const OTHERS_DAMAGED: Disaster = {
+  name: "only the first manager's Raft log is intact",
+  strike: world => damageAll(world, "manager-1", "manager-2"),
+  back: (world, config) => apply(world, nextGeneration(config)),
+};
+
 /** Managers that are gone for good, or only seem to be. */
 export const LOST_MANAGERS: readonly Series[] = [
   {
-    name: "the quorum is recovered after managers were off, after two were deleted, and after a new cluster was forced by hand",
-    disasters: [ONLY_OFF, FIRST_SURVIVES, LAST_SURVIVES, FORCED_BY_HAND],
+    name: "the quorum is recovered after managers were damaged or off, after two were deleted, and after a new cluster was forced by hand",
+    disasters: [FIRST_DAMAGED, OTHERS_DAMAGED, ONLY_OFF, FIRST_SURVIVES, LAST_SURVIVES, FORCED_BY_HAND],
   },
   {
     name: "with autolock, the Docker API and rotations, a new swarm is formed after all three managers, or two, were deleted",

@@ -22,7 +22,7 @@ export const BACKUPS: readonly Scenario[] = [
       const storage = await Storage.ready(world);
       await storage.start();
       try {
-        const base = { managers: managers(3), workers: workers(2), cloudInit: storage.cloudInit };
+        const base = { managers: managers(3), workers: workers(2), cloudInit: storage.cloudInit() };
         await storageDown(world, storage, base);
         await restored(world, storage, base);
       } finally {

@@ -11,7 +11,7 @@ import {
   keeper,
   moveAsAdvised,
   on,
-  startCommand,
+  exported,
   withStacks,
   write,
 } from "../data";
@@ -20,7 +20,7 @@ import { provideBusybox } from "../images/images";
 import type { Scenario } from "../scenario";
 import { lose } from "../swarm";
 import { stacks } from "../with-stacks";
-import { failing, type World } from "../world";
+import { failing } from "../world";
 import { managers, workers } from "./configs";
 
 const cluster = (pool: object = {}) => ({ managers: managers(1), workers: workers(2, pool) });
@@ -225,7 +225,7 @@ export const DATA: readonly Scenario[] = [
       );
       await hasFile(world, "shop_db");
 
-      const archive = await exported(world, "shop_rows");
+      const archive = await exported(world, "volumes export --stop shop_rows");
       await hasFile(world, "shop_db");
       assert.match(
         await command(world, "volumes import shop_rows", 2, { input: archive }),
@@ -258,7 +258,7 @@ export const DATA: readonly Scenario[] = [
     await write(world, "shop_db");
     await world.lab.deleteDroplet(world.node("manager-0").hostname);
     const anew = (count: number) => ({ ...cluster({ count }), ...shop(), swarm: { generation: 1 } });
-    assert.match(await world.upFails(anew(1), { refresh: true }), /so they were not deleted: worker-1 /);
+    assert.match(await world.upFails(anew(1), { refresh: true }), /waits for shop_rows/);
     await world.up(anew(2));
     await hasFile(world, "shop_db");
     assert.match(await world.upFails(anew(1)), REFUSED);
@@ -283,12 +283,3 @@ export const DATA: readonly Scenario[] = [
     await app.destroy();
   }),
 ];
-
-async function exported(world: World, name: string): Promise<Buffer> {
-  const { exitCode, stdout, stderr } = await startCommand(world, ["volumes", "export", "--stop", name], {
-    encoding: "latin1",
-    stripFinalNewline: false,
-  });
-  assert.equal(exitCode, 0, stderr);
-  return Buffer.from(stdout, "latin1");
-}

@@ -51,5 +51,5 @@ async function recover(world: World, disaster: Disaster, config: Config): Promis
   return next;
 }
 
-/** The disasters of docs/troubleshooting.md. Each scenario needs an account without a cluster. */
+/** The disasters of docs/recovery.md. Each scenario needs an account without a cluster. */
 export const SURVIVED: readonly Scenario[] = [...LOST_MANAGERS, ...CERTIFICATES].map(survived);

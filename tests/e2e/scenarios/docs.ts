@@ -33,7 +33,7 @@ export const DOCS: readonly Scenario[] = [
         const [first] = fencesOf(await readFile(path.join(__dirname, "../../../docs/services.md"), "utf8"));
         await reader.save("compose.yaml", await forThisKernel(first?.text ?? ""));
         await reader.follow("docs/services.md");
-        for (const page of ["configure", "networking", "operate", "security", "migrating", "troubleshooting"])
+        for (const page of ["configure", "networking", "operate", "security", "migrating", "recovery"])
           await reader.follow(`docs/${page}.md`);
         const nodes = await reader.run("docker --context swarm node ls --format '{{.Status}}'");
         assert.deepEqual(nodes.split("\n"), Array(6).fill("Ready"));

@@ -44,6 +44,7 @@ import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
 import { RECONCILE } from "./reconcile";
+import { RECOVERY } from "./recovery";
 import { RELEASE_FAILURES } from "./release-failures";
 import { RELEASE_ORDER } from "./release-order";
 import { RELEASES } from "./releases";
@@ -89,6 +90,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   MESH,
   [RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
+  ...inParts(RECOVERY, 1),
   STRUCK,
   ERRORS,
   CHANGES,

@@ -56,7 +56,7 @@ class Journey {
     };
     this.cluster = {
       managers: { count: 1 },
-      cloudInit: storage.cloudInit,
+      cloudInit: storage.cloudInit(),
       backup: { ...storage.options, schedule: "yearly" },
     };
   }

@@ -41,3 +41,5 @@ class Facts:
     # For each host path, the IDs of the nodes that have it. Empty when the planner first runs: the planner
     # says which paths to search for, and runs again with the results.
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    # The volumes and paths that the stack mounted before the swarm was last recovered.
+    before_recovery: frozenset[str] = frozenset()

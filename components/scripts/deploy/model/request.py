@@ -86,6 +86,10 @@ class Request:
     # The secret values to mask in messages. A value that is also in `plain` is not masked.
     hidden: Sequence[str] = ()
     plain: Sequence[str] = ()
+    # The volumes and paths that earlier deployments have mounted, according to Pulumi's state.
+    earlier_mounts: Sequence[str] = ()
+    # The volumes and paths that no earlier deployment has mounted.
+    new_mounts: Sequence[str] = ()
     # The stacks that the same `pulumi up` removes, after it has deployed this stack.
     removed_stacks: Sequence[str] = ()
 

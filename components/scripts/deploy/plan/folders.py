@@ -1,7 +1,7 @@
 """Rules for mounts of local folders: a folder that already exists as a volume in the swarm remains a volume,
 and a new volume must not hide existing files."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from deploy.model import compose
@@ -15,10 +15,14 @@ def has_volume(request: Request, swarm: Swarm, key: str) -> bool:
     return bool(swarm.users(name) or swarm.holders(name))
 
 
-def keep_volumes(request: Request, swarm: Swarm) -> tuple[Request, list[Notice]]:
+def keep_volumes(request: Request, swarm: Swarm, earlier: Collection[str]) -> tuple[Request, list[Notice]]:
     """Returns the request with a volume in place of each uploaded folder that already exists as a volume in
-    the swarm."""
-    kept = [mount for mount in request.uploaded if has_volume(request, swarm, mount["key"])]
+    the swarm, or is among the volumes that the stack had in an `earlier` swarm."""
+    kept = [
+        mount
+        for mount in request.uploaded
+        if has_volume(request, swarm, mount["key"]) or request.scoped(mount["key"]) in earlier
+    ]
     if not kept:
         return request, []
     file = request.compose.copy()
@@ -53,9 +57,10 @@ def with_volume(service: compose.Service, upload: UploadedMount) -> compose.Serv
     return changed
 
 
-def folder_refusals(request: Request, swarm: Swarm) -> Iterator[str]:
+def folder_refusals(request: Request, swarm: Swarm, awaited: Collection[str]) -> Iterator[str]:
+    """awaited: the lost volumes, for which the files of a local folder are no substitute."""
     for folder in request.filled:
-        if not has_volume(request, swarm, folder["key"]):
+        if not has_volume(request, swarm, folder["key"]) and request.scoped(folder["key"]) not in awaited:
             yield (
                 f"{folder['at']}: {folder['path']} has files, and its volume {request.scoped(folder['key'])}"
                 " would begin empty. If the service only reads them, add `:ro`. Otherwise import them:"

@@ -24,6 +24,7 @@ from deploy.plan.order import extra_seconds, order_of
 from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
 from deploy.plan.placement import Placement, place
 from deploy.plan.pre_start import has_pending_steps, plan_steps
+from deploy.plan.recovery import lost_data, recovery_refusals, recovery_warnings
 from deploy.plan.routes import ingress_of, label_warnings, route_refusals, withdrawn_definitions
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
@@ -38,7 +39,7 @@ def plan_deployment(
     foreign = list(foreign_services(request, swarm))
     if foreign:
         return Plan(refusals=foreign)
-    request, kept_volumes = keep_volumes(request, swarm)
+    request, kept_volumes = keep_volumes(request, swarm, facts.before_recovery - swarm.may_be_deleted)
     resolved = resolve(request, swarm, facts.lookups)
     written = written_specs(request, resolved.file)
     existing = [*running_exposures(swarm), *facts.claimed_names]
@@ -66,7 +67,9 @@ def plan_deployment(
     left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
     removals = sorted(spec.name for spec in left if request.prune or spec.is_step)
     serving = [draft for draft in drafts if is_expected_to_serve(services[draft.name])]
+    lost = lost_data(swarm, drafts, facts)
     refusals = [
+        *recovery_refusals(swarm, lost, placement),
         *resolved.refusals,
         *route_refusals(request, swarm, written, others),
         *withdrawn_definitions(request, exposures, running, others),
@@ -74,13 +77,14 @@ def plan_deployment(
         *conflicts(request, swarm, drafts),
         *networks.refusals,
         *continuity_refusals(request, swarm, drafts),
-        *folder_refusals(request, swarm),
+        *folder_refusals(request, swarm, lost.keys() - swarm.may_be_deleted),
         *ownership_refusals(request, swarm, drafts, facts.claims),
         *(refusal for refusals, _ in shared for refusal in refusals),
         *placement.refusals,
         *blocked_one_offs(request, swarm, services, placement),
     ]
     warnings = [
+        *recovery_warnings(swarm, lost),
         *cycles,
         *kept_volumes,
         *isolation.warnings,

@@ -1,0 +1,38 @@
+/** Describes droplets that are deleted or powered off, in the same words for `pulumi up`, `status` and `doctor`. */
+import type { AccountDroplet } from "./checks";
+
+/** A node, with its droplet unless that was deleted. */
+export interface NodeInAccount {
+  readonly name: string;
+  readonly droplet?: AccountDroplet;
+}
+
+/** A node whose droplet does not run, and the fix. */
+export interface Outage {
+  readonly about: string;
+  readonly what: string;
+  readonly todo: string;
+}
+
+/** Returns an outage for each node whose droplet is deleted or powered off. @param managers - All managers of the swarm. */
+export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[]): Outage[] {
+  return nodes.flatMap(({ name, droplet }) => {
+    if (!droplet)
+      return { about: name, what: `the droplet of ${name} was deleted`, todo: afterDeletion(managers) };
+    if (droplet.status !== "off") return [];
+    return {
+      about: name,
+      what: `the droplet of ${name}, ${droplet.name}, is powered off`,
+      todo: `Its data is still on its disk. Power it on: \`doctl compute droplet-action power-on ${droplet.id}\`. If it does not start, see docs/recovery.md`,
+    };
+  });
+}
+
+function afterDeletion(managers: readonly NodeInAccount[]): string {
+  const left = managers.filter(({ droplet }) => droplet).length;
+  if (2 * left > managers.length) return "Run `pulumi up --refresh` to create a new droplet";
+  const recover = "raise swarm.generation by one, and run `pulumi up --refresh`";
+  return left > 0
+    ? `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`
+    : `No manager is left, unless the API token belongs to another account. To form a new swarm, ${recover}. Services wait until you have imported their data; see docs/recovery.md`;
+}

@@ -1,0 +1,93 @@
+"""Decides whether the droplet of a former member may be deleted.
+
+The labels of a node say which data it has. They are lost with the swarm, in a restore, and by
+`docker node rm`. So a node that the swarm does not list may have data, unless the swarm has recorded that its
+removal is safe, or `deleteData` names its droplet.
+"""
+
+import json
+from collections.abc import Callable, Collection, Mapping
+from pathlib import Path
+
+from data.labels import DELETE_LABEL, FORMER_LABEL
+from shared.progress import fail, retry
+from shared.settings import update_swarm
+from shared.swarm import labels_of, look_at_swarm, with_labels
+
+# The entry of a former member whose removal loses no data. The entry of any other is its droplet's name.
+SAFE = ""
+# How many entries are kept in addition to those that Pulumi's state is known to need.
+SPARE_ENTRIES = 100
+
+
+def change_entries(who: str, changed: Callable[[dict[str, str]], dict[str, str]]) -> None:
+    def attempt() -> None:
+        swarm = look_at_swarm()
+        before = json.loads(labels_of(swarm["Spec"]).get(FORMER_LABEL, "{}"))
+        if (after := changed(before)) != before:
+            update_swarm(swarm, with_labels(swarm["Spec"], {FORMER_LABEL: json.dumps(after)}))
+
+    retry(who, attempt)
+
+
+def record_safe_removal(who: str, node_id: str) -> None:
+    """Records that a node was checked for data. Call this before the node is removed with its labels."""
+    change_entries(who, lambda entries: {**entries, node_id: entries.get(node_id, SAFE)})
+
+
+def record_former_members(
+    who: str, former: Mapping[str, str], members: Collection[str], listed: Collection[str]
+) -> None:
+    """former: the entries of the nodes that Pulumi is about to remove, by node ID. members: the IDs of the
+    nodes that stay. listed: the IDs of all nodes of the swarm."""
+
+    def changed(before: dict[str, str]) -> dict[str, str]:
+        others = [entry for entry in before.items() if entry[0] not in former and entry[0] not in members]
+        entries = dict(others[-SPARE_ENTRIES:])
+        for node_id, droplet in former.items():
+            # A former member has the ID of a present one if the swarm was restored from its backup.
+            if droplet == SAFE or node_id in members:
+                entries[node_id] = droplet
+            elif node_id in before or node_id not in listed:
+                entries[node_id] = before.get(node_id, droplet)
+        return entries
+
+    change_entries(who, changed)
+
+
+def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
+    """Fails if a node may have data of which the swarm knows nothing. is_listed: whether the swarm has a node
+    with this ID."""
+    labels = labels_of(retry(node, look_at_swarm)["Spec"])
+    # A node with block volumes is replaced before its entry is written, so it goes by its node name.
+    droplet = json.loads(labels.get(FORMER_LABEL, "{}")).get(node_id, SAFE if is_listed else node)
+    if droplet == SAFE or droplet in json.loads(labels.get(DELETE_LABEL, "[]")):
+        return
+    fail(
+        node,
+        f"{droplet} may have data, so it is not deleted. It was a member, and the swarm has no record of what"
+        " is on its disk.\n"
+        "  - To copy its data, power it on if it is off, and run these commands for each volume or path:\n"
+        f"      digitalocean-swarm volumes export --stop --from {droplet} NAME >data.tar\n"
+        "      digitalocean-swarm volumes import NAME <data.tar\n"
+        f"    This lists its volumes: digitalocean-swarm ssh {droplet} docker volume ls\n"
+        f"  - When you need nothing more from it, add {droplet} to the cluster's deleteData, and run"
+        " `pulumi up` again",
+    )
+
+
+def guard_earlier_versions() -> None:
+    """Replaces each installed version of leave.py that lacks these checks with a link to this version's.
+    Pulumi removes a node with the command line that an earlier `up` stored in the state, and that command
+    line names the scripts folder of the version that ran then."""
+    here = Path.cwd()
+    for folder in here.parent.glob("[0-9a-f]" * 7):
+        script = folder / "leave.py"
+        if folder == here or (folder / "data" / "former.py").exists():
+            continue
+        # Delete a scripts.tar that was never unpacked, because unpacking it later would overwrite the link.
+        (folder / "scripts.tar").unlink(missing_ok=True)
+        link = folder / "leave.new"
+        link.unlink(missing_ok=True)
+        link.symlink_to(here / script.name)
+        link.replace(script)

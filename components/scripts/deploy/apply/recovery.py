@@ -1,0 +1,46 @@
+"""Tells the data that a stack had before the swarm was recovered from the data that it has added since."""
+
+import json
+import re
+from collections.abc import Collection
+
+from data.labels import NEW_LABEL
+from data.mounts import is_path, own_path
+from data.survey import Survey
+from deploy.inspect.parse import parse_node
+from deploy.model.request import Request
+from deploy.model.volume_templates import is_template, pattern_of
+from shared.progress import retry
+from shared.settings import label_swarm
+from shared.swarm import labels_of, look_at_swarm, noted_generation
+
+
+def track_mounts(who: str, request: Request) -> frozenset[str]:
+    """Returns the volumes and paths that the stack mounted before `swarm.generation` was last raised.
+
+    Pulumi's state lists a mount before its first deployment, which may fail without creating the volume. So
+    new mounts are recorded in the swarm, and the next attempt does not take them for lost data."""
+    generation = noted_generation()
+    if generation <= 0:
+        return frozenset()
+    key = NEW_LABEL + request.name
+    recorded = json.loads(labels_of(retry(who, look_at_swarm)["Spec"]).get(key, "{}"))
+    new = {*recorded.get(str(generation), ()), *request.new_mounts}
+    if request.new_mounts:
+        label_swarm(who, {key: json.dumps({generation: sorted(new)})})
+    names = (own_path(name) if is_path(name) else name for name in set(request.earlier_mounts) - new)
+    return frozenset(filter(None, names))
+
+
+def find_templated(survey: Survey, names: Collection[str]) -> None:
+    """Records a name such as `rows-{{.Task.Slot}}` on the nodes that reported a volume such as `rows-1`."""
+    for template in [name for name in names if is_template(name) and not survey.holders(name)]:
+        nodes = [
+            listed
+            for listed, node in zip(survey.nodes, map(parse_node, survey.nodes))
+            if any(
+                re.match(pattern_of(template, node, None), name) for name in filter(node.mark, node.records)
+            )
+        ]
+        for listed in nodes:
+            survey.record(listed, template, is_first=len(nodes) == 1)

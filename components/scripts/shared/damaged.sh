@@ -1,0 +1,24 @@
+# shellcheck shell=bash
+# Functions for a manager whose engine cannot read its copy of the swarm's state.
+. shared/host.sh
+
+# Matches the errors about the Raft log and its snapshots. swarm.py has the same pattern.
+DAMAGED='WAL|wal:|walpb:|snap:|snapshot'
+
+# A full disk gives errors about the Raft log too, but leaves it intact.
+is_damaged() {
+  local error
+  [[ $SWARM_STATE == error ]] && error=$(swarm_field .Swarm.Error) && [[ $error =~ $DAMAGED && $error != *"no space left"* ]]
+}
+
+# Takes this host out of its swarm by renaming the folder with the swarm's state. `docker swarm leave` would delete the files.
+set_damaged_state_aside() {
+  local folder kept
+  folder=$(swarm_field .DockerRootDir)/swarm
+  kept=$folder.damaged-$(date --utc +%Y%m%dT%H%M%SZ)
+  save_mounts
+  systemctl stop docker.service
+  mv "$folder" "$kept"
+  restart_engine || fail "the engine did not start again; see 'journalctl -u docker'"
+  say "warning: the swarm's state on $NODE was damaged. The damaged files are kept in $kept"
+}

@@ -1,0 +1,64 @@
+/**
+ * Remembers in Pulumi's state which volumes and host paths a stack has mounted, because the swarm's own records are lost
+ * with the swarm. The deployment script decides which of them are data: see scripts/deploy/plan/recovery.py.
+ */
+import { local } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import type { MountRecord, StackHistory } from "../last-state/stacks";
+import { HIDDEN } from "./compose/load/variables";
+import { listOf, own, treeOf } from "./compose/tree";
+import type { StackContext } from "./context";
+
+/** A stack's mounts, as input for the deployment script. */
+export interface Mounts {
+  readonly earlier_mounts: string[];
+  readonly new_mounts: string[];
+}
+
+/** Returns the mounts of earlier deployments, and those that a translated compose file adds. */
+export function mountsOf(stack: string, file: unknown, { record, isNew, deployedFor }: StackHistory): Mounts {
+  const present = sourcesIn(stack, file);
+  // Older states have no record. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
+  const deployed = deployedFor && sourcesIn(stack, deployedFor[0]);
+  const assumed = deployed?.every(name => !name.includes(HIDDEN)) ? deployed : present;
+  const earlier = record?.mounts ?? (isNew ? [] : assumed);
+  return { earlier_mounts: [...earlier], new_mounts: present.filter(name => !earlier.includes(name)) };
+}
+
+function sourcesIn(stack: string, file: unknown): string[] {
+  const { services, volumes } = treeOf(file);
+  const mounts = Object.values(treeOf(services)).flatMap(service => listOf(treeOf(service).volumes));
+  const sources = mounts.map(treeOf).flatMap(({ type, source }) => {
+    if (typeof source !== "string") return [];
+    if (type === "bind") return [source];
+    const { name, external, driver_opts: options } = treeOf(own(treeOf(volumes), source));
+    return [name ?? (external ? source : `${stack}_${source}`), treeOf(options).device];
+  });
+  return [...new Set(sources.filter(source => typeof source === "string"))];
+}
+
+/**
+ * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the record survives a
+ * deployment that fails or is interrupted.
+ *
+ * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the record while the manager is unreachable.
+ */
+export function recordMounts(
+  { resourceName, name, parent, clusterId }: StackContext,
+  mounts: pulumi.Output<Mounts>,
+  copied: pulumi.Resource,
+): pulumi.Resource {
+  const stdin = pulumi.all([mounts, clusterId]).apply(([{ earlier_mounts, new_mounts }, id]) =>
+    JSON.stringify({
+      stack: name,
+      mounts: [...earlier_mounts, ...new_mounts],
+      clusterId: id,
+    } satisfies MountRecord),
+  );
+  return new local.Command(
+    `${resourceName}-stack-mounts`,
+    { stdin },
+    { parent, protect: false, dependsOn: copied },
+  );
+}

@@ -1,0 +1,45 @@
+"""In a recovered swarm, what had data does not start without it."""
+
+import pytest
+from cluster import Cluster, request, said, service
+
+HAD = frozenset({"shop_rows", "shop_logs", "/srv/rows"})
+
+
+@pytest.mark.parametrize("replicas", [1, 3])
+@pytest.mark.parametrize(("source", "name"), [("rows", "shop_rows"), ("/srv/rows", "/srv/rows")])
+def test_a_service_waits_until_its_data_is_found_or_given_up(source, name, replicas):
+    asked = request({"db": service(source, replicas=replicas)})
+    found, permitted = Cluster(), Cluster()
+    assert f"waits for {name}" in found.deploy(asked, before_recovery=HAD).refusals[0]
+    found.record("n2", name, "here")
+    found.deploy(asked, before_recovery=HAD)
+    assert found.nodes_of("shop_db") == {"n2"}
+    permitted.may_be_deleted = frozenset({name})
+    assert "starts empty" in said(permitted.deploy(asked, before_recovery=HAD))
+    assert permitted.nodes_of("shop_db")
+
+
+def test_the_advised_imports_go_to_one_node_that_the_service_can_use():
+    text = said(Cluster().plan(request({"db": service("rows", "logs", on="n1")}), before_recovery=HAD))
+    assert "import shop_rows n1 <" in text
+    assert "import shop_logs n1 <" in text
+
+
+@pytest.mark.parametrize(
+    "db",
+    [
+        service("new"),
+        service("rows", replicas=0),
+        service("rows", deploy={"mode": "global"}),
+        service("rows", deploy={"labels": {"digitalocean-swarm.disposable": "true"}}),
+    ],
+)
+def test_a_service_that_needs_no_earlier_data_does_not_wait(db):
+    assert not Cluster().plan(request({"db": db}), before_recovery=HAD).refusals
+
+
+def test_a_path_on_a_block_volume_has_survived():
+    cluster = Cluster()
+    cluster.change("n1", lasting=["/srv"])
+    assert not cluster.plan(request({"db": service("/srv/rows")}), before_recovery=HAD).refusals
