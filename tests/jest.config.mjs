@@ -2,8 +2,14 @@ import process from "node:process";
 
 // `npm run test:nodes` tries another SDK of Pulumi than the one that is installed.
 const { PULUMI_SDK: sdk } = process.env;
-// `npm run test:slow` runs the files that take a minute or more, and `npm run test:unit` all others.
-const isSlow = process.env.SLOW_TESTS === "1";
+// These tests run the nodes' scripts and the lab, so they need Linux.
+const LINUX = "{tests/scripts,lab/tests}";
+// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`. A slow file takes a minute or more.
+const SUITES = {
+  unit: ["<rootDir>/tests/**/*.test.ts", `!**/${LINUX}/**`, "!**/*.slow.test.ts"],
+  scripts: [`<rootDir>/${LINUX}/**/*.test.ts`, "!**/*.slow.test.ts"],
+  slow: ["<rootDir>/tests/**/*.slow.test.ts"],
+};
 
 /** @type {import("jest").Config} */
 export default {
@@ -31,12 +37,8 @@ export default {
     "^\\./(automation|closure/codePaths|v8Hooks)$": "<rootDir>/tests/left-out.ts",
     ...(sdk ? { "^@pulumi/pulumi$": sdk, "^@pulumi/pulumi/(.*)$": `${sdk}/$1` } : {}),
   },
-  testMatch: [`<rootDir>/{tests,lab/tests}/**/*${isSlow ? ".slow" : ""}.test.ts`],
-  testPathIgnorePatterns: [
-    "/node_modules/",
-    "<rootDir>/tests/e2e/",
-    ...(isSlow ? [] : ["\\.slow\\.test\\.ts$"]),
-  ],
+  testMatch: SUITES[process.env.SUITE ?? "unit"],
+  reporters: ["default", "<rootDir>/tests/skips.mjs"],
   // Scenarios have copies of the program there.
   modulePathIgnorePatterns: ["<rootDir>/.e2e/"],
   // TypeBox is published as ES modules only, which Jest's own loader does not take under Node 20.

@@ -1,5 +1,5 @@
 /** `npm run reference` regenerates docs/reference.md. */
-import "../lab/broken-pipe";
+import "../commands/broken-pipe";
 
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";

@@ -1,5 +1,6 @@
-# Publishes the version of a tag such as v0.1.0, with provenance, once all tests have passed. To turn it on, give the repository the
-# secret NPM_TOKEN, and the variable PUBLISH with the value "true".
+# Publishes the version of a tag such as v0.1.0, with provenance, once all tests have passed. To turn it on, make this workflow the
+# package's trusted publisher in its npm settings, which exist once a first version was published by hand. Then give the
+# repository the variable PUBLISH with the value "true".
 name: publish
 on:
   push:
@@ -18,13 +19,15 @@ jobs:
     permissions:
       contents: read
       id-token: write
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      - name: Trusted publishing needs npm 11.5.1 or newer
+        run: npm install --global "npm@^11.5.1"
       - name: The tag must be the package's version
         run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
       - run: npm ci
@@ -33,9 +36,4 @@ jobs:
           home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
           npm pkg set repository.type=git "repository.url=git+$home.git" "homepage=$home#readme" "bugs=$home/issues"
       - name: Publish
-        run: |
-          registry=$(npm config get registry)
-          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" >>~/.npmrc
-          npm publish --provenance --access public --ignore-scripts=false
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: npm publish --provenance --access public --ignore-scripts=false

@@ -9,7 +9,7 @@ permissions:
   contents: read
 jobs:
   scenarios:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false

@@ -10,7 +10,7 @@ permissions:
 concurrency: { group: smoke, cancel-in-progress: false }
 jobs:
   smoke:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
@@ -21,9 +21,9 @@ jobs:
         env:
           DIGITALOCEAN_TOKEN: ${{ secrets.DIGITALOCEAN_TOKEN }}
           DOMAIN: ${{ inputs.domain }}
-      # The state is on this runner only. A second run does nothing but destroy the cluster of the first.
+      # The state is on this runner only. After a cancel, the test is still destroying its cluster, and this step waits for that.
       - name: Destroy a cluster that is left
         if: always() && hashFiles('.smoke/run.json') != ''
-        run: npm run smoke -- --yes
+        run: npm run smoke -- --cleanup
         env:
           DIGITALOCEAN_TOKEN: ${{ secrets.DIGITALOCEAN_TOKEN }}

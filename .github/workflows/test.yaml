@@ -1,4 +1,4 @@
-# The checks, the unit tests, also the slow ones, and the core scenarios.
+# The checks, the first two tiers of tests, and the slow tests. A skipped test fails the run.
 name: test
 on:
   pull_request:
@@ -9,15 +9,16 @@ permissions:
   contents: read
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
     steps:
       # The upgrade tests need the released commits.
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/setup
+      - run: npm test
       - name: Test as root, which the lab needs
-        run: sudo --preserve-env env "PATH=$PATH" npm test
+        run: sudo --preserve-env env "PATH=$PATH" npm run test:lab
       - name: Check types, lint and formatting
         run: sudo --preserve-env env "PATH=$PATH" npm run check
       - name: Run the slow tests

@@ -102,7 +102,7 @@ const IMAGE_TABLE: readonly (readonly [string, number, string, string])[] = [
 const SNAPSHOT_TABLE: readonly (readonly [number, string])[] = [
   [160020010, "lab-docker-20-10"],
   [160026001, "lab-docker-26-1"],
-  [160028005, "lab-docker-28-5"],
+  [160028005, "lab-docker-newest"],
 ];
 
 /** All sizes, each with the regions that have it. */

@@ -41,6 +41,18 @@ export function killProcess(pid: number): void {
   }
 }
 
+/** Kills this process's descendants, except those in a session of their own, such as a lab's server and its Docker engine. */
+export function killOwnChildren(): void {
+  const sessionOf = (pid: number) =>
+    readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[3];
+  for (const pid of descendantsOf(process.pid).slice(1))
+    try {
+      if (sessionOf(pid) === sessionOf(process.pid)) killProcess(pid);
+    } catch (error) {
+      ignoreIfExited(error);
+    }
+}
+
 /** Ignores the errors that mean that a process has already exited, and rethrows all others. */
 export function ignoreIfExited(error: unknown): [] {
   const { code = "" } = error as NodeJS.ErrnoException;

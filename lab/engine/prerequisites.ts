@@ -7,6 +7,8 @@ import execa from "execa";
 export interface Need {
   /** A command on the PATH, or an absolute path. */
   readonly command: string;
+  /** A shell command that succeeds if the need is met. @default one that looks for `command` */
+  readonly probe?: string;
   readonly package: string;
   /** What the lab uses the package for. Shown to a user who has to install it. */
   readonly why: string;
@@ -51,7 +53,12 @@ export const NEEDS = {
   /** Needed to run the project's tests. */
   tests: [
     { command: "shellcheck", package: "shellcheck", why: "checks the shell scripts" },
-    { command: "/usr/share/doc/python3-venv", package: "python3-venv", why: "installs ruff and mypy" },
+    {
+      command: "python3 -m venv",
+      probe: "python3 -c 'import venv, ensurepip'",
+      package: "python3-venv",
+      why: "installs ruff and mypy",
+    },
     { command: "ssh-keygen", package: "openssh-client", why: "generates SSH keys for the droplets" },
     { command: "iptables", package: "iptables", why: "sets up host firewalls for the tests" },
     { command: "nft", package: "nftables", why: "sets up host firewalls for the tests" },
@@ -72,13 +79,13 @@ export function requireLinux(platform: NodeJS.Platform = process.platform): void
 
 /** Returns the prerequisites that are not installed on this machine. */
 export async function missing(needs: readonly Need[]): Promise<Need[]> {
-  const found = await Promise.all(needs.map(need => exists(need.command)));
+  const found = await Promise.all(needs.map(exists));
   return needs.filter((_need, index) => found[index] !== true);
 }
 
-async function exists(command: string): Promise<boolean> {
+async function exists({ command, probe }: Need): Promise<boolean> {
   const test = command.startsWith("/") ? 'test -r "$1"' : 'command -v "$1" >/dev/null';
-  const { exitCode } = await execa("/bin/sh", ["-c", test, "sh", command], {
+  const { exitCode } = await execa("/bin/sh", ["-c", probe ?? test, "sh", command], {
     reject: false,
     env: { PATH: searchPath() },
   });

@@ -11,7 +11,7 @@ import { labHome } from "../engine/paths";
 import { ensurePrerequisites, NEEDS, type Report } from "../engine/prerequisites";
 import { withEngineOf } from "../packages/engine-source";
 import { runBuild } from "./build";
-import { isFromRepository, type Kind, kindOf } from "./kinds";
+import { type Kind, kindOf } from "./kinds";
 import { hostMirror, hostProxyOptions } from "./mirror";
 import { ownEngine } from "./own-engine";
 import { recipeHash } from "./recipe";
@@ -36,7 +36,7 @@ export async function ensureImage(docker: Docker, name: string, report: Report):
   // If Docker is installed from the lab's package repository, the scripts that build the repository are hashed too.
   const hash = await recipeHash(
     __dirname,
-    ...(isFromRepository(kind.engine) ? [path.join(__dirname, "..", "packages")] : []),
+    ...(kind.engine === "newest" ? [path.join(__dirname, "..", "packages")] : []),
   );
   const image = `${IMAGE_REPOSITORY}:${kind.name}-${hash}${own === undefined ? "" : `-${own.hash}`}`;
   if (await imageExists(docker, image)) return image;

@@ -10,10 +10,10 @@ export interface Kind {
   readonly release: Release;
   /**
    * Where the image's Docker engine comes from. `none` means no engine, as in DigitalOcean's own images. `distribution` is
-   * the Debian release's package `docker.io`. A version such as `28.5` comes from the lab's package repository. `haproxy` is
+   * the Debian release's package `docker.io`. `newest` is the newest in the lab's package repository. `haproxy` is
    * for load balancers, which have HAProxy instead of Docker.
    */
-  readonly engine: "none" | "haproxy" | "distribution" | `${number}.${number}`;
+  readonly engine: "none" | "haproxy" | "distribution" | "newest";
   /** Whether the binaries in the directory `SWARM_LAB_ENGINE` replace the image's Docker engine. */
   readonly acceptsOwnEngine: boolean;
 }
@@ -31,13 +31,13 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
   "lab-docker-26-1": { ...FAST, acceptsOwnEngine: false },
   "load-balancer": { name: "load-balancer", release: "trixie", engine: "haproxy", acceptsOwnEngine: false },
-  "lab-docker-28-5": { name: "trixie-28.5", release: "trixie", engine: "28.5", acceptsOwnEngine: false },
+  "lab-docker-newest": {
+    name: "trixie-newest",
+    release: "trixie",
+    engine: "newest",
+    acceptsOwnEngine: false,
+  },
 };
-
-/** Returns whether the engine comes from the lab's package repository. */
-export function isFromRepository(engine: Kind["engine"]): engine is `${number}.${number}` {
-  return /^\d/.test(engine);
-}
 
 /** Returns an image's build settings. Images not listed in `KINDS` are Debian 13 with `docker.io` preinstalled. */
 export function kindOf(image: string): Kind {

@@ -3,28 +3,24 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 
 import type { Report } from "../engine/prerequisites";
-import { isFromRepository, type Kind } from "../image/kinds";
+import type { Kind } from "../image/kinds";
 import { ensureRepository, packageVersions } from "./repository";
 import { listen, repositoryServer } from "./server";
 
 /**
- * Calls `build` with the engine argument and the environment variables for `lab/image/build.sh`. If the image needs a
- * specific Docker version, the package repository is served on loopback until `build` finishes.
- * @throws If the repository does not have that version.
+ * Calls `build` with the engine argument and the environment variables for `lab/image/build.sh`. If the image needs the
+ * newest Docker version, the package repository is served on loopback until `build` finishes.
+ * @throws If the repository has no engine.
  */
 export async function withEngineOf(
   { engine, release }: Kind,
   report: Report,
   build: (engine: string, environment: Readonly<Record<string, string>>) => Promise<void>,
 ): Promise<void> {
-  if (!isFromRepository(engine)) return build(engine, {});
+  if (engine !== "newest") return build(engine, {});
   const directory = await ensureRepository(report);
-  const versions = await packageVersions(directory, release);
-  const version = chooseVersion(versions, engine);
-  if (version === undefined)
-    throw new Error(
-      `the package repository has no engine ${engine} for ${release}, only ${versions.join(", ")}`,
-    );
+  const [version] = await packageVersions(directory, release);
+  if (version === undefined) throw new Error(`the package repository has no engine for ${release}`);
   const server = repositoryServer(directory);
   await listen(server, "127.0.0.1", 0);
   try {
@@ -36,9 +32,4 @@ export async function withEngineOf(
   } finally {
     server.close();
   }
-}
-
-/** Returns the newest version in a series such as `28.5`. `versions` must be sorted newest first. */
-function chooseVersion(versions: readonly string[], series: string): string | undefined {
-  return versions.find(version => version.replace(/^\d+:/, "").startsWith(`${series}.`));
 }

@@ -1,4 +1,4 @@
-import "../broken-pipe";
+import "../../commands/broken-pipe";
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { needing } from "../needs";
 import { FakePrograms } from "./fake-programs";
 import { OUTPUTS } from "./fixtures";
 
@@ -52,36 +53,39 @@ test("if an output that is needed to reach the cluster is missing, no Docker con
   expect([fake.calls(), existsSync(fake.at(".ssh"))]).toEqual([[], false]);
 });
 
-test("if no host answers, status blames the connection from this machine, not the cluster", async () => {
-  fake = new FakePrograms({});
-  // A port that nobody listens on.
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as { port: number };
-  server.close();
-  const here = (nodes: readonly object[]) => nodes.map(node => ({ ...node, publicAddress: "127.0.0.1" }));
-  const outputs = {
-    ...OUTPUTS,
-    sshPort: port,
-    controlEndpoint: "127.0.0.1",
-    managers: here(OUTPUTS.managers),
-    workers: here(OUTPUTS.workers),
-  };
-  fake.write("outputs.json", JSON.stringify(outputs));
-  const { code, stdout } = await fake.start("--outputs", "outputs.json", "status", "--json").end;
-  expect(code).toBe(2);
-  const { findings } = JSON.parse(stdout) as { findings: object[] };
-  expect(findings).toEqual([
-    {
-      about: "swarm",
-      what: expect.stringMatching(
-        /^this machine cannot connect to any node over SSH \(manager-0: .*Connection refused\)$/,
-      ) as string,
-      todo: expect.stringContaining("`firewall.sshFrom`") as string,
-    },
-  ]);
-  expect(fake.temporary()).toEqual([]);
-});
+needing("ssh")(
+  "if no host answers, status blames the connection from this machine, not the cluster",
+  async () => {
+    fake = new FakePrograms({});
+    // A port that nobody listens on.
+    const server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as { port: number };
+    server.close();
+    const here = (nodes: readonly object[]) => nodes.map(node => ({ ...node, publicAddress: "127.0.0.1" }));
+    const outputs = {
+      ...OUTPUTS,
+      sshPort: port,
+      controlEndpoint: "127.0.0.1",
+      managers: here(OUTPUTS.managers),
+      workers: here(OUTPUTS.workers),
+    };
+    fake.write("outputs.json", JSON.stringify(outputs));
+    const { code, stdout } = await fake.start("--outputs", "outputs.json", "status", "--json").end;
+    expect(code).toBe(2);
+    const { findings } = JSON.parse(stdout) as { findings: object[] };
+    expect(findings).toEqual([
+      {
+        about: "swarm",
+        what: expect.stringMatching(
+          /^this machine cannot connect to any node over SSH \(manager-0: .*Connection refused\)$/,
+        ) as string,
+        todo: expect.stringContaining("`firewall.sshFrom`") as string,
+      },
+    ]);
+    expect(fake.temporary()).toEqual([]);
+  },
+);
 
 test("after Ctrl-C no key is left behind", async () => {
   fake = new FakePrograms({ ssh: 'touch "$DIR/started"; exec sleep 600' });

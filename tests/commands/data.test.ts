@@ -1,7 +1,7 @@
+import { withUnlisted } from "../../commands/current-cluster";
 import type { StateResource } from "../../commands/state";
 import { diagnose } from "../../commands/status/diagnose";
 import { reportOn, textOf } from "../../commands/status/report";
-import { withUnlisted } from "../../commands/current-cluster";
 import { inventoryIn } from "../../commands/volumes/inventory";
 import type { CheckedService, Copy } from "../../commands/volumes/view";
 import { checked, CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";

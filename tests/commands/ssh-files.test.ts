@@ -4,7 +4,10 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { writeSshFiles } from "../../commands/ssh-files";
+import { needing } from "../needs";
 import { CLUSTER, KEY } from "./fixtures";
+
+const test = needing("ssh");
 
 let dir = "";
 beforeEach(() => (dir = mkdtempSync(path.join(tmpdir(), "ssh files "))));

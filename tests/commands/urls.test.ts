@@ -1,11 +1,17 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
 
 import { causesOfUrls, urlTable } from "../../commands/status/urls";
 import { lookUp } from "../../components/network/name-lookup";
 import { checkUrl } from "../../components/network/url-check";
+import { needing } from "../needs";
+
+const test = needing("openssl");
 
 jest.mock("../../components/network/name-lookup");
 
@@ -18,10 +24,14 @@ let asked: string;
 const address = () => `127.0.0.1:${(server.address() as AddressInfo).port}`;
 
 beforeAll(async () => {
-  const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", "-"];
+  const folder = mkdtempSync(path.join(tmpdir(), "urls-"));
+  const file = path.join(folder, "key.pem");
+  const key = ["-newkey", "rsa:2048", "-nodes", "-keyout", file];
   const names = ["-subj", "/CN=test", "-addext", "subjectAltName=DNS:*.example.org"];
   const pem = execFileSync("openssl", ["req", "-x509", "-days", "60", ...key, ...names], { stdio: "pipe" });
-  server = createServer({ key: pem, cert: pem }, (request, response) => {
+  const privateKey = readFileSync(file);
+  rmSync(folder, { recursive: true });
+  server = createServer({ key: privateKey, cert: pem }, (request, response) => {
     asked = `${request.headers.host}${request.url}`;
     response.writeHead(answer.status, answer.headers).end();
   });

@@ -10,12 +10,9 @@ import { wordsOf } from "../../components/stack/compose/command";
 import { type Compose, readCompose } from "../../components/stack/compose/compose";
 import { bytes } from "../../components/stack/compose/shapes";
 import { isTree } from "../../components/stack/compose/tree";
+import { composeCommand } from "../needs";
 
-/** The command that runs Compose on this machine, if it has version 5 or later: earlier ones read some files differently. */
-export const COMPOSE = [["docker-compose"], ["docker", "compose"]].find(([program = "", ...args]) => {
-  const { status, stdout } = spawnSync(program, [...args, "version", "--short"], { encoding: "utf8" });
-  return status === 0 && !/^v?[1-4]\./.test(stdout);
-});
+const COMPOSE = composeCommand();
 
 /** What the reader and Compose have made of some files. A meaning is missing if they were refused. */
 export interface Readings {

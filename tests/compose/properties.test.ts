@@ -2,7 +2,8 @@ import * as path from "node:path";
 
 import fc from "fast-check";
 
-import { COMPOSE, readBoth } from "./beside";
+import { needing } from "../needs";
+import { readBoth } from "./beside";
 import { inFolder, read } from "./folder";
 import { STACK, VARIABLES } from "./made-up";
 
@@ -18,7 +19,7 @@ const TRUE_REASONS: readonly [RegExp, RegExp][] = [
   [/is empty, which makes Swarm drop/, /entrypoint:/],
 ];
 
-(COMPOSE ? test : test.skip)(
+needing("compose")(
   "made-up stacks mean what they mean to Docker Compose, or are refused for a true reason",
   () => {
     let compared = 0;
@@ -43,9 +44,6 @@ const TRUE_REASONS: readonly [RegExp, RegExp][] = [
   },
   3_600_000,
 );
-
-if (!COMPOSE)
-  process.stderr.write("Docker Compose 5 is not installed, so the reader is not held against it.\n");
 
 test("no input crashes the reader, and each refusal names a file", () => {
   const SIGNS = [

@@ -2,7 +2,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
+import { needing } from "../needs";
 import { pageAt, ROOT } from "./pages";
+
+const test = needing("python");
 
 /**
  * The errors that explain themselves, each by its first fixed words. If you add an error to a script, add it here or to
@@ -18,8 +21,8 @@ function scripts(end: string): string[] {
     .map(file => path.join(ROOT, file));
 }
 
-/** The fixed parts of each error that a script can end with. */
-const ERRORS: readonly (readonly string[])[] = [
+/** Returns the fixed parts of each error that a script can end with. */
+const readErrors = (): string[][] => [
   ...(JSON.parse(
     execFileSync("python3", [path.join(__dirname, "errors.py"), ...scripts(".py")], { encoding: "utf8" }),
   ) as string[][]),
@@ -33,6 +36,9 @@ const ERRORS: readonly (readonly string[])[] = [
     ),
   ),
 ];
+
+let ERRORS: string[][];
+beforeAll(() => void (ERRORS = readErrors()));
 
 /** The page without its code. It quotes errors as `"is off"` or `"no manager of swarm ... answered"`. */
 const PROSE = (pageAt("docs/troubleshooting.md") + pageAt("docs/recovery.md")).replaceAll(/```[^]*?```/g, "");

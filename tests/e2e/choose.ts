@@ -18,6 +18,7 @@ export interface Choice {
   /** No scenario whose name has one of these texts. */
   readonly except: readonly string[];
   readonly core?: boolean;
+  readonly gate?: boolean;
   readonly shard: Shard;
 }
 
@@ -29,11 +30,14 @@ export function parseShard(text: string): Shard {
 }
 
 /** Returns the chosen scenarios in their groups. A group's shard depends only on its place in the list. */
-export function choose(groups: readonly Group[], { grep, except, core, shard }: Choice): Group[] {
+export function choose(groups: readonly Group[], { grep, except, core, gate, shard }: Choice): Group[] {
   const has = (name: string, texts: readonly string[]) =>
     texts.some(text => name.toLowerCase().includes(text.toLowerCase()));
   const isChosen = (scenario: Scenario) =>
-    has(scenario.name, grep) && !has(scenario.name, except) && (!core || scenario.core === true);
+    has(scenario.name, grep) &&
+    !has(scenario.name, except) &&
+    (!core || scenario.core === true) &&
+    (!gate || scenario.gate === true || scenario.core === true);
   return groups
     .filter((_, i) => i % shard.count === shard.index - 1)
     .map(group => group.filter(isChosen))

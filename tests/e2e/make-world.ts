@@ -1,15 +1,28 @@
+import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
+import { interruptible } from "../../commands/process";
 import { chooseDriver, type Driver, labConfig } from "../../lab/drivers";
+import { killOwnChildren } from "../../lab/drivers/processes";
 import { type Lab, labDown, labUp } from "../../lab/lab";
 import { withCleanup } from "../../lab/with-lab";
 import { World } from "./world";
 
 const ROOT = path.resolve(__dirname, "..", "..");
 
+/** After Ctrl-C, scenarios still run until the process exits. They must neither start a lab nor report their failures. */
+let isInterrupted = false;
+/** The start of the latest lab, which has to finish before that lab can be removed. */
+let starting: Promise<Lab> | undefined;
+
+const print = (line: string) => void process.stderr.write(`${line}\n`);
 /** Prints a line to stderr. */
-export const say = (line: string) => void process.stderr.write(`${line}\n`);
+export const say = (line: string) => (isInterrupted ? undefined : print(line));
+
+/** Never resolves after Ctrl-C, which stops the caller until the process exits. */
+export const unlessInterrupted = (): Promise<void> =>
+  new Promise(resolve => (isInterrupted ? undefined : resolve()));
 
 export interface WorldChoices {
   readonly driver?: Driver["kind"];
@@ -21,8 +34,9 @@ export interface WorldChoices {
 
 /** Makes a world on a new lab, one of `labs` on this machine. Removes an existing lab of this name first. */
 async function makeWorld(name: string, labs: number, choices: WorldChoices): Promise<World> {
-  await removeWorld(name);
-  return worldOn(await labUp({ name }, say), labs, choices);
+  await unlessInterrupted();
+  starting = removeWorld(name).then(() => labUp({ name }, say));
+  return worldOn(await starting, labs, choices);
 }
 
 /** Returns a world on the same lab that has nothing of the old one: no cluster, no state, and no default VPC. */
@@ -53,7 +67,7 @@ async function worldOn(lab: Lab, labs: number, choices: WorldChoices): Promise<W
 }
 
 /**
- * Makes worlds on labs of their own, calls `act` with them, and removes them.
+ * Makes worlds on labs of their own, calls `act` with them, and removes them, also after Ctrl-C.
  *
  * @param name - The name of the first lab. The others are numbered: `NAME-2`.
  * @param choices - With `keep` the labs are left for inspection.
@@ -66,17 +80,44 @@ export async function withWorlds<Result>(
 ): Promise<Result> {
   const names = Array.from({ length: count }, (_, i) => (i === 0 ? name : `${name}-${i + 1}`));
   const worlds: World[] = [];
-  return withCleanup(
-    async () => {
-      // The labs start one after the other, because the first one builds what all of them need.
-      for (const one of names) worlds.push(await makeWorld(one, count, choices));
-      return act(worlds);
-    },
-    async () => {
-      if (!choices.keep) for (const one of names) await removeWorld(one);
-    },
-    say,
-  );
+  const work = async () => {
+    // The labs start one after the other, because the first one builds what all of them need.
+    for (const lab of names) worlds.push(await makeWorld(lab, count, choices));
+    await unlessInterrupted();
+    return act(worlds);
+  };
+  const interruption = async (signal: AbortSignal): Promise<never> => {
+    await once(signal, "abort");
+    isInterrupted = true;
+    print(`Interrupted. ${choices.keep ? "Keeping" : "Removing"} the labs ${names.join(", ")}.`);
+    killOwnChildren();
+    await Promise.allSettled([starting]);
+    throw signal.reason;
+  };
+  try {
+    return await interruptible(signal =>
+      withCleanup(
+        () => Promise.race([work(), interruption(signal)]),
+        () => removeAll(choices.keep ? [] : names),
+        print,
+      ),
+    );
+  } finally {
+    if (isInterrupted) {
+      killOwnChildren();
+      process.exit(130);
+    }
+  }
+}
+
+/** Removes all these labs, even if one of them cannot be removed. */
+async function removeAll([name, ...others]: readonly string[]): Promise<void> {
+  if (name !== undefined)
+    await withCleanup(
+      () => removeWorld(name),
+      () => removeAll(others),
+      print,
+    );
 }
 
 /** Removes a lab, and the driver's state for it. */

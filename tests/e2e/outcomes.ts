@@ -81,12 +81,21 @@ export class Run {
     const column = (seconds?: number) => (seconds?.toFixed(1) ?? "").padStart(8);
     const lines = names
       .flatMap(name => this.outcomes.filter(outcome => outcome.name === name))
-      .map(({ name, result, seconds, cpuSeconds, detail }) => {
-        const reason = result === "skipped" ? ` (${detail})` : "";
-        return `${result.padEnd(7)}${column(seconds)}${column(cpuSeconds)}  ${name}${reason}`;
-      });
+      .map(
+        ({ name, result, seconds, cpuSeconds }) =>
+          `${result.padEnd(7)}${column(seconds)}${column(cpuSeconds)}  ${name}`,
+      );
+    const skipped = this.outcomes
+      .filter(({ result }) => result === "skipped")
+      .map(({ name, detail }) => `Left out: ${name} (${detail})`);
     const all = `${this.count("passed")} passed, ${this.count("failed")} failed, ${this.count("skipped")} skipped`;
-    return ["result        s  CPU, s", ...lines, "", `${all} in ${Math.round(this.seconds)} s`].join("\n");
+    return [
+      "result        s  CPU, s",
+      ...lines,
+      "",
+      ...skipped,
+      `${all} in ${Math.round(this.seconds)} s`,
+    ].join("\n");
   }
 
   private get seconds(): number {

@@ -1,7 +1,6 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "./account-api";
-import { inside } from "./prepared-droplet";
 import type { World } from "./world";
 
 /**
@@ -22,10 +21,4 @@ export async function createDroplet(world: World, name: string, more: object): P
     assert.equal(found?.status, "active");
   });
   return made.id;
-}
-
-/** Asserts that a command in a droplet prints the expected text. */
-export async function says(world: World, name: string, command: string, expected: string): Promise<void> {
-  const { stdout, stderr } = await inside(world, name, command);
-  assert.equal(stdout.trim(), expected, `${name}: ${command}: ${stderr}`);
 }

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { asAsked } from "./asked";
 import { withCpuTime } from "./cpu-time";
-import { say } from "./make-world";
+import { say, unlessInterrupted } from "./make-world";
 import type { Outcome } from "./outcomes";
 import { type Scenario, Skipped } from "./scenario";
 import type { World } from "./world";
@@ -20,6 +20,7 @@ export async function runScenario(scenario: Scenario, world: World): Promise<Out
     programs,
     droplets,
   } = await withCpuTime(world.lab.name, () => attempt(scenario, world));
+  await unlessInterrupted();
   const seconds = (Date.now() - started) / 1000;
   const cpu = `CPU: ${programs.toFixed(1)} s here, ${droplets.toFixed(1)} s in droplets`;
   say(`${SHOWN[ended.result]} ${name} (${world.driver.kind}, ${seconds.toFixed(1)} s; ${cpu})`);

@@ -1,5 +1,5 @@
 /** Runs the end-to-end scenarios on a lab of their own: `npm run e2e -- --grep "<name>"`. */
-import "../../lab/broken-pipe";
+import "../../commands/broken-pipe";
 
 import { writeFile } from "node:fs/promises";
 
@@ -19,7 +19,7 @@ interface Options extends Choice {
   readonly emptyAccount?: boolean;
   readonly keep?: boolean;
   readonly lab: string;
-  readonly labs: number;
+  readonly labs?: number;
   readonly skips: boolean;
   readonly topology?: string;
   readonly verbose?: boolean;
@@ -29,17 +29,25 @@ async function main(): Promise<void> {
   const options = new Command("e2e")
     .option("--grep <text...>", "only scenarios whose name has one of these texts", [""])
     .option("--except <text...>", "no scenario whose name has one of these texts", [])
-    .option("--core", "only the scenarios that are part of `npm test`; without the CLI there are no others")
+    .option(
+      "--core",
+      "only the scenarios that are part of `npm run test:lab`; without the CLI there are no others",
+    )
+    .option("--gate", "only the scenarios for the README's promises, the dead manager and the last upgrade")
     .addOption(
       new Option("--shard <k/n>", "only the k-th of n fixed parts")
         .argParser(parseShard)
         .default({ index: 1, count: 1 }, "1/1"),
     )
-    .option("--no-skips", "fail if a scenario is skipped")
+    .option("--no-skips", "fail if a scenario is skipped; in CI this is the default")
     .option("--driver <kind>", "cli or rehearsal; default: the CLI where it is on PATH")
     .option("--topology <file>", "write the picture that a scenario draws of a cluster into this SVG file")
     .option("--lab <name>", "the lab to run on: two runs at once need one each", "e2e")
-    .option("--labs <count>", "how many labs to use side by side", Number, 1)
+    .option(
+      "--labs <count>",
+      "how many labs to use side by side; default: 3 with --core or --gate, else 1",
+      Number,
+    )
     .addOption(
       new Option(
         "--results [file]",
@@ -55,11 +63,18 @@ async function main(): Promise<void> {
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
   const groups = runnable(options, driver).filter(group => !group.every(({ name }) => run.has(name)));
-  await withWorlds(options.lab, Math.min(options.labs, groups.length), { ...options, driver }, worlds =>
+  const labs = options.labs ?? (options.core || options.gate ? 3 : 1);
+  await withWorlds(options.lab, Math.min(labs, groups.length), { ...options, driver }, worlds =>
     runAll(groups, worlds, run, { ...options, driver }),
   );
   say(`\n${run.table(GROUPS.flat().map(({ name }) => name))}`);
-  process.exitCode = run.count("failed") > 0 || (!options.skips && run.count("skipped") > 0) ? 1 : 0;
+  // In CI, the only expected skips are those for a missing Pulumi CLI.
+  const expected = /\bpulumi\b/.test(process.env.EXPECTED_SKIPS ?? "")
+    ? groups.flat().filter(({ skip }) => skip?.[driver]).length
+    : 0;
+  const allowed = !options.skips ? 0 : process.env.CI ? expected : Infinity;
+  if (run.count("skipped") > allowed) say("A skipped scenario fails the run in CI, and with --no-skips.");
+  process.exitCode = run.count("failed") > 0 || run.count("skipped") > allowed ? 1 : 0;
 }
 
 /** Returns the chosen groups. The rehearsal runs only the core scenarios. */
@@ -72,7 +87,7 @@ function runnable(options: Options, driver: Driver["kind"]): Group[] {
   const groups = choose(GROUPS, { ...options, core: options.core ?? driver === "rehearsal" });
   const left = asked.length - groups.flat().length;
   const others = `${left} scenarios need the Pulumi CLI, and are left out`;
-  if (groups.length === 0 || (left > 0 && !options.skips))
+  if (groups.length === 0 || (left > 0 && (!options.skips || options.gate)))
     throw new Error(`${others}: install it, or choose others`);
   if (left > 0) say(others);
   return groups;
@@ -85,15 +100,25 @@ async function runAll(
   run: Run,
   options: Options,
 ): Promise<void> {
-  const alone = groups.filter(group => group.some(scenario => scenario.alone));
+  const alone = groups.filter(([first]) => first?.alone);
   const shared = groups.filter(group => !alone.includes(group));
-  const work = async (first: World, queue: Group[], labs: number) => {
+  const postponed: (() => Promise<void>)[] = [];
+  const runOn = async (world: World, scenarios: Group) => {
+    for (const scenario of scenarios.filter(({ name }) => !run.has(name)))
+      run.add(await runScenario(scenario, world));
+    if (options.topology && world.picture) await writeFile(options.topology, `${world.picture}\n`);
+  };
+  const work = async (first: World, queue: Group[], labs: number): Promise<void> => {
     let world = first;
     for (let group = queue.shift(); group; group = queue.shift()) {
       world = await renewWorld(world, labs, options);
-      for (const scenario of group.filter(({ name }) => !run.has(name)))
-        run.add(await runScenario(scenario, world));
-      if (options.topology && world.picture) await writeFile(options.topology, `${world.picture}\n`);
+      const split = labs > 1 ? group.findIndex(scenario => scenario.alone) : -1;
+      await runOn(world, split < 0 ? group : group.slice(0, split));
+      if (split < 0) continue;
+      // The rest of the group keeps its cluster and its lab until the other labs are done.
+      const rest = group.slice(split);
+      postponed.push(() => runOn(world, rest).then(() => work(world, queue, 1)));
+      return;
     }
     // Idle droplets use the CPU, too. A failure here must not stop the other labs; this lab is removed at the end anyway.
     if (!options.keep && (worlds.length > 1 || alone.length > 0))
@@ -102,6 +127,7 @@ async function runAll(
         .catch((error: unknown) => say(`the lab "${world.lab.name}" could not be emptied: ${String(error)}`));
   };
   await Promise.all(worlds.map(world => work(world, shared, worlds.length)));
+  for (const resume of postponed) await resume();
   if (worlds[0] && alone.length > 0) await work(worlds[0], alone, 1);
 }
 

@@ -9,17 +9,22 @@ import type { World } from "./world";
 export interface Scenario {
   /** The promise as a sentence. `--grep` searches it. */
   readonly name: string;
-  /** Whether it is part of `npm test`, and also runs without the Pulumi CLI. The others need `npm run e2e` and the CLI. */
+  /** Whether it is part of `npm run test:lab`, and also runs without the Pulumi CLI. The others need the CLI. */
   readonly core?: boolean;
+  /** Whether it is part of `npm run e2e -- --gate`, as all core scenarios are. */
+  readonly gate?: boolean;
   /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
   readonly account?: "new";
-  /** Whether it counts failed requests, which a busy machine would cause. Its group then runs while no other does. */
+  /** Whether it counts failed requests, which a busy machine would cause. It then runs while no other scenario does. */
   readonly alone?: boolean;
   /** Why a driver cannot run it, though it is a core one. @default all can */
   readonly skip?: Partial<Record<World["driver"]["kind"], string>>;
   /** Throws if the promise is not kept. */
   readonly run: (world: World) => Promise<void>;
 }
+
+/** Returns the scenario as a part of the gate. */
+export const inGate = (scenario: Scenario): Scenario => ({ ...scenario, gate: true });
 
 /** Destroys the cluster after a scenario whose changes cannot be taken back, so that the next one does not start from them. */
 export function lastOfItsCluster(scenario: Scenario): Scenario {

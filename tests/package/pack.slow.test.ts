@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,6 +7,7 @@ import execa from "execa";
 import { parse } from "yaml";
 
 import { version } from "../../package.json";
+import { needing } from "../needs";
 import { CLUSTER, sharedCluster } from "../unit/cluster";
 import { DROPLET } from "../unit/mocks";
 import { unwrap } from "../unit/unwrap";
@@ -146,8 +146,7 @@ describe("the template", () => {
     expect(outputs).toMatchObject({ controlEndpoint: "198.51.100.1", dockerHost: "ssh://root@198.51.100.1" });
   });
 
-  const cli = spawnSync("pulumi", ["version"]).status === 0;
-  (cli ? test : test.skip)("is accepted by `pulumi new`", async () => {
+  needing("pulumi")("is accepted by `pulumi new`", async () => {
     const place = path.join(dir, "new");
     const options = ["--name", named.PROJECT, "--description", named.DESCRIPTION, "--dir", place];
     await execa("pulumi", ["new", template, "--generate-only", "--yes", ...options], {

@@ -2,7 +2,10 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { needing } from "../needs";
 import { SCRIPTS } from "./fake-host";
+
+const test = needing("firewall");
 
 /**
  * A host in a network namespace, with a container behind a bridge that has a custom name. `ask` prints what happens to

@@ -4,7 +4,10 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { needing } from "../needs";
 import { SCRIPTS } from "./fake-host";
+
+const test = needing("firewall");
 
 const SCRIPT = `cd ${SCRIPTS} && . shared/host-firewall.sh`;
 const PORTS = "2377 7946 4789";

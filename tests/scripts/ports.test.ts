@@ -1,7 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 
+import { needing } from "../needs";
 import { SCRIPTS } from "./fake-host";
+
+const test = needing("raw");
 
 /** Runs both ends of the real check, on loopback. Its raw socket needs root. */
 function check(word: string, port: string): { status: number | null; stdout: string } {
@@ -20,10 +23,8 @@ print("open" if "${word}" == "the-cluster" or ask("${word}") else "closed")`;
   return { status, stdout };
 }
 
-const asRoot = process.getuid?.() === 0 ? test : test.skip;
-
 describe("a UDP port of a new node", () => {
-  asRoot("is open if the host answers, whether or not a process has bound the port", async () => {
+  test("is open if the host answers, whether or not a process has bound the port", async () => {
     const taken = createSocket("udp4");
     await new Promise<void>(resolve => taken.bind(0, "127.0.0.1", resolve));
     expect(check("the-cluster", String(taken.address().port))).toEqual({ status: 0, stdout: "open\n" });
@@ -33,7 +34,7 @@ describe("a UDP port of a new node", () => {
     expect(check("the-cluster", String(port))).toEqual({ status: 0, stdout: "open\n" });
   });
 
-  asRoot("answers only its own cluster", () => {
+  test("answers only its own cluster", () => {
     expect(check("another-cluster", "47890").stdout).toBe("closed\n");
     // This ID is as long as the responder's own, so it passes the kernel's filter.
     expect(check("one-cluster", "47890").stdout).toBe("closed\n");

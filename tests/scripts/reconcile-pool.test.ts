@@ -190,9 +190,7 @@ describe("refusals", () => {
       stderr: `web-0: error: the disk of this host (the-host) is full: its engine needs 64 MB for the swarm's log, at ${full.engine.root}. Make room there, run 'systemctl restart docker' on it, then run 'pulumi up' again\n`,
     });
     const broken = new FakeHost().is({ state: "error", error: "irreparable WAL error" });
-    expect((await run(broken)).stderr).toContain(
-      "(state: error, irreparable WAL error); set swarm.reconcile",
-    );
+    expect((await run(broken)).stderr).toMatch(/is damaged \(irreparable WAL error\).* set swarm\.reconcile/);
   });
 
   test.each([{ down: true }, { state: "pending", manager: false } as const])(

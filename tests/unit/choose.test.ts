@@ -4,7 +4,7 @@ const scenario = (name: string, core = false) => ({ name, core, run: () => Promi
 const GROUPS = [
   [scenario("forms", true), scenario("scales")],
   [scenario("mesh: a port")],
-  [scenario("data")],
+  [{ ...scenario("data"), gate: true }],
 ];
 const names = (choice: object) =>
   choose(GROUPS, { grep: [""], except: [], shard: parseShard("1/1"), ...choice }).map(group =>
@@ -17,9 +17,10 @@ test("each group is in one shard, whichever scenarios are chosen", () => {
   expect(names({ shard: parseShard("1/2"), grep: ["MESH", "data"] })).toEqual([["data"]]);
 });
 
-test("scenarios can be left out by name, or unless they are core ones", () => {
+test("scenarios can be left out by name, or unless they are in the tier", () => {
   expect(names({ except: ["mesh:", "forms"] })).toEqual([["scales"], ["data"]]);
   expect(names({ core: true })).toEqual([["forms"]]);
+  expect(names({ gate: true })).toEqual([["forms"], ["data"]]);
 });
 
 test.each(["0/2", "3/2", "2", "1/0", "1/2/3"])("%s is no shard", text => {

@@ -30,6 +30,8 @@ test("the load balancer alone reaches the proxy, and the names lead to it", asyn
   expect(world.get("ingress", "LoadBalancer").inputs).toMatchObject({
     dropletTag: "demo-tag",
     region: "fra1",
+    // A lost node gets requests for no more than 15 s.
+    healthcheck: { port: 8480, checkIntervalSeconds: 5, unhealthyThreshold: 3 },
   });
   expect(world.get("ingress", "Firewall").inputs).toMatchObject({
     tags: ["demo-tag"],

@@ -44,8 +44,9 @@ test("a run continues where it was interrupted, and remembers what failed", asyn
   expect(table.split("\n").slice(1)).toEqual([
     "failed 10.0 up again",
     "passed 60.0 31.0 a cluster forms",
-    "skipped 0.0 mesh (there is no IPVS)",
+    "skipped 0.0 mesh",
     "",
+    "Left out: mesh (there is no IPVS)",
     expect.stringMatching(/^1 passed, 1 failed, 1 skipped in \d+ s$/),
   ]);
 });

@@ -65,7 +65,7 @@ describe("another generation", () => {
 
   test("is sent to every join and every leave", async () => {
     expect(await changed({}, options.swarm)).toEqual(
-      ["data", "delete-data", "members", ...JOINS, ...LEAVES].sort(),
+      ["data", "delete-data", "manager-reconcile", "members", ...JOINS, ...LEAVES].sort(),
     );
     const world = await sharedCluster(options);
     expect(sent(world, "members").ASKED).toBe("2 ");

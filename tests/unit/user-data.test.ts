@@ -9,6 +9,7 @@ import { parse } from "yaml";
 import { parseDaemon } from "../../components/nodes/daemon";
 import { END_UNUSED_CONNECTIONS } from "../../components/nodes/ssh-daemon";
 import { userData } from "../../components/nodes/user-data";
+import { needing } from "../needs";
 import { makeCluster } from "./cluster";
 
 const KEY = "-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\nBBBB==\n-----END OPENSSH PRIVATE KEY-----\n";
@@ -123,20 +124,23 @@ describe("user data", () => {
     expect(JSON.stringify(usual.bootcmd)).not.toContain("nologin");
   });
 
-  test("for another port: it is the only one, in the file that DigitalOcean's web console reads", () => {
-    const { bootcmd } = parse(render("any", { ssh: 2222 })) as CloudConfig;
-    const folder = mkdtempSync(path.join(tmpdir(), "sshd-"));
-    const own = path.join(folder, "sshd_config");
-    const image = path.join(folder, "sshd_config.d", "50-image.conf");
-    mkdirSync(path.dirname(image));
-    writeFileSync(own, "#Port 22\nInclude /etc/ssh/sshd_config.d/*.conf\nPort 22\n");
-    writeFileSync(image, "port=2022\nX11Forwarding no\n");
-    const script = bootcmd[0]?.at(-1)?.replaceAll("/etc/ssh", folder) ?? "";
-    execFileSync("sh", ["-c", `systemctl() { :; }; ${script}`]);
-    expect(readFileSync(own, "utf8")).toBe("Port 2222\n#Port 22\nInclude /etc/ssh/sshd_config.d/*.conf\n");
-    expect(readFileSync(image, "utf8")).toBe("X11Forwarding no\n");
-    rmSync(folder, { recursive: true });
-  });
+  needing("sed")(
+    "for another port: it is the only one, in the file that DigitalOcean's web console reads",
+    () => {
+      const { bootcmd } = parse(render("any", { ssh: 2222 })) as CloudConfig;
+      const folder = mkdtempSync(path.join(tmpdir(), "sshd-"));
+      const own = path.join(folder, "sshd_config");
+      const image = path.join(folder, "sshd_config.d", "50-image.conf");
+      mkdirSync(path.dirname(image));
+      writeFileSync(own, "#Port 22\nInclude /etc/ssh/sshd_config.d/*.conf\nPort 22\n");
+      writeFileSync(image, "port=2022\nX11Forwarding no\n");
+      const script = bootcmd[0]?.at(-1)?.replaceAll("/etc/ssh", folder) ?? "";
+      execFileSync("sh", ["-c", `systemctl() { :; }; ${script}`]);
+      expect(readFileSync(own, "utf8")).toBe("Port 2222\n#Port 22\nInclude /etc/ssh/sshd_config.d/*.conf\n");
+      expect(readFileSync(image, "utf8")).toBe("X11Forwarding no\n");
+      rmSync(folder, { recursive: true });
+    },
+  );
 
   test.each([
     ["unusedconnectiontimeout", true],

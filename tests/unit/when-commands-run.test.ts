@@ -85,7 +85,7 @@ test("a new cluster runs only the Commands that form it; those for backups and t
   );
 });
 
-test("nodes leave, tokens rotate and members are listed through the control endpoint; the rest dials the node itself or the first manager", async () => {
+test("nodes leave and tokens rotate through the control endpoint; the rest dials the node itself or the first manager", async () => {
   const args = {
     managers: { count: 1 },
     swarm: { autolock: true, reconcile: "1" },
@@ -98,7 +98,7 @@ test("nodes leave, tokens rotate and members are listed through the control endp
     "delete-data": FIRST,
     rotation: CONTROL,
     "unlock-key": CONTROL,
-    members: CONTROL,
+    members: FIRST,
     "manager-0-join": FIRST,
     "manager-reconcile": FIRST,
     "manager-0-leave": CONTROL,

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { validate } from "../../components";
 import { readConfig } from "../../components/config";
 import { type Example, examplesIn, keysOf } from "../docs/yaml-examples";
+import { needing } from "../needs";
 import { configure, GOOD } from "../unit/stack-config";
 import { hasReleased, RELEASED } from "./released-program";
 
@@ -22,8 +23,7 @@ function configurationsOf(commit: string): Example[] {
 }
 
 const all = RELEASED.filter(hasReleased).flatMap(configurationsOf);
-// A shallow clone has no released commit.
-(all.length > 0 ? test : test.skip).each(all.length > 0 ? all : [{ place: "none", text: "" }])(
+needing("history").each(all.length > 0 ? all : [{ place: "none", text: "" }])(
   "$place is still a sound configuration",
   async ({ text }) => {
     const given = Object.fromEntries(keysOf(text)) as Record<string, object>;

@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { createHmac } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
@@ -8,8 +7,11 @@ import * as path from "node:path";
 
 import { STATE_FORMAT } from "../../components/guards/state-format";
 import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
+import { needing } from "../needs";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
 import { programFor } from "./released-program";
+
+const test = needing("pulumi");
 
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
 const NODES = [...MANAGERS, "worker-0", "worker-1"];
@@ -153,8 +155,7 @@ function nameOf(urn: string): string {
   return kind.startsWith("digitalocean:") ? `${kind.split(":").at(-1) ?? ""} ${name}` : name;
 }
 
-const cli = spawnSync("pulumi", ["version"]).status === 0;
-(cli ? describe : describe.skip).each(keptStates())("the cluster of %s", (title, kept) => {
+describe.each(keptStates())("the cluster of %s", (title, kept) => {
   test("is taken over: nothing is replaced, and no node joins again", async () => {
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
     const proxy = resources
@@ -179,7 +180,7 @@ const cli = spawnSync("pulumi", ["version"]).status === 0;
   });
 });
 
-(cli ? test : test.skip)("a cluster that a newer version has changed is refused", async () => {
+test("a cluster that a newer version has changed is refused", async () => {
   const [[, kept]] = keptStates() as [[string, KeptState]];
   const { resources: all } = kept.state.deployment as { resources: Resource[] };
   const stack = all.find(({ type }) => type === "pulumi:pulumi:Stack");

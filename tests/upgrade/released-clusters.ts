@@ -20,8 +20,6 @@ export interface Recipe {
   readonly env?: Readonly<Record<string, string>>;
   /** How to deploy its stacks again without a change of their services: a configuration, and the Commands to replace. */
   readonly redeploy?: { readonly config: Config; readonly replace?: readonly string[] };
-  /** The services that the upgrade restarts, as the changelog says. */
-  readonly restarts?: readonly string[];
   /** Asserts what only this cluster promises, after an upgrade. */
   readonly check?: () => Promise<void>;
 }
@@ -71,42 +69,37 @@ const SHOP = {
 };
 
 /** With an ingress behind a load balancer, and a stack that is built. */
-const withIngress =
-  (commit: string): Cluster =>
-  async (world, use) => {
-    await provideProxy(world);
-    await Outside.with(world, async outside => {
-      await ask(world, "POST", "domains", { name: DOMAIN });
-      const shop = {
-        compose: JSON.stringify(SHOP),
-        build: { repository: outside.repository },
-        dockerConfig: outside.dockerConfig(),
-      };
-      const config = (more: object = {}) => ({
-        managers: managers(1),
-        workers: workers(2),
-        cloudInit: awaiting(...PROXY) + outside.trust,
-        ingress: { domain: DOMAIN },
-        stacks: { shop: { ...shop, ...more } },
-      });
-      await use({
-        configs: [config()],
-        env: outside.env,
-        restarts: commit === "fc6bd78" ? ["ingress_traefik", "ingress_filter"] : [],
-        redeploy: { config: config(OTHER_TIMEOUT), replace: ["ingress-stack-deploy"] },
-        async check() {
-          const builds = (await outside.calls()).filter(call => call === "buildx build");
-          assert.equal(builds.length, 1, "only the released program builds the image");
-          const address = world.output("ingressAddress");
-          const site = { name: `shop.${DOMAIN}`, address, ca: await labAuthority(world) };
-          await world.eventually(60, "the shop's page", async () =>
-            assert.match(await pageOf(site), /built/),
-          );
-        },
-      });
-      await ask(world, "DELETE", `domains/${DOMAIN}`);
+const withIngress: Cluster = async (world, use) => {
+  await provideProxy(world);
+  await Outside.with(world, async outside => {
+    await ask(world, "POST", "domains", { name: DOMAIN });
+    const shop = {
+      compose: JSON.stringify(SHOP),
+      build: { repository: outside.repository },
+      dockerConfig: outside.dockerConfig(),
+    };
+    const config = (more: object = {}) => ({
+      managers: managers(1),
+      workers: workers(2),
+      cloudInit: awaiting(...PROXY) + outside.trust,
+      ingress: { domain: DOMAIN },
+      stacks: { shop: { ...shop, ...more } },
     });
-  };
+    await use({
+      configs: [config()],
+      env: outside.env,
+      redeploy: { config: config(OTHER_TIMEOUT), replace: ["ingress-stack-deploy"] },
+      async check() {
+        const builds = (await outside.calls()).filter(call => call === "buildx build");
+        assert.equal(builds.length, 1, "only the released program builds the image");
+        const address = world.output("ingressAddress");
+        const site = { name: `shop.${DOMAIN}`, address, ca: await labAuthority(world) };
+        await world.eventually(60, "the shop's page", async () => assert.match(await pageOf(site), /built/));
+      },
+    });
+    await ask(world, "DELETE", `domains/${DOMAIN}`);
+  });
+};
 
 /** Returns the clusters of a released commit, by name. */
 export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
@@ -122,6 +115,6 @@ export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
     // 05cfbd2 had no such key.
     ...(commit === "05cfbd2" ? {} : { "first manager's": plain({ configs: [small] }) }),
     ...(["6a7ebbe", "05cfbd2"].includes(commit) ? {} : { data }),
-    ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit) ? {} : { ingress: withIngress(commit) }),
+    ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit) ? {} : { ingress: withIngress }),
   };
 }

@@ -1,20 +1,19 @@
 import { execFileSync } from "node:child_process";
 
 import { dependencies, devDependencies } from "../../package.json";
-import { hasReleased, RELEASED } from "./released-program";
+import { needing } from "../needs";
+import { RELEASED } from "./released-program";
+
+const test = needing("history");
 
 for (const commit of RELEASED)
-  (hasReleased(commit) ? test : test.skip)(`a fresh clone has every package that ${commit} imports`, () => {
+  test(`a fresh clone has every package that ${commit} imports`, () => {
     const files = [":(glob)*.ts", "components/*.ts"];
-    const grep = [
-      "grep",
-      "-hoP",
-      String.raw`^import .* from "\K(?!node:)(@[\w-]+/)?\w[\w.-]*`,
-      commit,
-      "--",
-      ...files,
-    ];
-    const imported = new Set(execFileSync("git", grep, { encoding: "utf8" }).trim().split("\n"));
+    const lines = execFileSync("git", ["grep", "-h", "^import ", commit, "--", ...files], {
+      encoding: "utf8",
+    });
+    const imported = new Set(lines.match(/(?<= from ")(?!node:)(@[\w-]+\/)?\w[\w.-]*/g));
+    expect(imported).toContain("@pulumi/pulumi");
     const installed = ["digitalocean-swarm", ...Object.keys({ ...dependencies, ...devDependencies })];
     expect([...imported].filter(name => !installed.includes(name))).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /** Runs a walk, reports each step, and looks for a shorter walk if it fails. */
-import { say } from "../e2e/make-world";
+import { say, unlessInterrupted } from "../e2e/make-world";
 import type { World } from "../e2e/world";
 import { walkImpatiently } from "./impatient";
 import { type Numbered, sensible } from "./plan";
@@ -42,6 +42,7 @@ export async function attempt(
     );
     return undefined;
   } catch (error) {
+    await unlessInterrupted();
     if (!(error instanceof StepFailed)) throw error;
     const number = numberOf(error.done);
     const summary = `${number ? `at step ${number}` : "after its last step"}, ${reasonOf(error)}`;

@@ -3,7 +3,7 @@
 HERE=tools/python
 TOOLS=$PWD/node_modules/.cache/python-tools
 
-if ! cmp --silent $HERE/requirements.txt "$TOOLS/requirements.txt"; then
+if ! cmp -s $HERE/requirements.txt "$TOOLS/requirements.txt"; then
   python3 -m venv --clear "$TOOLS"
   "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --requirement $HERE/requirements.txt
   cp $HERE/requirements.txt "$TOOLS"

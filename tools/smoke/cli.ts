@@ -4,6 +4,7 @@ import "../../commands/broken-pipe";
 import { isIP } from "node:net";
 import { homedir } from "node:os";
 import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { Command } from "commander";
 
@@ -20,8 +21,14 @@ import { type Settings, stepsOf } from "./steps";
 
 /** The price of a load balancer, in US dollars for an hour. */
 const BALANCER_PRICE = 0.018;
+/** How long `--cleanup` waits for a test that is still running. */
+const WAIT_MINUTES = 20;
 
-type Options = Omit<Settings, "address"> & { readonly address?: string; readonly yes?: boolean };
+type Options = Omit<Settings, "address"> & {
+  readonly address?: string;
+  readonly yes?: boolean;
+  readonly cleanup?: boolean;
+};
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -36,8 +43,12 @@ async function main(options: Options): Promise<boolean> {
   const lack = machine.find(({ todo, isWarning }) => todo && !isWarning);
   if (lack) throw new CommandFailed(`${lack.what}: ${lack.todo}`);
   const folder = path.resolve(".smoke");
+  if (options.cleanup) await awaitEarlier(folder);
   const earlier = Project.find(folder);
-  if (earlier) return finishEarlier(api, earlier, token);
+  if (earlier) await finishEarlier(api, earlier, token);
+  if (options.cleanup) return true;
+  if (earlier)
+    throw new CommandFailed("the earlier cluster is destroyed, and nothing was tested. Run this again");
 
   const address = options.address ?? (await ownAddress()) ?? "";
   if (!isIP(address))
@@ -71,17 +82,22 @@ function forOthers(text: string, secrets: readonly string[]): string {
   return redactor(secrets)(text).replaceAll(ROOT, ".").replaceAll(`${homedir()}/`, "~/");
 }
 
-async function finishEarlier(api: Api, project: Project, token: string): Promise<boolean> {
+async function awaitEarlier(folder: string): Promise<void> {
+  const project = Project.find(folder);
+  if (!project?.isInUse) return;
+  say(`Waiting up to ${WAIT_MINUTES} minutes for the smoke test in process ${project.run.pid} to exit.`);
+  const end = Date.now() + WAIT_MINUTES * 60_000;
+  const isRunning = () => project.isInUse;
+  while (isRunning() && Date.now() < end) await sleep(1000);
+}
+
+async function finishEarlier(api: Api, project: Project, token: string): Promise<void> {
   if (project.isInUse)
     throw new CommandFailed(`another smoke test is running, as process ${project.run.pid}`);
   const report = new Report(say);
   say(`An earlier run has not destroyed its cluster ${project.run.name}. This run does only that.`);
   await interruptible(() => cleanUp(api, project, report));
-  throw new CommandFailed(
-    report.hasFailed
-      ? forOthers(report.text([]), [token, project.run.passphrase])
-      : "the earlier cluster is destroyed, and nothing was tested. Run this again",
-  );
+  if (report.hasFailed) throw new CommandFailed(forOthers(report.text([]), [token, project.run.passphrase]));
 }
 
 async function cleanUp(api: Api, project: Project, report: Report): Promise<void> {
@@ -110,6 +126,7 @@ const program = new Command("npm run smoke --")
   .option("--domain <name>", "a domain in DigitalOcean's DNS, to test HTTPS with a name below it")
   .option("--address <address>", "this machine's public IP address; by default a service is asked")
   .option("--set <path=value...>", "further keys of the configuration, as for `pulumi config set --path`", [])
+  .option("--cleanup", "test nothing: wait for an earlier run to exit, and destroy what it has left")
   .option("--yes", "do not ask");
 
 // The cluster is to be destroyed even if the terminal is closed. Writing to that fails with EIO, not EPIPE.

@@ -1,10 +1,16 @@
 name: setup
-description: Installs Node.js, the Pulumi CLI and the project's packages.
+description: Installs Node.js, the Pulumi CLI, Docker Compose and the project's packages.
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@v4
       with: { node-version: 22, cache: npm }
     - uses: pulumi/actions@v6
+    # The comparison with Compose needs version 5. Root runs the tests, so it goes on the PATH, not into a home folder.
+    - run: |
+        sudo curl --fail --silent --show-error --location --retry 3 --max-time 300 --output /usr/local/bin/docker-compose \
+          "https://github.com/docker/compose/releases/download/v5.5.1/docker-compose-linux-$(uname -m)"
+        sudo chmod +x /usr/local/bin/docker-compose
+      shell: bash
     - run: npm ci
       shell: bash

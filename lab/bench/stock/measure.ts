@@ -18,7 +18,7 @@ import { markdownTable, median, spread } from "../table";
 
 const STOCK = "debian-13-x64";
 /** The name of a droplet snapshot in the lab that has Docker installed, like those that `digitalocean-swarm image` creates. */
-const PREPARED = "lab-docker-28-5";
+const PREPARED = "lab-docker-newest";
 /** Simulated delays until a new droplet is active, in ms, like those on DigitalOcean. The lab uses them in turn. */
 const CREATION_MS = [32_000, 27_000, 40_000, 25_000, 35_000];
 const DELETION_TIMEOUT_MS = 120_000;

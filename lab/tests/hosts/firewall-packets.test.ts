@@ -1,25 +1,13 @@
 /** Tests the cloud firewall with real packets between two network namespaces: one for a droplet, one for all other hosts. */
-import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import execa from "execa";
 
+import { needing } from "../../../tests/needs";
 import { renderRuleset } from "../../hosts/firewall-ruleset";
 import type { HostRule } from "../../hosts/hosts";
 
-const has = (command: string) =>
-  execa.sync("sh", ["-c", `PATH=$PATH:/sbin:/usr/sbin; command -v ${command}`], { reject: false })
-    .exitCode === 0;
-const missing = [
-  ...(process.getuid?.() === 0 ? [] : ["root"]),
-  ...["ip", "nft", "python3"].filter(command => !has(command)),
-  ...(existsSync("/proc/sys/net/ipv6") ? [] : ["IPv6"]),
-  ...(execa.sync("unshare", ["--net", "--mount", "true"], { reject: false }).exitCode === 0
-    ? []
-    : ["network namespaces"]),
-];
-const real = missing.length === 0 ? test : test.skip;
-const needs = missing.length === 0 ? "" : ` (this machine lacks ${missing.join(", ")})`;
+const test = needing("firewall", "mount", "ipv6", "python");
 
 const script = path.join(__dirname, "packets.py");
 const droplet = `droplet-${process.pid}`;
@@ -34,7 +22,6 @@ const within = (space: string, ...command: string[]) => execa("ip", ["netns", "e
 const servers: execa.ExecaChildProcess[] = [];
 
 beforeAll(async () => {
-  if (missing.length > 0) return;
   for (const space of [droplet, others]) await ip("netns", "add", space);
   for (const [number, name] of ["eth0", "eth1"].entries()) {
     await ip("link", "add", name, "netns", droplet, "type", "veth", "peer", "name", name, "netns", others);
@@ -68,7 +55,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const server of servers) server.kill();
   await Promise.allSettled(servers);
-  if (missing.length === 0) for (const space of [droplet, others]) await ip("netns", "delete", space);
+  for (const space of [droplet, others]) await ip("netns", "delete", space);
 });
 
 const rule = (protocol: HostRule["protocol"], ports: string, ...ranges: string[]): HostRule => ({
@@ -91,12 +78,12 @@ async function sees(from: string, expected: Record<string, "answered" | "silent"
   expect(Object.fromEntries(await Promise.all(outcomes))).toEqual(expected);
 }
 
-real(`without a firewall everything passes${needs}`, async () => {
+test("without a firewall everything passes", async () => {
   await sees(droplet, { [`tcp ${OUTSIDE} 81`]: "answered", [`icmp ${OUTSIDE6}`]: "answered" });
   await sees(others, { "tcp 10.114.0.2 22": "answered", "icmp 198.18.0.2": "answered" });
 });
 
-real(`a packet that no outbound rule allows is dropped, in the VPC too${needs}`, async () => {
+test("a packet that no outbound rule allows is dropped, in the VPC too", async () => {
   await apply([], [rule("tcp", "80", `${OUTSIDE}/32`), rule("udp", "all", "10.114.0.0/24")]);
   await sees(droplet, {
     [`tcp ${OUTSIDE} 80`]: "answered",
@@ -112,7 +99,7 @@ real(`a packet that no outbound rule allows is dropped, in the VPC too${needs}`,
   await sees(droplet, { "tcp 127.0.0.1 81": "answered" });
 });
 
-real(`a firewall without outbound rules lets only answers out${needs}`, async () => {
+test("a firewall without outbound rules lets only answers out", async () => {
   await apply([rule("tcp", "22", "0.0.0.0/0", "::/0")], []);
   await sees(droplet, { [`tcp ${OUTSIDE} 80`]: "silent", [`udp ${INSIDE} 53`]: "silent" });
   await sees(others, {
@@ -124,7 +111,7 @@ real(`a firewall without outbound rules lets only answers out${needs}`, async ()
   });
 });
 
-real(`ICMP passes by address, in both directions, over IPv4 and IPv6${needs}`, async () => {
+test("ICMP passes by address, in both directions, over IPv4 and IPv6", async () => {
   await apply([rule("icmp", "all", `${OUTSIDE}/32`)], [rule("icmp", "all", "::/0")]);
   await sees(others, {
     "icmp 198.18.0.2": "answered",

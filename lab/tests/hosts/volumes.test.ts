@@ -5,26 +5,17 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { needing } from "../../../tests/needs";
 import { detachLoopsBelow, loops } from "../../engine/loop";
 import { Volumes } from "../../hosts/volumes";
+
+const test = needing("mount", "loop");
 
 const temporary = mkdtempSync(path.join(tmpdir(), "volumes-"));
 afterAll(async () => {
   await detachLoopsBelow(temporary);
   rmSync(temporary, { recursive: true, force: true });
 });
-
-const root = process.getuid?.() === 0;
-const missing = [
-  ...(root ? [] : ["root"]),
-  ...(existsSync("/dev/loop-control") ? [] : ["loop devices"]),
-  ...(execa.sync("sh", ["-c", "PATH=$PATH:/sbin:/usr/sbin; command -v mkfs.ext4 losetup"], { reject: false })
-    .exitCode === 0
-    ? []
-    : ["mkfs.ext4 and losetup"]),
-];
-const real = missing.length === 0 ? test : test.skip;
-const needs = missing.length === 0 ? "" : ` (this machine lacks ${missing.join(", ")})`;
 
 const GIB = 2 ** 30;
 let lab: string;
@@ -49,38 +40,31 @@ const mounted = (minor: number, script: string) => {
   return execa("unshare", ["--mount", "sh", "-c", text, "sh", where]);
 };
 
-real(
-  `a file system, its label, and what is written outlive the device that they were on${needs}`,
-  async () => {
-    await volumes.create({ id: "a", size: 1, filesystem: "ext4", label: "books" }, quiet);
-    const { size, blocks, mode } = statSync(fileOf("a"));
-    expect([size, mode & 0o777, statSync(path.join(lab, "volumes")).mode & 0o777]).toEqual([
-      GIB,
-      0o600,
-      0o700,
-    ]);
-    // The file is sparse, so unwritten blocks take no space.
-    expect(blocks * 512).toBeLessThan(GIB / 4);
+test("a file system, its label, and what is written outlive the device that they were on", async () => {
+  await volumes.create({ id: "a", size: 1, filesystem: "ext4", label: "books" }, quiet);
+  const { size, blocks, mode } = statSync(fileOf("a"));
+  expect([size, mode & 0o777, statSync(path.join(lab, "volumes")).mode & 0o777]).toEqual([GIB, 0o600, 0o700]);
+  // The file is sparse, so unwritten blocks take no space.
+  expect(blocks * 512).toBeLessThan(GIB / 4);
 
-    await volumes.attach(droplet("1"), [{ id: "a", name: "data", mount: "ext4" }]);
-    const first = await loopOf("a");
-    expect(readFileSync(path.join(lab, "1", "volumes"), "utf8")).toBe(`${first?.minor} a data ext4\n`);
-    const label = await execa("blkid", ["-p", "-s", "LABEL", "-o", "value", `/dev/loop${first?.minor}`]);
-    expect(label.stdout).toBe("books");
-    await mounted(first?.minor ?? -1, 'echo kept >"$1/file"');
-    await volumes.release(droplet("1"));
-    expect(await loopOf("a")).toBeUndefined();
+  await volumes.attach(droplet("1"), [{ id: "a", name: "data", mount: "ext4" }]);
+  const first = await loopOf("a");
+  expect(readFileSync(path.join(lab, "1", "volumes"), "utf8")).toBe(`${first?.minor} a data ext4\n`);
+  const label = await execa("blkid", ["-p", "-s", "LABEL", "-o", "value", `/dev/loop${first?.minor}`]);
+  expect(label.stdout).toBe("books");
+  await mounted(first?.minor ?? -1, 'echo kept >"$1/file"');
+  await volumes.release(droplet("1"));
+  expect(await loopOf("a")).toBeUndefined();
 
-    await volumes.attach(droplet("2"), [{ id: "a", name: "data" }]);
-    const second = await loopOf("a");
-    expect(readFileSync(path.join(lab, "2", "volumes"), "utf8")).toBe(`${second?.minor} a data -\n`);
-    expect((await mounted(second?.minor ?? -1, 'cat "$1/file"')).stdout).toBe("kept");
-    await volumes.remove("a");
-    expect([await loopOf("a"), existsSync(fileOf("a"))]).toEqual([undefined, false]);
-  },
-);
+  await volumes.attach(droplet("2"), [{ id: "a", name: "data" }]);
+  const second = await loopOf("a");
+  expect(readFileSync(path.join(lab, "2", "volumes"), "utf8")).toBe(`${second?.minor} a data -\n`);
+  expect((await mounted(second?.minor ?? -1, 'cat "$1/file"')).stdout).toBe("kept");
+  await volumes.remove("a");
+  expect([await loopOf("a"), existsSync(fileOf("a"))]).toEqual([undefined, false]);
+});
 
-real(`a volume keeps one device, which ends when the volume is taken away${needs}`, async () => {
+test("a volume keeps one device, which ends when the volume is taken away", async () => {
   for (const id of ["a", "b"]) await volumes.create({ id, size: 1, label: "" }, quiet);
   const [a, b] = ["a", "b"].map(id => ({ id, name: id }));
   if (a === undefined || b === undefined) throw new Error("two volumes");
@@ -94,7 +78,7 @@ real(`a volume keeps one device, which ends when the volume is taken away${needs
   expect((await loops()).filter(loop => loop.file === fileOf("a"))).toHaveLength(1);
 });
 
-real(`a device that is still in use is not given to the next droplet${needs}`, async () => {
+test("a device that is still in use is not given to the next droplet", async () => {
   await volumes.create({ id: "a", size: 1, label: "" }, quiet);
   await volumes.attach(droplet("1"), [{ id: "a", name: "a" }]);
   const first = (await loopOf("a"))?.minor;
@@ -110,7 +94,7 @@ real(`a device that is still in use is not given to the next droplet${needs}`, a
   }
 });
 
-real(`a volume that cannot be made leaves no file${needs}`, async () => {
+test("a volume that cannot be made leaves no file", async () => {
   await expect(volumes.create({ id: "b", size: 2 ** 40, label: "" }, quiet)).rejects.toThrow(
     "the volume b of 1099511627776 GiB could not be created",
   );

@@ -6,12 +6,12 @@ import {
   command,
   containerOf,
   containersOf,
+  exported,
   hasFile,
   inContainer,
   keeper,
   moveAsAdvised,
   on,
-  exported,
   withStacks,
   write,
 } from "../data";

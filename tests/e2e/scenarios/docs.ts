@@ -23,12 +23,7 @@ export const DOCS: readonly Scenario[] = [
       Reader.begin(world, async reader => {
         await limitDroplets(world, 3);
         await beginWithReadme(world, reader);
-        await assert.rejects(
-          reader.paste(readmeBlock("'managers.count' 3")),
-          /droplets are in use, and the cluster needs 2 more\. Ask for a higher limit/,
-        );
-        await world.lab.behaveAsUsual();
-        await reader.paste(readmeBlock("'managers.count' 3"));
+        await growToThreeManagers(world, reader);
         onEachDroplet(world, hostname => makeWebServer(world, hostname));
         const [first] = fencesOf(await readFile(path.join(__dirname, "../../../docs/services.md"), "utf8"));
         await reader.save("compose.yaml", await forThisKernel(first?.text ?? ""));
@@ -39,8 +34,12 @@ export const DOCS: readonly Scenario[] = [
         assert.deepEqual(nodes.split("\n"), Array(6).fill("Ready"));
       }),
   },
-  { name: "docs: the README's first example works as it is printed", run: firstExample },
-  { name: "docs: the tutorial works, from the README to a replaced node", run: tutorial },
+  { name: "docs: the README's first example works as it is printed", gate: true, run: firstExample },
+  {
+    name: "docs: the tutorial works, from the README to a replaced node and three managers",
+    gate: true,
+    run: tutorial,
+  },
   EXISTING_SWARM,
 ];
 
@@ -99,6 +98,19 @@ async function beginWithReadme(world: World, reader: Reader): Promise<void> {
   assert.equal(await pageAt(`http://${address}/`), "Hello from your swarm");
 }
 
+async function growToThreeManagers(world: World, reader: Reader): Promise<void> {
+  await assert.rejects(
+    reader.paste(readmeBlock("'managers.count' 3")),
+    /droplets are in use, and the cluster needs 2 more\. Ask for a higher limit/,
+  );
+  await world.lab.behaveAsUsual();
+  await reader.paste(readmeBlock("'managers.count' 3"));
+  const managers = await reader.run(
+    "docker --context swarm node ls --filter role=manager --format '{{.Status}}'",
+  );
+  assert.deepEqual(managers.split("\n"), Array(3).fill("Ready"));
+}
+
 async function tutorial(world: World): Promise<void> {
   await world.destroy();
   await provideProxy(world);
@@ -123,6 +135,7 @@ async function tutorial(world: World): Promise<void> {
           assert.match(await pageOf({ name: "shop.example.org", address, ca }), book);
         },
       );
+      await growToThreeManagers(world, reader);
     };
     return Reader.begin(world, follow, outside.env);
   });

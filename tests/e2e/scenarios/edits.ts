@@ -4,6 +4,7 @@ import { loadProgram } from "../../edits/program";
 import { describeFinding } from "../../edits/replay";
 import { runSeeds } from "../../edits/seeds";
 import { Swarm } from "../../edits/swarm";
+import { THREE_NODES } from "../direct-stack";
 import type { Scenario } from "../scenario";
 
 const SEEDS = [1, 2, 3];
@@ -14,7 +15,7 @@ export const RANDOM_EDITS: Scenario = {
   name: "random edits of a compose file: servers run, and each task sees its data",
   core: true,
   async run(world) {
-    await world.ensure();
+    await world.ensure(THREE_NODES);
     const { findings, outcomes } = await Swarm.with(world, await loadProgram(), swarm =>
       runSeeds(swarm, { seeds: SEEDS, steps: STEPS, parallel: SEEDS.length, goOn: false, log: world.report }),
     );

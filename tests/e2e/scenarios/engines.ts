@@ -15,7 +15,7 @@ import { managers, workers } from "./configs";
 type DockerApiOutput = pulumi.Unwrap<Outputs>;
 
 /** The engine series of nodes 0, 1 and 2 of each pool. */
-const SERIES = ["20.10", "26.1", "28.5"];
+const SERIES = ["20.10", "26.1", "newest"];
 
 /** One cluster with a mix of old and new engines. */
 export const ENGINES: readonly Scenario[] = [
@@ -66,10 +66,11 @@ async function deploysAndRollsBack(world: World): Promise<void> {
 
 /** Asserts that every node has the engine of its image. */
 async function haveTheirs(world: World): Promise<void> {
+  const { oldest, middle, newest } = await versions(world);
   for (const node of await wellFormed(world)) {
     const { name } = world.nodes.find(({ nodeId }) => nodeId === node.id) ?? { name: "" };
-    const expected = SERIES[Number(/-(\d)/.exec(name)?.[1])] ?? "";
-    assert.ok(node.version.startsWith(`${expected}.`), `${name} has ${node.version}, not ${expected}`);
+    const expected = [oldest, middle, newest][Number(/-(\d)/.exec(name)?.[1])] ?? assert.fail(name);
+    assert.ok(node.version.startsWith(expected), `${name} has ${node.version}, not ${expected}`);
   }
 }
 

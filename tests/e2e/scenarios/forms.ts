@@ -5,6 +5,7 @@ import type { Scenario } from "../scenario";
 import { findSecrets } from "../secrets";
 import { wellFormed } from "../swarm";
 import { FIRST_RELEASE } from "./first-release";
+import { TCP_SCAN } from "./security";
 
 /** Scenarios of a cluster's life, from the first `up` to `destroy`. */
 export const FORMS: readonly Scenario[] = [
@@ -60,11 +61,12 @@ export const FORMS: readonly Scenario[] = [
     },
   },
   FIRST_RELEASE,
+  TCP_SCAN,
   {
     name: "destroy: nothing is left behind",
     core: true,
     async run(world) {
-      await world.ensure();
+      if (!world.askedFor) await world.up();
       await world.destroy();
       const left = await world.lab.leftovers();
       assert.deepEqual(left, []);

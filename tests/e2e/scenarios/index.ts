@@ -1,4 +1,4 @@
-import type { Scenario } from "../scenario";
+import { inGate, type Scenario } from "../scenario";
 import { ACCESS } from "./access";
 import { ACCOUNT } from "./account";
 import { ADVICE } from "./advice";
@@ -34,7 +34,6 @@ import { LAST_STATE } from "./last-state";
 import { LEDGERS } from "./ledgers";
 import { LIFECYCLE_RULES } from "./lifecycle-rules";
 import { LIKE_COMPOSE } from "./like-compose";
-import { LOAD_BALANCERS } from "./load-balancers";
 import { LOCAL_PATHS } from "./local-paths";
 import { LOST_HOSTS } from "./lost-hosts";
 import { MESH } from "./mesh";
@@ -59,6 +58,7 @@ import { DOCKER_API } from "./security-docker-api";
 import { LIFETIME } from "./security-lifetime";
 import { PLANES } from "./security-planes";
 import { SECRETS } from "./security-secrets";
+import { SITE } from "./site";
 import { SMOKE } from "./smoke";
 import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
@@ -68,7 +68,6 @@ import { UPGRADE } from "./upgrade";
 import { VOLUME_COMMANDS } from "./volume-commands";
 import { VOLUME_RULES } from "./volume-rules";
 import { VOLUME_SNAPSHOTS } from "./volume-snapshots";
-import { VOLUMES } from "./volumes";
 import { WALKS } from "./walks";
 import { WORKFLOW } from "./workflow";
 import { WORSE_OFF } from "./worse-off";
@@ -84,11 +83,15 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
  * one left. The longest groups come first, so that no lab is still busy with one at the end.
  */
 export const GROUPS: readonly (readonly Scenario[])[] = [
+  [
+    RANDOM_EDITS,
+    ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inGate),
+    ...RULES_IN_PULUMI,
+  ],
+  ...inParts(DOCS, 1),
   FORMS,
-  [RANDOM_EDITS],
   ...inParts(LEDGERS, 1),
   MESH,
-  [RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES, ...RULES_IN_PULUMI],
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
   ...inParts(RECOVERY, 1),
   STRUCK,
@@ -102,6 +105,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   SPECS,
   LOCAL_PATHS,
   LIKE_COMPOSE,
+  SITE,
   ...inParts(UPGRADE, 1),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
@@ -124,7 +128,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   CONTROL_PLANE,
   DOCKER_API,
   ...inParts(EXAMPLES, 1),
-  ...inParts([...DOCS, ...SMOKE, WORKFLOW], 1),
+  ...inParts([...SMOKE, WORKFLOW], 1),
   STOCK,
   NODE_VOLUMES,
   HOSTS,
@@ -142,6 +146,4 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FIRST_BOOTS,
   PLANES,
   LIFETIME,
-  VOLUMES,
-  LOAD_BALANCERS,
 ];

@@ -16,14 +16,6 @@ const GROWN = { ...BASE, workers: workers(3) };
 
 /** Scenarios in which `up` is killed at some moment, and the next one goes on. */
 export const KILLS: readonly Scenario[] = [
-  faulty("up killed during droplet creation, then up again; the lost droplet is named", async world => {
-    const known = world.nodes.length;
-    await killedWhen(world, GROWN, async () => (await world.lab.droplets()).length > known);
-    await world.driver.cancel();
-    await world.up(GROWN, { refresh: true });
-    await wellFormed(world);
-    await removeLost(world);
-  }),
   faulty(
     "up killed when a host has just joined, and the host is then replaced: its node is removed, too",
     async world => {
@@ -60,7 +52,7 @@ export const KILLS: readonly Scenario[] = [
 ];
 
 /** Runs `up`, and kills it with SIGKILL as soon as `moment` returns true. */
-async function killedWhen(
+export async function killedWhen(
   world: World,
   config: Readonly<Record<string, unknown>>,
   moment: (said: string) => boolean | Promise<boolean>,
@@ -81,7 +73,7 @@ async function killedWhen(
 }
 
 /** Checks that a droplet that the state has lost is named, and that the command shown removes it. */
-async function removeLost(world: World): Promise<void> {
+export async function removeLost(world: World): Promise<void> {
   const [lost, ...others] = await unknownDroplets(world);
   assert.deepEqual(others, []);
   assert.ok(world.driver instanceof CliDriver);

@@ -133,7 +133,7 @@ export const LOCAL_PATHS: readonly Scenario[] = [
       );
       await world.destroy();
       await world.up({
-        managers: managers(1, { image: await imageKey(world, "lab-docker-28-5") }),
+        managers: managers(1, { image: await imageKey(world, "lab-docker-newest") }),
         workers: {},
       });
       await world.onControl(

@@ -18,13 +18,14 @@ import type { World } from "../world";
 /** The ports that a swarm with Docker's defaults may listen on, and those that the tasks publish. */
 const PORTS = [22, 80, 2375, 2376, 2377, 4789, 7946, 8080];
 
-/** Scenarios about the firewall. */
+export const TCP_SCAN: Scenario = {
+  name: "security: every TCP port of every node, tried from outside, from its VPC, by a member and by the operator",
+  core: true,
+  run: scan,
+};
+
+/** The other scenarios about the firewall. */
 export const SECURITY: readonly Scenario[] = [
-  {
-    name: "security: every TCP port of every node, tried from outside, from its VPC, by a member and by the operator",
-    core: true,
-    run: scan,
-  },
   {
     name: "security: UDP, ESP and ICMP are counted on the node: members' ports arrive, all else is dropped",
     run: datagrams,

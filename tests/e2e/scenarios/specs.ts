@@ -69,7 +69,7 @@ const FILE = {
 };
 
 /** Compares our translation of a compose file with that of Docker's client, on each series of engines. */
-export const SPECS: readonly Scenario[] = ["20.10", "26.1", "28.5"].map(series =>
+export const SPECS: readonly Scenario[] = ["20.10", "26.1", "newest"].map(series =>
   ofItsOwnCluster(
     `specs: services are as \`docker stack deploy\` ${series} makes them, and keep its tasks`,
     async world => {

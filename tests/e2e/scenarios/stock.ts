@@ -58,13 +58,13 @@ export const STOCK: readonly Scenario[] = [
           held: ["docker.io", "containerd"],
         },
         {
-          image: "lab-docker-28-5",
+          image: "lab-docker-newest",
           wanted: middle,
           got: middle,
           from: "docker-ce",
           held: ["docker-ce", "docker-ce-cli"],
         },
-        { image: "lab-docker-28-5", wanted: "distribution", from: "docker.io" },
+        { image: "lab-docker-newest", wanted: "distribution", from: "docker.io" },
         { image: "lab-docker-20-10", wanted: middle, got: middle, from: "docker-ce" },
       ]);
     },

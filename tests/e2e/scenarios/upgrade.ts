@@ -78,22 +78,18 @@ async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<voi
 
 /** Makes a cluster with the program of a released commit, takes it over with the current one, and destroys it. */
 async function takeOver(world: World, commit: string, recipe: Recipe): Promise<void> {
-  const { configs, env, check, restarts = [] } = recipe;
-  const kept = async () => {
-    const { tasks, ...others } = await identity(world);
-    return { ...others, tasks: tasks.filter(task => !restarts.some(name => task.startsWith(`${name}.`))) };
-  };
+  const { configs, env, check } = recipe;
   const dir = path.join(world.dir, "released");
   try {
     releasedProgram(commit, dir);
     for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
     const load = await underLoad(world);
-    const found = await kept();
+    const found = await identity(world);
     say(`     ${commit}, before: ${JSON.stringify(found)}`);
     const config = configs.at(-1);
     await world.use(programFor(config));
     await world.up(config, { env });
-    assert.deepEqual(await kept(), found);
+    assert.deepEqual(await identity(world), found);
     for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
     await world.unchanged(config, { env });
     await deployAgain(world, recipe);
@@ -107,16 +103,19 @@ async function takeOver(world: World, commit: string, recipe: Recipe): Promise<v
 
 /**
  * Returns whether tests/upgrade/preview.slow.test.ts is enough for a cluster. The secured one has all resources of the default one, and
- * the first manager's differs from it in the same way in each release.
+ * the first manager's differs from it in the same way in each release. ingress.ts upgrades the ingress of fc6bd78.
  */
 const isOnlyPreviewed = (commit: string, name: string): boolean =>
-  name === "default" || (name === "first manager's" && commit !== "6a7ebbe");
+  name === "default" ||
+  (name === "ingress" && commit === "fc6bd78") ||
+  (name === "first manager's" && commit !== "6a7ebbe");
 
 const TAKEOVERS = RELEASED.flatMap(commit =>
   Object.entries(clustersOf(commit))
     .filter(([name]) => !isOnlyPreviewed(commit, name))
     .map(([name, cluster]): Scenario => ({
       name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
+      gate: commit === RELEASED.at(-1) && name === "data",
       async run(world) {
         needsCommit(commit);
         const before = await world.lab.leftovers();

@@ -11,8 +11,8 @@ import {
   type ScriptName,
 } from "../../components/swarm/commands/script";
 import { COPY, PLACE, scriptArchive } from "../../components/swarm/commands/script-copy";
-import { FakeHost, SCRIPTS } from "../scripts/fake-host";
-import { makeCluster } from "./cluster";
+import { makeCluster } from "../unit/cluster";
+import { FakeHost, SCRIPTS } from "./fake-host";
 
 const TEXT = `it's $HOME "x" \`y\` \\ \\n \n\u2028ü`;
 /** The steps of a cluster. Those of a stack are tested by stack.test.ts and its scenarios. */

@@ -1,6 +1,6 @@
-import { manager, places, port, restarts, serve } from "../scripts/docker-api-host";
-import { CLOCK } from "../scripts/fake-host";
-import { keptStates } from "./kept-state";
+import { keptStates } from "../upgrade/kept-state";
+import { manager, places, port, restarts, serve } from "./docker-api-host";
+import { CLOCK } from "./fake-host";
 
 /** The fields of a Command in a state that this test uses. */
 interface Kept {

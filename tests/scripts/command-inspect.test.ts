@@ -8,8 +8,8 @@ import { inspectCluster, inspectSwarm } from "../../commands/inspect/inspect";
 import { Ssh } from "../../commands/ssh";
 import { reportOn, type StatusReport } from "../../commands/status/report";
 import { unlock } from "../../commands/unlock";
-import { FakePrograms } from "./fake-programs";
-import { CLUSTER, engineNode, OUTPUTS, service } from "./fixtures";
+import { FakePrograms } from "../commands/fake-programs";
+import { CLUSTER, engineNode, OUTPUTS, service } from "../commands/fixtures";
 
 /**
  * Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable.

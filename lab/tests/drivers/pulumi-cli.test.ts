@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import { version } from "@pulumi/pulumi/version";
 
-import { findPulumiCli } from "../../lab/demo/pulumi-cli";
+import { findPulumiCli } from "../../demo/pulumi-cli";
 
 const before = { PATH: process.env.PATH };
 let home = "";

@@ -3,8 +3,8 @@ import { mkdirSync } from "node:fs";
 
 import { Ssh } from "../../commands/ssh";
 import { Disk, FilesChanged } from "../../commands/volumes/disk";
-import { FakePrograms } from "./fake-programs";
-import { CLUSTER } from "./fixtures";
+import { FakePrograms } from "../commands/fake-programs";
+import { CLUSTER } from "../commands/fixtures";
 
 const PROGRAMS = {
   ssh: 'shift 5\nexec bash -c "$*"',

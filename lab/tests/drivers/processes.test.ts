@@ -4,7 +4,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { childrenOf, killProcess, processesIn } from "../../lab/drivers/processes";
+import { childrenOf, killProcess, processesIn } from "../../drivers/processes";
 
 test("a process is found by its name and directory, even below a wrapper, and may be ended twice", async () => {
   const dir = realpathSync(mkdtempSync(path.join(tmpdir(), "processes-")));

@@ -1,0 +1,16 @@
+import * as path from "node:path";
+
+import execa from "execa";
+
+import { needing } from "../needs";
+
+const HANGS_MS = 900_000;
+
+needing("python", "venv")(
+  "the planner's tests pass under pytest",
+  async () => {
+    const { stdout } = await execa(path.join(__dirname, "../../tools/python/test.sh"), { timeout: HANGS_MS });
+    expect(stdout).toMatch(/^\d+ passed/m);
+  },
+  HANGS_MS,
+);
