@@ -1,10 +1,14 @@
 /** A client of DigitalOcean's API. */
+import { setTimeout as sleep } from "node:timers/promises";
+
 import type { AccountDroplet } from "../components/account/checks";
 import { CommandFailed, messageOf } from "./process";
 
 /** A response of the API, which may be an error response. */
 export interface ApiResponse {
   readonly status: number;
+  /** The pause that the API asks for before the next request, in seconds. */
+  readonly retryAfter?: number;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
@@ -19,6 +23,12 @@ interface Droplet {
 
 /** The timeout of each request, in ms. */
 const TIMEOUT_MS = 30_000;
+/** The pauses before the retries of a request, in seconds, unless the response asks for another pause. */
+const BACKOFF = [1, 2, 4, 8, 16, 32];
+/** DigitalOcean's short rate limit lasts a minute. A longer pause is not waited for. */
+const LONGEST_PAUSE = 60;
+
+type Method = "GET" | "POST" | "DELETE";
 
 /** Calls DigitalOcean's API with the token of one account. */
 export class Api {
@@ -29,11 +39,26 @@ export class Api {
   ) {}
 
   /**
-   * Sends a request and returns the response, even if its status is an error.
+   * Sends a request and returns the response, even if its status is an error. Retries after a 429. Also retries
+   * after a 5xx, except for a POST, which may have created its resource.
    * @param path - The part of the URL after `/v2/`.
    * @throws CommandFailed if the API does not respond.
    */
-  public async request(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<ApiResponse> {
+  public async request(method: Method, path: string, body?: object): Promise<ApiResponse> {
+    for (const backoff of BACKOFF) {
+      const response = await this.send(method, path, body);
+      const { status, retryAfter: seconds = backoff } = response;
+      const mayRetry = status === 429 || (status >= 500 && method !== "POST");
+      if (!mayRetry || seconds > LONGEST_PAUSE) return response;
+      process.stderr.write(
+        `DigitalOcean responded with ${status} to ${method} ${path}; retrying in ${seconds} s\n`,
+      );
+      await sleep(seconds * 1000);
+    }
+    return this.send(method, path, body);
+  }
+
+  private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
     const url = new URL(`/v2/${path}`, this.endpoint).href;
     try {
       const response = await fetch(url, {
@@ -43,8 +68,10 @@ export class Api {
         signal: AbortSignal.timeout(TIMEOUT_MS),
       });
       const text = await response.text();
+      const retryAfter = response.headers.get("retry-after") ?? "";
       return {
         status: response.status,
+        retryAfter: /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined,
         body: text.startsWith("{") ? (JSON.parse(text) as ApiResponse["body"]) : {},
       };
     } catch (error) {

@@ -20,7 +20,8 @@ import { checksText } from "./doctor/check";
 import { doctor, type DoctorOptions } from "./doctor/doctor";
 import { wantedOf } from "./doctor/wanted";
 import { type ImageOptions, makeImage } from "./image/image";
-import { inspectCluster, inspectSwarm } from "./inspect/inspect";
+import { inspectCluster } from "./inspect/inspect";
+import { inspectSwarm } from "./inspect/swarm";
 import { findOrphans, orphansText } from "./orphans";
 import { readOutputs, type Source } from "./outputs";
 import { CommandFailed, messageOf } from "./process";
@@ -98,9 +99,13 @@ program
     const inspectAccount = accountOf(cluster, source());
     await Ssh.within(cluster, async ssh => {
       do {
-        const [inspection, account] = await Promise.all([inspectCluster(cluster, ssh), inspectAccount()]);
-        const [ports, urls] = await Promise.all([checkPorts(cluster, inspection), checkUrls(inspection)]);
-        const report = reportOn(cluster, inspection, new Date(), account, ports, urls);
+        let urls: ReturnType<typeof checkUrls> | undefined;
+        const [inspection, account] = await Promise.all([
+          inspectCluster(cluster, ssh, swarm => void (urls = checkUrls(swarm))),
+          inspectAccount(),
+        ]);
+        const ports = await checkPorts(cluster, inspection);
+        const report = reportOn(cluster, inspection, new Date(), account, ports, await urls);
         // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
         if (options.watch && !options.json) say("\u001b[2J\u001b[H");
         show(options, report, textOf);
@@ -181,7 +186,7 @@ program
   .option(...JSON_FLAG)
   .action(async (options: Json & { readonly svg?: boolean }) => {
     const cluster = await clusterOf();
-    const { swarm } = await Ssh.within(cluster, ssh => inspectSwarm(cluster, ssh));
+    const swarm = await Ssh.within(cluster, ssh => inspectSwarm(cluster, ssh));
     if ("error" in swarm)
       throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
     show(options, topologyOf(cluster, swarm.view), options.svg ? svg : mermaid);

@@ -54,6 +54,8 @@ export interface RunOptions {
   readonly stdin?: string;
   /** The program is killed after this time, in seconds. @default 60 */
   readonly seconds?: number;
+  /** Kills the program. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -63,10 +65,10 @@ export interface RunOptions {
 export function run(
   program: string,
   args: readonly string[],
-  { stdin = "", seconds = 60 }: RunOptions = {},
+  { stdin = "", seconds = 60, signal }: RunOptions = {},
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const child = start(program, args, { stdio: "pipe" });
+    const child = start(program, args, { stdio: "pipe", signal });
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     child.stdout?.on("data", (chunk: Buffer) => output.stdout.push(chunk));
     child.stderr?.on("data", (chunk: Buffer) => output.stderr.push(chunk));
@@ -102,8 +104,12 @@ export function runInTerminal(
 }
 
 /** Starts a program with piped stdin and stdout for the caller to use. {@link waitForExit} reads its stderr. */
-export function startPiped(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
-  const child = start(program, args, { stdio: "pipe" }) as ChildProcessWithoutNullStreams;
+export function startPiped(
+  program: string,
+  args: readonly string[],
+  signal?: AbortSignal,
+): ChildProcessWithoutNullStreams {
+  const child = start(program, args, { stdio: "pipe", signal }) as ChildProcessWithoutNullStreams;
   // Ignore write errors: the program may exit before it has read all of stdin.
   child.stdin.on("error", () => undefined);
   return child;

@@ -16,14 +16,15 @@ const NO_BANNER = "timed out during banner exchange";
 const SLOW_SECONDS = 40;
 const LONG_TIMEOUT = ["-o", `ConnectTimeout=${SLOW_SECONDS}`];
 
-/** The error of a host that is running, but too busy for a login. */
-export const TOO_SLOW = `it accepts connections, but sshd did not respond within ${SLOW_SECONDS} s`;
+/** The error of a host that is running, but too busy to respond. */
+export const TOO_SLOW = "it accepts connections, but did not respond in time";
 
 /** Runs commands on the hosts of a cluster over SSH. */
 export class Ssh {
   private constructor(
     private readonly config: string,
     private readonly cluster: Cluster,
+    private readonly signal?: AbortSignal,
   ) {}
 
   /**
@@ -52,6 +53,11 @@ export class Ssh {
     }
   }
 
+  /** Returns the same access, but `bash` and `start` close their connections when `signal` is aborted. */
+  public until(signal: AbortSignal): Ssh {
+    return new Ssh(this.config, this.cluster, signal);
+  }
+
   /**
    * Runs a bash script on a host, as root. The first login waits only briefly, because `status` also asks hosts that are
    * off. If the host is merely busy, a second login waits longer.
@@ -70,6 +76,7 @@ export class Ssh {
     const attempt = (...flags: readonly string[]) =>
       run("ssh", [...flags, ...this.asRoot(host, ["bash", "--norc", "-s", "--", ...args])], {
         ...options,
+        signal: this.signal,
         stdin: script + (options.stdin ?? ""),
       });
     let result = await attempt();
@@ -82,7 +89,7 @@ export class Ssh {
 
   /** Starts a program on a host, as root. */
   public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
-    return startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)]);
+    return startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)], this.signal);
   }
 
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */

@@ -3,7 +3,7 @@ import { Command } from "commander";
 
 import type { Cluster } from "./cluster";
 import type { EngineService } from "./inspect/engine-objects";
-import { inspectSwarm, type SwarmView } from "./inspect/inspect";
+import { inspectSwarm, type SwarmView } from "./inspect/swarm";
 import { CommandFailed } from "./process";
 import { Ssh } from "./ssh";
 import { liveTasks, stackOf } from "./status/facts";
@@ -101,7 +101,7 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
   ): Promise<void> {
     const cluster = await clusterOf();
     process.exitCode = await Ssh.within(cluster, async ssh => {
-      const { swarm } = await inspectSwarm(cluster, ssh);
+      const swarm = await inspectSwarm(cluster, ssh);
       if ("error" in swarm)
         throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
       return act(ssh, swarm.view, cluster);

@@ -12,8 +12,6 @@ export interface EngineInfo {
     readonly LocalNodeState: string;
     readonly NodeID?: string;
     readonly ControlAvailable?: boolean;
-    /** The managers that are members of the Raft group. */
-    readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
     readonly Error?: string;
     readonly Cluster?: { readonly ID: string; readonly RootRotationInProgress?: boolean } | null;
   };
@@ -41,7 +39,7 @@ export interface EngineNode {
   } | null;
 }
 
-/** A service in the response of `/services?status=true`. */
+/** A service in the response of `/services`. */
 export interface EngineService {
   readonly ID: string;
   readonly Spec: {
@@ -56,7 +54,6 @@ export interface EngineService {
     readonly Mode: Partial<Record<"Replicated" | "Global" | "ReplicatedJob" | "GlobalJob", object>>;
   };
   readonly Endpoint?: { readonly Ports?: readonly EnginePort[] | null };
-  readonly ServiceStatus?: { readonly RunningTasks: number; readonly DesiredTasks: number };
 }
 
 /** A port that a service publishes. */
@@ -67,11 +64,6 @@ export interface EnginePort {
   readonly PublishedPort?: number;
   /** `ingress`: the port is open on every node. `host`: only on the nodes where a task runs. */
   readonly PublishMode?: "ingress" | "host";
-}
-
-/** The response of `/networks/ID`. */
-export interface EngineNetwork {
-  readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }
 
 /** A task in the response of `/tasks`. */

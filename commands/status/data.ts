@@ -2,7 +2,8 @@
 import { basename } from "node:path/posix";
 
 import type { Cluster } from "../cluster";
-import type { ClusterView, HostView, SwarmView } from "../inspect/inspect";
+import type { HostView } from "../inspect/host";
+import type { ClusterView } from "../inspect/inspect";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../volumes/inventory";
 import { nodeName } from "../volumes/list";
 import type { Copy } from "../volumes/view";
@@ -11,11 +12,6 @@ import type { Finding } from "./finding";
 
 /** A block volume is reported as a problem if less than this fraction of it is free. */
 const MIN_FREE = 0.1;
-
-/** Lists the volumes and host paths, with one entry per node that has them. Empty if the manager could not report them. */
-export function copiesOf({ data }: SwarmView): readonly Copy[] {
-  return "view" in data ? data.view.copies : [];
-}
 
 /** Returns the list of Docker volumes on each host that responded, keyed by hostname. */
 export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inventories {
@@ -29,14 +25,14 @@ export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inven
 
 /** Returns the anonymous volumes that contain files, or an empty list if the manager could not report on the services. */
 export function anonymousOf(cluster: Cluster, inspection: ClusterView): AnonymousVolume[] {
-  const data = "view" in inspection.swarm ? inspection.swarm.view.data : inspection.swarm;
-  return "view" in data ? anonymousVolumes(data.view, inventoriesOf(cluster, inspection)) : [];
+  const { swarm } = inspection;
+  return "view" in swarm ? anonymousVolumes(swarm.view.data, inventoriesOf(cluster, inspection)) : [];
 }
 
 /** Reports a problem for each container path where a service stores files in an anonymous volume. */
 export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[] {
-  if (!("view" in inspection.swarm) || !("view" in inspection.swarm.view.data)) return [];
-  const [{ services }, checked] = [inspection.swarm.view, inspection.swarm.view.data.view.services];
+  if (!("view" in inspection.swarm)) return [];
+  const [{ services }, checked] = [inspection.swarm.view, inspection.swarm.view.data.services];
   const all = anonymousOf(cluster, inspection);
   return all.flatMap(volume => {
     const { name, service, path, container } = volume;
@@ -83,41 +79,6 @@ export function ofBlockVolumes(about: string, { mounts }: HostView): Finding[] {
       todo: `Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs $(findmnt --noheadings --output SOURCE ${folder})\` on ${about}`,
     };
   });
-}
-
-/** Reports problems with the volumes and host paths that are recorded in the swarm's node labels. */
-export function ofData({ data }: SwarmView): Finding[] {
-  if ("error" in data) return [];
-  const { copies, missed } = data.view;
-  return [
-    ...missed.map(({ name, services }) => ({
-      about: name,
-      what: `${services.join(", ")} waits for ${name}, whose node is gone`,
-      todo: copies.some(copy => copy.name === name && copy.state === "current")
-        ? `If one of the copies above is the correct data, select it by its node: \`digitalocean-swarm volumes move ${name} NODE\``
-        : `Restore the data with \`digitalocean-swarm volumes import ${name}\`, or add it to \`deleteData\` to start with an empty volume`,
-    })),
-    ...copies.flatMap(ofCopy),
-  ];
-}
-
-function ofCopy({ name, hostname, services, state, mayBeDeleted }: Copy): Finding[] {
-  if (state === "held")
-    return [
-      {
-        about: name,
-        what: `the services of ${name} are stopped while it is copied`,
-        todo: `If no \`volumes\` command is still running, start the services again: \`digitalocean-swarm volumes move ${name} ${hostname}\``,
-      },
-    ];
-  if (!mayBeDeleted || services.length === 0) return [];
-  return [
-    {
-      about: name,
-      what: `${name} is in use, and \`deleteData\` lets any edit delete it`,
-      todo: "Remove it from `deleteData`, and run `pulumi up`",
-    },
-  ];
 }
 
 /**

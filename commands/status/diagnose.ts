@@ -1,20 +1,22 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { ClusterView, HostView, Inspected, SwarmView } from "../inspect/inspect";
+import type { HostView } from "../inspect/host";
+import type { ClusterView } from "../inspect/inspect";
+import type { Inspected, SwarmView } from "../inspect/swarm";
 import { TOO_SLOW } from "../ssh";
 import type { AccountView } from "./account";
-import { copiesOf, ofAnonymous, ofBlockVolumes, ofData } from "./data";
-import { backupOf, hostnameOf, ingressOf, isShort, percentUsed, removedVoters, span } from "./facts";
+import { ofAnonymous, ofBlockVolumes } from "./data";
+import { hostnameOf, isShort, percentUsed } from "./facts";
 import type { Finding } from "./finding";
 import { ofDamagedState, ofUnreachable } from "./outages";
-import { ofChecks, ofMissingStacks, ofStacks } from "./services";
+import { ofChecks, ofMissingStacks } from "./services";
 
 /**
  * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
  * a certificate's lifetime.
  */
-const MIN_FRACTION = { disk: 0.1, memory: 0.05, certificate: 0.1, ingress: 0.2 } as const;
+const MIN_FRACTION = { disk: 0.1, memory: 0.05, certificate: 0.1 } as const;
 
 /**
  * Returns all problems of the cluster. Problems of the swarm as a whole come first.
@@ -43,9 +45,6 @@ export function diagnose(
           cluster,
           explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
         )),
-    ...(swarm
-      ? [...ofBackups(swarm, "backup", now), ...ofBackups(swarm, "snapshots", now), ...ofIngress(swarm)]
-      : []),
     ...cluster.nodes.flatMap(node => {
       const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
       const findings =
@@ -57,12 +56,9 @@ export function diagnose(
     ...(swarm
       ? [
           ...mixedUp(cluster, swarm),
-          ...ofRemovedVoters(cluster, swarm, inspection),
           ...foreign(cluster, swarm),
-          ...ofData(swarm),
-          ...ofChecks(swarm),
+          ...ofChecks(swarm, inspection),
           ...ofAnonymous(cluster, inspection),
-          ...ofStacks(swarm),
           ...ofMissingStacks(cluster, swarm),
         ]
       : []),
@@ -108,43 +104,6 @@ function ofSwarm(
   ];
 }
 
-const MISSED = {
-  backup: "the last two scheduled backups were missed",
-  snapshots: "the last two scheduled runs did not take a snapshot of each volume",
-};
-
-function ofBackups(swarm: SwarmView, kind: keyof typeof MISSED, now: Date): Finding[] {
-  const due = swarm[`${kind}Due`];
-  if (!due || now <= due) return [];
-  const last = backupOf(swarm, kind);
-  const state = last
-    ? `the last success was ${span(now.getTime() - last.getTime())} ago`
-    : "no success is recorded";
-  return [
-    {
-      about: "swarm",
-      what: `${MISSED[kind]}: ${state}`,
-      todo: `\`journalctl -u digitalocean-swarm-${kind}\` on the managers shows the reason`,
-    },
-  ];
-}
-
-/**
- * Reports an ingress network that is running out of addresses. Docker shows no error for that: new tasks just stay pending.
- */
-function ofIngress(swarm: SwarmView): Finding[] {
-  if (swarm.ingress === undefined) return [];
-  const share = ingressOf(swarm);
-  if (!isShort(share, MIN_FRACTION.ingress)) return [];
-  return [
-    {
-      about: "swarm",
-      what: `the ingress network, ${swarm.ingress}, is ${percentUsed(share)} full`,
-      todo: "Create a larger ingress network before published services need more tasks: docs/networking.md says how",
-    },
-  ];
-}
-
 function ofNode(
   { name, role, nodeId }: NodeOutput,
   swarm: SwarmView | undefined,
@@ -168,7 +127,7 @@ function ofNode(
       "Set `swarm.reconcile` to another value and run `pulumi up`: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
     );
   const isDown = swarmNode !== undefined && swarmNode.Status.State !== "ready";
-  const hasData = swarm && copiesOf(swarm).some(copy => copy.nodeId === nodeId && copy.holdsNode);
+  const hasData = swarm?.data.copies.some(copy => copy.nodeId === nodeId && copy.holdsNode);
   if ("error" in host)
     return isDown || !swarm
       ? finding(
@@ -193,20 +152,13 @@ function ofNode(
   if (isDown && state === "inactive") return finding("has left the swarm", `Set ${rejoin}`);
   if (isDown && state === "active" && own && !swarm?.nodes.some(({ ID }) => ID === own))
     return finding("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
-  if (isDown)
-    return finding(
-      `is ${swarmNode.Status.State} in the swarm, but its host is up`,
-      "Check `journalctl -u docker` on that node: the managers and the node must reach each other",
-    );
+  const unavailable = swarm?.violations.find(violation => violation.nodeId === nodeId);
+  if (unavailable)
+    return [{ about: name, what: `${unavailable.what}, but its host is up`, todo: unavailable.todo }];
   if (swarmNode && swarmNode.Spec.Role !== role)
     return finding(
       `is a ${swarmNode.Spec.Role}, but the program wants a ${role}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`",
-    );
-  if (swarmNode?.ManagerStatus && swarmNode.ManagerStatus.Reachability !== "reachable")
-    return finding(
-      "is unreachable for the other managers",
-      "Check that the other managers can connect to its port 2377/tcp, and check `journalctl -u docker` on that node",
     );
   return [];
 }
@@ -216,7 +168,11 @@ function isLocked(host: Inspected<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }
 
-function ofHost(about: string, { disk, memory, certificate, lacking }: HostView, now: Date): Finding[] {
+function ofHost(
+  about: string,
+  { disk, inodes, memory, certificate, lacking }: HostView,
+  now: Date,
+): Finding[] {
   const findings: Finding[] = [];
   const note = (what: string, todo: string) => findings.push({ about, what, todo });
   if (lacking !== "")
@@ -228,6 +184,11 @@ function ofHost(about: string, { disk, memory, certificate, lacking }: HostView,
     note(
       `the disk of ${about} is ${percentUsed(disk)} full`,
       "Free some space on that node: `docker system df` shows what uses it, and `docker image prune` removes untagged images",
+    );
+  for (const used of inodes.filter(share => isShort(share, MIN_FRACTION.disk)))
+    note(
+      `the file system ${used.folder} of ${about} has used ${percentUsed(used)} of its inodes, and each new file needs one`,
+      `Delete files on that node: \`du --inodes --one-file-system ${used.folder} | sort -n | tail\` shows the folders with the most`,
     );
   if (isShort(memory, MIN_FRACTION.memory))
     note(
@@ -260,14 +221,6 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   });
 }
 
-function ofRemovedVoters(cluster: Cluster, swarm: SwarmView, inspection: ClusterView): Finding[] {
-  return removedVoters(cluster, swarm, inspection).map(({ address, leader }) => ({
-    about: "swarm",
-    what: `a manager that was removed, at ${address}, still counts for the quorum`,
-    todo: `Run \`systemctl restart docker\` on ${leader} while all other managers are reachable. Its tasks restart, and with autolock it then needs \`digitalocean-swarm unlock\``,
-  }));
-}
-
 /** Finds swarm nodes that the Pulumi program does not declare. */
 function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   const wanted = new Set(nodes.map(({ nodeId }) => nodeId));
@@ -275,7 +228,7 @@ function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
     .filter(({ ID }) => !wanted.has(ID))
     .map(node => {
       const about = hostnameOf(node);
-      const held = copiesOf(swarm)
+      const held = swarm.data.copies
         .filter(copy => copy.nodeId === node.ID && copy.holdsNode)
         .map(({ name }) => name);
       if (held[0] !== undefined)

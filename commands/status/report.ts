@@ -2,15 +2,16 @@
 import type { UrlStatus } from "../../components/network/url-check";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
-import type { ClusterView, SwarmView } from "../inspect/inspect";
+import type { ClusterView } from "../inspect/inspect";
+import type { Raft, SwarmView } from "../inspect/swarm";
 import { table } from "../table";
 import { type AnonymousVolume, withRealNames } from "../volumes/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { Copy } from "../volumes/view";
 import type { AccountView } from "./account";
-import { anonymousOf, copiesOf, diskUsageOf, inventoriesOf } from "./data";
+import { anonymousOf, diskUsageOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
-import { backupOf, percentUsed, type Raft, raftOf, removedVoters, span, stackOf, taskCounts } from "./facts";
+import { backupOf, percentUsed, span, stackOf, taskCounts } from "./facts";
 import type { Finding } from "./finding";
 import type { Cause, PortStatus } from "./ports";
 import { causesOfUrls, urlTable } from "./urls";
@@ -89,14 +90,14 @@ export function reportOn(
     services: swarm ? servicesOf(swarm) : [],
     ports,
     urls,
-    data: withRealNames(swarm ? copiesOf(swarm) : [], inventoriesOf(cluster, inspection)).map(copy => ({
+    data: withRealNames(swarm?.data.copies ?? [], inventoriesOf(cluster, inspection)).map(copy => ({
       ...copy,
       disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
     })),
     anonymous: anonymousOf(cluster, inspection),
     ...(swarm
       ? {
-          raft: raftOf(swarm, removedVoters(cluster, swarm, inspection).length),
+          raft: swarm.raft,
           backup: backupOf(swarm, "backup")?.toISOString(),
           snapshots: backupOf(swarm, "snapshots")?.toISOString(),
         }

@@ -1,31 +1,19 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
-import { ADDRESS_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL } from "../../components/network/ingress";
+import { ADDRESS_LABEL } from "../../components/network/ingress";
 import { checkUrl, type UrlStatus } from "../../components/network/url-check";
-import type { ClusterView } from "../inspect/inspect";
+import type { SwarmView } from "../inspect/swarm";
 import { eachOf } from "../process";
 import { table } from "../table";
-import { span, taskCounts } from "./facts";
+import { span } from "./facts";
 import type { Cause } from "./ports";
 
 const AT_A_TIME = 20;
 
 /** Checks the URLs of all services that have at least one desired task. */
-export async function checkUrls({ swarm }: ClusterView, check = checkUrl): Promise<UrlStatus[]> {
-  if (!("view" in swarm)) return [];
-  const { services } = swarm.view;
+export async function checkUrls({ services, routes }: SwarmView): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
-  const routes = services
-    .filter(service => taskCounts(service, swarm.view).desired > 0)
-    .flatMap(({ Spec: { Name, Labels } }) => {
-      const words = (label: string): string[] => Labels?.[label]?.match(/\S+/g) ?? [];
-      return words(ROUTES_LABEL).map(url => ({
-        url: `https://${url}`,
-        service: Name,
-        ids: words(ROUTE_IDS_LABEL),
-      }));
-    })
-    .sort((first, second) => first.url.localeCompare(second.url));
-  return eachOf(routes, AT_A_TIME, route => check(route, address));
+  const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
+  return eachOf(sorted, AT_A_TIME, route => checkUrl(route, address));
 }
 
 /**

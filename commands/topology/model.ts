@@ -4,7 +4,7 @@
  */
 import type { Cluster } from "../cluster";
 import type { EngineNode, EnginePort, EngineService, EngineTask } from "../inspect/engine-objects";
-import type { SwarmView } from "../inspect/inspect";
+import type { SwarmView } from "../inspect/swarm";
 import { hostnameOf, stackOf, taskCounts } from "../status/facts";
 
 /** The content of a picture of a cluster. */
@@ -97,13 +97,12 @@ function sizeOf(cpus: number, gib: number): string {
 }
 
 function serviceOf(service: EngineService, swarm: SwarmView): ServicePicture {
-  const { Spec, Endpoint, ServiceStatus } = service;
+  const { Spec, Endpoint } = service;
   return {
     name: Spec.Name,
     stack: stackOf(service),
     image: imageName(Spec.TaskTemplate?.ContainerSpec?.Image ?? ""),
-    running: ServiceStatus?.RunningTasks ?? 0,
-    desired: taskCounts(service, swarm).desired,
+    ...taskCounts(service, swarm),
     ports: (Endpoint?.Ports ?? []).map(portOf),
   };
 }

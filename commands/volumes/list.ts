@@ -21,12 +21,9 @@ export interface DataList extends Pick<DataView, "missed"> {
   readonly anonymous: readonly Measured<AnonymousVolume>[];
 }
 
-/**
- * Queries a manager for the volumes and paths that are recorded in node labels. `host` defaults to the manager behind the
- * control endpoint.
- */
-export function inspectData(session: Session, host?: string): Promise<DataView> {
-  return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>(), host);
+/** Queries a manager for the volumes and paths that are recorded in node labels. */
+export function inspectData(session: Session): Promise<DataView> {
+  return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>());
 }
 
 /**

@@ -10,11 +10,12 @@ import { Disk, type Session } from "./disk";
 
 /**
  * Unpacks the Python scripts from the first line of stdin and runs them, so the command does not depend on the version of
- * the scripts installed on the cluster.
+ * the scripts installed on the cluster. They are unpacked in memory, because the disk may be full.
  */
 const LOADER = `import base64, os, subprocess, sys, tempfile
 os.environ["LOCK_SECONDS"] = "120"
-with tempfile.TemporaryDirectory() as folder:
+os.environ["WAIT_SECONDS"] = sys.argv[1]
+with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
     subprocess.run(["tar", "-xzmf", "-", "-C", folder], input=base64.b64decode(sys.stdin.readline()), check=True)
     sys.path.insert(0, folder)
     from volumes.main import main
@@ -22,11 +23,11 @@ main()`;
 /** The heartbeat interval. If the heartbeats stop, the script on the manager restarts the services that it stopped. */
 const HEARTBEAT_MS = 5000;
 /** The timeout for a response of the script, which may have to wait for the deployment lock or for services to start. */
-const RESPONSE_SECONDS = 900;
+const RESPONSE_SECONDS = 1800;
 
 /** A request to the script on the manager. */
 export type Request =
-  | { readonly action: "look" }
+  | { readonly action: "look" | "status" }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
   | { readonly action: "import"; readonly name: string; readonly to: string }
@@ -87,7 +88,9 @@ export class Manager {
     talk: (manager: Manager) => Promise<T>,
     host = CONTROL,
   ): Promise<T> {
-    const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER]));
+    // How long the script waits for the managers to elect a leader.
+    const seconds = request.action === "status" ? "15" : "60";
+    const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER, seconds]));
     manager.say(gzipSync(BYTES, { level: 1 }).toString("base64"));
     manager.say(JSON.stringify(request));
     const heartbeat = setInterval(() => manager.say(""), HEARTBEAT_MS);

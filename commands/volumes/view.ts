@@ -1,5 +1,4 @@
 /** The data and services of a swarm, as reported by components/scripts/volumes on a manager. */
-import type { Finding } from "../status/finding";
 
 /** A volume or a path on one node. */
 export interface Copy {
@@ -45,12 +44,10 @@ export interface CheckedService {
   readonly disposablePaths: readonly string[];
 }
 
-/** The locations of a swarm's volumes and host paths, and the results of its service checks, as reported by a manager. */
+/** The locations of a swarm's volumes and host paths, and its services, as reported by a manager. */
 export interface DataView {
   readonly copies: readonly Copy[];
   /** The volumes and paths that no node has, each with the services that cannot start without it. */
   readonly missed: readonly { readonly name: string; readonly services: readonly string[] }[];
   readonly services: readonly CheckedService[];
-  /** The problems that the post-deployment checks found. */
-  readonly violations: readonly Finding[];
 }

@@ -1,5 +1,5 @@
 /**
- * The network name and service labels shared by the ingress, the stacks and `status`. scripts/deploy/model/traefik.py
+ * The network name and service labels shared by the ingress, the stacks and `status`. scripts/model/traefik.py
  * defines the same constants.
  */
 
@@ -14,11 +14,6 @@ export const INGRESS_LABEL = "digitalocean-swarm.ingress";
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
 /** The service label that holds the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
-/**
- * The service label that lists which services may respond to this service's URLs, as route IDs separated by spaces. A
- * route ID identifies a service, and the proxy returns it in the response header `X-Route-Id`.
- */
-export const ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids";
 
 /**
  * Returns whether the text is a lower case hostname. Such a name contains no character that is special in a Traefik

@@ -26,6 +26,8 @@ export interface Route {
    * Empty for a service that an earlier version of this package deployed.
    */
   readonly ids: readonly string[];
+  /** Whether the service's label allows a 5xx status at this URL. */
+  readonly allows5xx?: boolean;
 }
 
 /** A reason why a URL does not work for visitors. */
@@ -33,9 +35,9 @@ export interface UrlProblem {
   /**
    * `answer`: the request did not reach the service. `connection`: no response arrived, possibly because of this
    * machine's network. `dns`: the hostname does not point to the ingress. `trust`: the certificate is not valid for
-   * visitors. `expiry`: the certificate was not renewed in time.
+   * visitors. `expiry`: the certificate was not renewed in time. `status`: the service responded with a server error.
    */
-  readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry";
+  readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry" | "status";
   /** `what` describes the problem, and `todo` the fix. Each is a sentence without a full stop. */
   readonly what: string;
   readonly todo: string;
@@ -113,10 +115,10 @@ function reasonOf(error: unknown): string {
 }
 
 /**
- * Checks that the response came from the right service. Error statuses are accepted: not every application has a page
+ * Checks that the response came from the right service. A 4xx status is accepted: not every application has a page
  * at `/`.
  */
-function responseProblems({ url, service, ids }: Route, { response }: HttpResult): UrlProblem[] {
+function responseProblems({ url, service, ids, allows5xx }: Route, { response }: HttpResult): UrlProblem[] {
   const { statusCode = 0, headers } = response;
   const problem = (what: string, todo: string): UrlProblem[] => [
     { kind: "answer", what: `${url} ${what}`, todo },
@@ -139,7 +141,10 @@ function responseProblems({ url, service, ids }: Route, { response }: HttpResult
       `responds with ${statusCode}, because ${service} does not respond to the proxy`,
       "Check the port in the service's `x-ports`, and the service's log",
     );
-  return [];
+  if (statusCode < 500 || allows5xx) return [];
+  const label = `digitalocean-swarm.allow-5xx: "${url.replace("https://", "")}"`;
+  const todo = `\`digitalocean-swarm logs ${service}\` may show why. If this status is intended, add \`${label}\` to the service's \`deploy.labels\``;
+  return [{ kind: "status", what: `${url} responds with ${statusCode}`, todo }];
 }
 
 async function dnsProblems(host: string, address: string): Promise<UrlProblem[]> {

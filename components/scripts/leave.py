@@ -12,19 +12,21 @@ import os
 import time
 from typing import NoReturn, Optional
 
+from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.former import record_safe_removal, refuse_unchecked
+from data.inventory import take_inventory
 from data.leaving import data_in_the_way, tied_services, volumes_of_global_services
 from data.pins import pin_services, start_anew
-from data.survey import Survey
+from drain.prepare import prepare_drain
+from drain.tasks import are_starting, left_worse_off, running_counts, runs_nothing
+from model.records import at_stake
 from shared.engine import EngineError, Json, look_at_engine
-from shared.listing import reachability
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.removal import demote, remove
 from shared.settings import MISSING_LABEL
 from shared.swarm import LEAVING_LABEL, LOCK, change_node, find_node, is_manager, labels_of, leaving
 from shared.swarm import list_nodes, look_at_swarm, membership_lock, name_of, require_manager_of
 from shared.swarm import noted_generation, without_label
-from shared.tasks import is_up, left_worse_off, run_with, runs_nothing, services, starts, worse_off
 
 # Written if a node could not be spared. Nodes that wait for their turn at that time are not drained.
 STAYS = f"{LOCK}.stays"
@@ -44,7 +46,7 @@ def main(
     if kept["availability"] == "active":
         hold(node, node_id, "pause", kept)
     if is_manager(seen):
-        wait_until(node, WAIT_SECONDS, "managers that are down to leave first", lambda: is_spare(node_id))
+        wait_until(node, WAIT_SECONDS, "unreachable managers to leave first", lambda: is_spare(node, node_id))
     # Nodes are drained and removed one at a time: if two replicas run on two leaving nodes, one always runs.
     with membership_lock(node):
         lost = refuse_loss(node, node_id, kept, leaves_first == "true")
@@ -69,7 +71,7 @@ def main(
         remove(node, node_id)
         # The successor of a node that leaves first is not there yet: record-data.py does this then.
         if not leaves_first:
-            start_anew(Survey(node))
+            start_anew(take_inventory(node)).save()
         # If the leader left, its successor knows the state of a node only when the node has reported.
         if was_manager:
             wait_until(node, WAIT_SECONDS, "the nodes to report to the leader", all_reported)
@@ -117,30 +119,29 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
 
 def refuse_loss(node: str, node_id: str, kept: Json, leaves_first: bool) -> list[str]:
     """Fails if the node has data that must not be lost. Returns the services that are tied to it."""
-    survey = wait_until(node, WAIT_SECONDS, "the swarm to list its services", lambda: Survey(node))
-    if not survey:
+    inventory = wait_until(node, WAIT_SECONDS, "the swarm to list its services", lambda: take_inventory(node))
+    if not inventory:
         fail(node, "could not be drained: the swarm does not answer")
-    pin_services(survey.record_services())
-    seen = survey.node(node_id)
+    pin_services(inventory)
+    swarm = inventory.swarm
+    seen = swarm.node(node_id)
     if not seen:
         return []
-    reason = data_in_the_way(survey, seen, leaves_first)
+    reason = data_in_the_way(swarm, seen, leaves_first)
     if reason:
         stay(node, node_id, kept, reason)
-    tied = tied_services(survey, seen, leaves_first)
+    tied = tied_services(swarm, seen, leaves_first)
     if tied and not may_be_lost():
         return tied
-    going = survey.at_stake(seen) + volumes_of_global_services(survey, seen)
+    going = at_stake(swarm, seen) + volumes_of_global_services(swarm, seen)
     if going:
         say(node, f"these go with its droplet: {', '.join(going)}")
     return []
 
 
-def is_spare(node_id: str) -> bool:
+def is_spare(node: str, node_id: str) -> bool:
     """Returns whether the other managers have a quorum without this one."""
-    others = [one for one in list_nodes() if is_manager(one) and one["ID"] != node_id]
-    down = sum(reachability(one) != "reachable" for one in others)
-    return down == 0 or 2 * down < len(others)
+    return inspect_quorum(inspect_nodes(node)).allows_removal(node_id)
 
 
 def swarm_was_given_up(node: str, cluster: str, generation: int) -> bool:
@@ -156,28 +157,22 @@ def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool) -
     """Drains the node, and returns the services that are worse off without it. There are none if its host is
     gone already, or if the program allows missing replicas."""
     # A global service may still have to fetch its image on the node's replacement.
-    wait_until(node, seconds, "services to start on other nodes", lambda: not are_starting())
+    wait_until(node, seconds, "services to start elsewhere", lambda: not are_starting(inspect_swarm(node)))
     if "running" not in kept:
-        there = wait_until(node, WAIT_SECONDS, "the swarm to list its services", lambda: (run_with(node_id),))
-        if not there:
-            fail(node, "could not be drained: the swarm does not answer")
-        (kept["running"],) = there
+        kept["running"] = running_counts(inspect_swarm(node), node_id)
+    lost = prepare_drain(node, [node_id], seconds)
+    if lost and not may_be_lost():
+        return lost
     if kept["availability"] != "drain":
         hold(node, node_id, "drain", kept)
-    if not wait_until(node, seconds, "its tasks to stop", lambda: runs_nothing(node_id)):
+    if not wait_until(node, seconds, "its tasks to stop", lambda: runs_nothing(node, node_id)):
         say(node, "goes on: the tasks end with the host")
-    lost = left_worse_off(
-        node, seconds, lambda: worse_off(kept["running"], comes_back) if is_up(node_id) else {}
-    )
+    lost = left_worse_off(node, node_id, kept["running"], seconds, comes_back)
     return [] if may_be_lost() else lost
 
 
 def may_be_lost() -> bool:
     return MISSING_LABEL in labels_of(look_at_swarm()["Spec"])
-
-
-def are_starting() -> bool:
-    return any(map(starts, services(whole=False)))
 
 
 def hold(node: str, node_id: str, availability: str, kept: Json) -> None:

@@ -9,9 +9,8 @@ Out: JSON, for each node its id, role (manager or worker, as it is now), hostnam
 
 import json
 
-from data.labels import pins_of
-from data.mounts import is_path
-from data.survey import Survey
+from client.inspect import inspect_swarm
+from model.mounts import is_path
 from shared.listing import hostname_of
 from shared.progress import WAIT_SECONDS, fail, run_step, wait_until
 from shared.swarm import list_nodes, look_at_swarm, name_of, require_manager_of
@@ -32,7 +31,7 @@ def main(node: str, cluster: str, asked: str, join_seconds: int) -> None:
         }
         for one in nodes
     ]
-    paths = {name for one in Survey(node).services for name in pins_of(one["Spec"]) if is_path(name)}
+    paths = {name for one in inspect_swarm(node).services.values() for name in one.spec.pins if is_path(name)}
     if paths:
         print(json.dumps({"paths": sorted(paths)}))
     print(json.dumps(members))

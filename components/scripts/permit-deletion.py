@@ -7,7 +7,7 @@ In: cluster: the swarm's ID. names: deleteData.
 import json
 
 from data.former import guard_earlier_versions
-from data.labels import DELETE_LABEL
+from model.labels import DELETE_LABEL
 from shared.progress import run_step
 from shared.settings import label_swarm
 from shared.swarm import require_manager_of

@@ -11,8 +11,11 @@ In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nod
     The rest is for managers: see settings.py.
 """
 
+from client.inspect import inspect_nodes, inspect_quorum
 from data.pins import announce_drains, require_pins
-from shared.engine import Json, ask
+from drain.prepare import prepare_drain
+from model.quorum import REMOVE_VOTER
+from shared.engine import Json
 from shared.leftovers import remove_dead, remove_nameless
 from shared.listing import reachability
 from shared.newcomers import look_at_newcomers
@@ -49,7 +52,10 @@ def main(
     remove_dead(pool, others)
     drained = pool.to_be_drained()
     if drained:
-        announce_drains(require_pins(node, drained), drained)
+        announce_drains(node, require_pins(node, drained), drained)
+        reasons = prepare_drain(node, drained, ready_seconds)
+        if reasons:
+            fail(node, f"no node is drained, as {'; '.join(reasons)}. Fix that, then run 'pulumi up' again")
     if role == "manager":
         # Checked before the settings: if the swarm were locked and this failed, its unlock key would be in no
         # output.
@@ -130,23 +136,16 @@ def warn_of_removed_voters(who: str) -> None:
     """Warns if the Raft group has a member that is not a node: a manager that is removed right after its
     demotion can rejoin the group. Only a new leader removes it, and a restart of the leader stops its tasks,
     so the user decides when."""
-    addresses: list[str] = []
+    problems: list[str] = []
 
     def voters_are_nodes() -> bool:
-        voters = ask("GET", "/info")["Swarm"].get("RemoteManagers") or []
-        ids = {node["ID"] for node in list_nodes()}
-        addresses[:] = [voter["Addr"] for voter in voters if voter["NodeID"] not in ids]
-        return not addresses
+        problems[:] = inspect_quorum(inspect_nodes(who)).removed_voters
+        return not problems
 
     # The engine's list of managers lags behind a removal.
     wait_until(who, WAIT_SECONDS // 2, "removed managers to leave the Raft group", voters_are_nodes)
-    for address in addresses:
-        say(
-            who,
-            f"warning: a manager that was removed, at {address}, still counts for the quorum. Run 'systemctl"
-            " restart docker' on the leader (see 'docker node ls') while all other managers are reachable."
-            " Its tasks restart, and with autolock it then needs 'digitalocean-swarm unlock'",
-        )
+    for problem in problems:
+        say(who, f"warning: {problem}. {REMOVE_VOTER}")
 
 
 run_step(main)

@@ -17,21 +17,23 @@ start_seconds: how long to wait for services whose data is available again.
 
 from collections import defaultdict
 
-from data import labels
+from client.inspect import inspect_swarm
 from data.former import guard_earlier_versions, record_former_members, refuse_unchecked
-from data.labels import key_of, mark_of, pin_to_node, pinned_to, records_of
+from data.inventory import Inventory
 from data.leaving import data_in_the_way
-from data.mounts import name_in_report
-from data.pins import change_service, pin_services, placed, start_anew, takes_tasks
-from data.survey import Survey, title_of
+from data.pins import pin_services, start_anew
+from drain.tasks import is_up
+from model import labels
+from model.labels import key_of, pin_to_node
+from model.mounts import name_in_report
+from model.records import at_stake, missing_data, needs_no_record
+from model.spec import ServiceSpec
+from model.swarm import Node, titles
 from shared.engine import Json
 from shared.leftovers import take_out
-from shared.listing import hostname_of, is_ready
-from shared.placement import constraints_of, meets
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.settings import label_swarm
-from shared.swarm import labels_of, name_of, require_manager_of
-from shared.tasks import is_up, waiting
+from shared.swarm import require_manager_of
 
 
 def main(
@@ -47,31 +49,30 @@ def main(
     start_seconds: int,
 ) -> None:
     require_manager_of(node, cluster)
-    survey = Survey(node)
-    stopped = [
-        service
-        for service in survey.services
-        if labels.is_pinned(service["Spec"]) and not survey.is_running(service)
-    ]
-    for swarm_node in survey.nodes:
-        is_retiring = name_of(swarm_node) and swarm_node["ID"] not in members
-        survey.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
-    reports = [(found, disk) for disk in disks if (found := survey.node(disk["id"]))]
+    inventory = Inventory(node, inspect_swarm(node))
+    services = inventory.swarm.services.values()
+    stopped = [service.name for service in services if service.spec.is_pinned and not service.is_running]
+    for swarm_node in inventory.swarm.nodes:
+        is_retiring = swarm_node.name and swarm_node.id not in members
+        inventory.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
+    reports = [(found, disk) for disk in disks if (found := inventory.swarm.node(disk["id"]))]
     for member, disk in reports:
-        survey.label(member, labels.LASTING_LABEL, " ".join(disk["lasting"]) or None)
-        follow_new_name(survey, disk["former_name"], name_of(member))
-    survey.save()
+        inventory.label(member, labels.LASTING_LABEL, " ".join(disk["lasting"]) or None)
+        follow_new_name(inventory, disk["former_name"], member.name)
+    inventory.save()
     label_swarm(node, {labels.KNOWN_LABEL: "true"})
+    # That label ends the assumption that everything under /mnt is on a block volume.
+    inventory = Inventory(node, inspect_swarm(node))
 
-    pass_on_records(survey, members)
-    remove_lost(survey, [node_id for node_id in gone if node_id not in members])
-    record_findings(survey, reports, asked)
-    pin_services(survey.record_services())
+    pass_on_records(inventory, members)
+    remove_lost(inventory, [node_id for node_id in gone if node_id not in members])
+    record_findings(inventory, reports, asked)
+    pin_services(inventory.record_services())
     # This must follow the records of the hosts that have joined again, which protect their data from now on.
-    record_former_members(node, former, members, [swarm_node["ID"] for swarm_node in survey.nodes])
+    record_former_members(node, former, members, [swarm_node.id for swarm_node in inventory.swarm.nodes])
     guard_earlier_versions()
-    recorded = {name for swarm_node in survey.nodes for name in records_of(swarm_node)} | {
-        name for name, _ in survey.missing_data()
+    recorded = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.records} | {
+        name for name, _ in missing_data(inventory.swarm)
     }
     for name in sorted(set(unmatched) - recorded):
         say(
@@ -79,106 +80,104 @@ def main(
             f"warning: deleteData names {name}, but no node has such data: correct the name, or remove it"
             " from deleteData, unless a stack of another project waits for that data",
         )
-    start_anew(survey)
-    for swarm_node in survey.nodes:
-        reason = data_in_the_way(survey, swarm_node) if swarm_node["ID"] in unguarded else ""
+    start_anew(inventory).save()
+    for swarm_node in inventory.swarm.nodes:
+        reason = data_in_the_way(inventory.swarm, swarm_node) if swarm_node.id in unguarded else ""
         if reason:
-            fail(name_of(swarm_node) or hostname_of(swarm_node), f"stays in the swarm, as {reason}")
+            fail(swarm_node.name or swarm_node.hostname, f"stays in the swarm, as {reason}")
     for node_id in unguarded:
-        refuse_unchecked(node, node_id, is_listed=survey.node(node_id) is not None)
-    warn_of_missed_data(survey)
-    await_starts(survey, stopped, start_seconds)
+        refuse_unchecked(node, node_id, is_listed=inventory.swarm.node(node_id) is not None)
+    warn_of_missed_data(inventory)
+    await_starts(inventory, stopped, start_seconds)
 
 
-def follow_new_name(survey: Survey, former: str, name: str) -> None:
+def follow_new_name(inventory: Inventory, former: str, name: str) -> None:
     """After a node's pool was renamed, updates the constraints that pin services to the node's former
     name."""
 
-    def renamed(spec: Json) -> Json:
+    def renamed(spec: ServiceSpec) -> ServiceSpec:
         constraints = [
             pin_to_node(name) if constraint == pin_to_node(former) else constraint
-            for constraint in constraints_of(spec)
+            for constraint in spec.template.constraints
         ]
-        return placed(spec, constraints, {**labels_of(spec), labels.PINNED_LABEL: name})
+        return spec.with_constraints(constraints).with_labels({labels.PINNED_LABEL: name})
 
-    if not former or any(name_of(node) == former for node in survey.nodes):
+    if not former or inventory.swarm.node_named(former):
         return
-    for service in survey.services:
-        if pinned_to(service["Spec"]) == former:
-            change_service(survey, service, renamed)
+    for service in inventory.swarm.services.values():
+        if service.spec.pinned_to == former:
+            inventory.update(service, renamed)
 
 
-def pass_on_records(survey: Survey, members: list[str]) -> None:
+def pass_on_records(inventory: Inventory, members: list[str]) -> None:
     """If a host has rejoined the swarm with a new node ID, copies the data labels from its old node entry to
     the new entry, and removes the old entry."""
     present = {
-        hostname_of(swarm_node): swarm_node for swarm_node in survey.nodes if swarm_node["ID"] in members
+        swarm_node.hostname: swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in members
     }
     for old in [
         swarm_node
-        for swarm_node in survey.nodes
-        if swarm_node["ID"] not in members and records_of(swarm_node)
+        for swarm_node in inventory.swarm.nodes
+        if swarm_node.id not in members and swarm_node.records
     ]:
-        new = present.get(hostname_of(old))
-        if new and is_down(survey, old):
-            for name, value in records_of(old).items():
-                survey.label(new, key_of(name), value)
-            survey.save()
-            remove(survey, old, "whose host has joined again")
+        new = present.get(old.hostname)
+        if new and is_down(inventory, old):
+            inventory.set_records(new, old.records).save()
+            remove(inventory, old, "whose host has joined again")
 
 
-def remove_lost(survey: Survey, gone: list[str]) -> None:
+def remove_lost(inventory: Inventory, gone: list[str]) -> None:
     for old in [
-        swarm_node for swarm_node in survey.nodes if swarm_node["ID"] in gone and records_of(swarm_node)
+        swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.records
     ]:
-        if is_down(survey, old):
-            for name in survey.at_stake(old):
-                say(survey.who, f"warning: {name} is lost with the droplet of {title_of(old)}")
-            remove(survey, old, "whose droplet is gone")
+        if is_down(inventory, old):
+            for name in at_stake(inventory.swarm, old):
+                say(inventory.who, f"warning: {name} is lost with the droplet of {old.title}")
+            remove(inventory, old, "whose droplet is gone")
 
 
-def is_down(survey: Survey, node: Json) -> bool:
+def is_down(inventory: Inventory, node: Node) -> bool:
     """Returns whether a node is down. Polls for a while first, because the swarm needs several seconds to
     mark a node as down."""
-    what = f"the swarm to mark node {node['ID']} as down"
-    return not is_ready(node) or bool(
-        wait_until(survey.who, WAIT_SECONDS, what, lambda: not is_up(node["ID"]))
+    what = f"the swarm to mark node {node.id} as down"
+    return not node.is_ready or bool(
+        wait_until(inventory.who, WAIT_SECONDS, what, lambda: not is_up(node.id))
     )
 
 
-def remove(survey: Survey, node: Json, why: str) -> None:
-    take_out(name_of(node) or hostname_of(node), node["ID"], why)
-    survey.nodes.remove(node)
+def remove(inventory: Inventory, node: Node, why: str) -> None:
+    take_out(node.name or node.hostname, node.id, why)
+    inventory.forget(node)
 
 
-def record_findings(survey: Survey, reports: list[tuple[Json, Json]], asked: str) -> None:
+def record_findings(inventory: Inventory, reports: list[tuple[Node, Json]], asked: str) -> None:
     """Records the volumes and paths that hosts found on their disks when they joined. Each report is used
     only once, because it is outdated afterwards."""
-    finders: dict[str, list[Json]] = defaultdict(list)
+    finders: dict[str, list[Node]] = defaultdict(list)
     for node, disk in reports:
-        if disk["found"] and labels_of(node["Spec"]).get(labels.REPORTED_LABEL) != asked:
-            survey.label(node, labels.REPORTED_LABEL, asked)
+        if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != asked:
+            inventory.label(node, labels.REPORTED_LABEL, asked)
             for name in sorted(set(filter(None, map(name_in_report, disk["found"])))):
-                if name not in records_of(node) and not survey.needs_no_record(name):
+                if name not in inventory.current(node).records and not needs_no_record(inventory.swarm, name):
                     finders[name].append(node)
     for name, nodes in finders.items():
-        missed = {mark for other, mark in survey.missing_data() if other == name}
+        missed = {mark for other, mark in missing_data(inventory.swarm) if other == name}
         for node in nodes:
-            for mark in missed & {name_of(node), hostname_of(node)}:
-                survey.label(node, key_of(name), mark)
+            for mark in missed & {node.name, node.hostname}:
+                inventory.label(node, key_of(name), mark)
                 missed.remove(mark)
-        others = [node for node in nodes if not mark_of(node, name)]
+        others = [node for node in nodes if not inventory.current(node).mark(name)]
         # Let the services that are missing this volume use the copy that a node found on its disk, but only
         # if just one node found a copy. With several copies, there is no way to know which is the newest.
         if len(others) == len(missed) == 1:
-            survey.label(others[0], key_of(name), missed.pop())
+            inventory.label(others[0], key_of(name), missed.pop())
         for node in others:
-            survey.record(node, name, is_first=len(others) == 1 and not survey.writers(name))
+            inventory.record(node, name, is_first=len(others) == 1 and not inventory.swarm.writers(name))
 
 
-def warn_of_missed_data(survey: Survey) -> None:
-    for (name, _), services in survey.missing_data().items():
-        copies = " and ".join(map(title_of, survey.holders(name)))
+def warn_of_missed_data(inventory: Inventory) -> None:
+    for (name, _), services in missing_data(inventory.swarm).items():
+        copies = titles(inventory.swarm.holders(name))
         fix = (
             f"There are copies on {copies}. Choose one: digitalocean-swarm volumes move {name} NODE"
             if copies
@@ -187,24 +186,26 @@ def warn_of_missed_data(survey: Survey) -> None:
                 " with an empty one"
             )
         )
-        names = ", ".join(service["Spec"]["Name"] for service in services)
-        say(survey.who, f"warning: {names} does not run, as the node with its {name} is gone. {fix}")
+        names = ", ".join(service.name for service in services)
+        say(inventory.who, f"warning: {names} does not run, as the node with its {name} is gone. {fix}")
 
 
-def await_starts(survey: Survey, services: list[Json], seconds: int) -> None:
+def await_starts(inventory: Inventory, names: list[str], seconds: int) -> None:
     """Waits until each service whose data is available again has either started a task or failed once."""
-    placements = [(service, survey.data_node_of(service)) for service in services]
-    due = [
-        service
-        for service, node in placements
-        if node and takes_tasks(node) and meets(node, constraints_of(service["Spec"]))
-    ]
-    first = {task["ID"] for service in due for task in waiting(service["ID"])}
+    swarm = inventory.swarm
+    due = {
+        name
+        for name, service in swarm.services.items()
+        if name in names
+        and any(node.takes_tasks for node in swarm.fitting(service.spec.template.constraints))
+    }
 
-    def have_started() -> bool:
-        return not any(task["ID"] in first for service in due for task in waiting(service["ID"]))
+    def waiting() -> set[str]:
+        services = inspect_swarm(inventory.who).services if due else {}
+        return {task.id for name in due & services.keys() for task in services[name].waiting_tasks}
 
-    wait_until(survey.who, seconds, "services to start on their data", have_started)
+    first = waiting()
+    wait_until(inventory.who, seconds, "services to start on their data", lambda: not first & waiting())
 
 
 run_step(main)

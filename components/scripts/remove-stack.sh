@@ -23,22 +23,31 @@ remove_all() {
 remove_volumes() {
   timeout "$LIMIT" docker service create --quiet --name "${STACK}_remove-volumes" --mode global-job --log-driver json-file \
     --label "${OF_STACK#label=}" --label "digitalocean-swarm.owner=$OWNER" --mount type=bind,source=/,target=/host busybox:1.37 \
-    chroot /host sh -c "docker volume ls --quiet --filter $OF_STACK | xargs -r docker volume rm" ||
+    chroot /host sh -c "docker volume ls --quiet --filter $OF_STACK | xargs -r docker volume rm && docker volume ls --quiet | sed s/^/kept:/" ||
     fail "not all nodes removed the stack's volumes; see 'docker service ps --no-trunc ${STACK}_remove-volumes'"
   forget_volumes
   docker service rm "${STACK}_remove-volumes"
 }
-# Takes the records of the removed volumes, which are in the job's log, off the nodes that have run it.
+# Removes the node labels of the removed volumes. Each task's log lists them, and then the volumes that its node has kept.
 forget_volumes() {
-  local removed node volume key labels
-  removed=$(timeout "$LIMIT" docker service logs --raw "${STACK}_remove-volumes")
-  for node in $(docker service ps --quiet "${STACK}_remove-volumes" | xargs docker inspect --format '{{.NodeID}}'); do
-    labels=$(docker node inspect --format '{{json .Spec.Labels}}' "$node")
-    for volume in $removed; do
-      key=digitalocean-swarm.data.volume.$volume
-      [[ $labels != *\"$key\":* ]] || docker node update --label-rm "$key" "$node"
+  local task node log key pattern
+  for task in $(docker service ps --quiet "${STACK}_remove-volumes"); do
+    node=$(docker inspect --format '{{.NodeID}}' "$task")
+    log=$(timeout "$LIMIT" docker service logs --raw "$task")
+    for key in $(docker node inspect --format '{{json .Spec.Labels}}' "$node" | grep -oE 'digitalocean-swarm\.data\.(volume|hex)\.[^"]+'); do
+      pattern=$(pattern_of "${key#digitalocean-swarm.data.}")
+      if grep -qxE -e "$pattern" <<<"$log" && ! grep -qxE "kept:$pattern" <<<"$log"; then
+        docker node update --label-rm "$key" "$node"
+      fi
     done
   done
+}
+# pattern_of volume.NAME|hex.DIGITS: prints a regular expression for the volumes that a label records. A name such as
+# rows-{{.Task.Slot}} is hex-encoded, and stands for several volumes. See model/labels.py.
+pattern_of() {
+  local name=${1#*.}
+  [[ $1 != hex.* ]] || name=$(printf %b "$(sed -E 's/(..)/\\x\1/g' <<<"$name")")
+  sed -E 's/\{\{-? *\.Task\.Slot *-?\}\}/#/g; s/\{\{[^}]*\}\}/*/g; s|[^[:alnum:]_.#*-]|/|g; s/\./\\./g; s/#/[0-9]+/g; s/\*/[^:]*/g' <<<"$name"
 }
 
 main() {

@@ -11,7 +11,13 @@ In: cluster: the swarm's ID. names: the nodes of the next batch, as words; empty
 import json
 from typing import Optional
 
+from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.pins import announce_drains, require_pins
+from drain.prepare import prepare_drain
+from drain.tasks import engine_clients, global_services, incomplete_services, left_worse_off, running_counts
+from drain.tasks import runs_nothing
+from model.quorum import REMOVE_VOTER
+from model.swarm import Swarm
 from shared.engine import Json
 from shared.listing import is_ready, reachability
 from shared.ports import GOSSIP_PORT, answers
@@ -20,8 +26,6 @@ from shared.settings import label_swarm
 from shared.swarm import AVAILABILITY_LABEL, DAEMON_LABEL, MAINTENANCE_LABEL, change_node, is_manager
 from shared.swarm import labels_of, list_nodes, look_at_node, look_at_swarm, membership_lock, name_of
 from shared.swarm import POOL_DAEMON_LABEL, require_manager_of, update_node, without_label
-from shared.tasks import engine_clients, global_services, left_worse_off, run_with, runs_nothing, services
-from shared.tasks import waiting, worse_off
 
 # On a node that is drained for a change: what it gets back, and which services lacked replicas before.
 ROLLOUT_LABEL = "digitalocean-swarm.rollout"
@@ -61,9 +65,9 @@ def main(
         changed = [one for one in list_nodes() if ROLLOUT_LABEL in labels_of(one["Spec"])]
         take_back([one for one in changed if one["ID"] not in ids], ready_seconds, drain_seconds)
         if batch:
-            survey = require_pins(node)
+            pinned = require_pins(node)
             if not changed:
-                announce_drains(survey)
+                announce_drains(node, pinned)
         for one in batch:
             drain(one, drain_seconds)
         # Forgets the last change while this one runs. Some hosts have had this one by now: if somebody asks
@@ -102,7 +106,7 @@ def drops_old_clients(node: Json, version: str) -> bool:
 
 
 def warn_of_clients(who: str, version: str) -> None:
-    clients = engine_clients()
+    clients = engine_clients(inspect_swarm(who))
     if clients:
         say(
             who,
@@ -133,6 +137,10 @@ def drain(node: Json, seconds: int) -> None:
         )
     if is_manager(node):
         require_all_managers(name)
+    reasons = prepare_drain(name, [node_id], seconds)
+    if reasons:
+        give_up(node, f"{'; '.join(reasons)}. Fix that")
+    swarm = inspect_swarm(name)
 
     def change() -> Json:
         seen = look_at_node(node_id)
@@ -141,13 +149,13 @@ def drain(node: Json, seconds: int) -> None:
         spec = seen["Spec"]
         labels = labels_of(spec)
         # An earlier run may have drained the node already.
-        kept = kept_of(seen) if ROLLOUT_LABEL in labels else first_look(node_id)
+        kept = kept_of(seen) if ROLLOUT_LABEL in labels else first_look(swarm, node_id)
         if ROLLOUT_LABEL in labels and spec["Availability"] == "drain":
             return kept
         # The node may have been given tasks again since, by the program or by hand.
         kept = {
             **kept,
-            "running": run_with(node_id),
+            "running": running_counts(swarm, node_id),
             "availability": spec["Availability"],
             "given": labels.get(AVAILABILITY_LABEL, ""),
         }
@@ -157,20 +165,20 @@ def drain(node: Json, seconds: int) -> None:
         return kept
 
     before = retry(name, change).get("running", {})
-    if not wait_until(name, seconds, "its tasks to stop", lambda: runs_nothing(node_id)):
+    if not wait_until(name, seconds, "its tasks to stop", lambda: runs_nothing(name, node_id)):
         give_up(
             node, f"it still runs tasks {seconds} s after it was drained: stop them, or raise timeouts.drain"
         )
-    lost = left_worse_off(name, seconds, lambda: worse_off(before, comes_back=True))
+    lost = left_worse_off(name, node_id, before, seconds, comes_back=True)
     if lost:
         give_up(node, f"services are worse off without it: {'; '.join(lost)}. Mend that")
 
 
-def first_look(node_id: str) -> Json:
+def first_look(swarm: Swarm, node_id: str) -> Json:
     """Returns what must be as before when the node is back."""
     return {
-        "lacking": sorted(services(whole=False)),
-        "global": sorted(service for service, here in global_services(node_id).items() if here),
+        "lacking": sorted(incomplete_services(swarm)),
+        "global": sorted(service for service, here in global_services(swarm, node_id).items() if here),
     }
 
 
@@ -216,6 +224,8 @@ def give_back(node: Json, seconds: int) -> None:
 def given_back(spec: Json) -> Json:
     """Returns what a node is to be after its change: its former availability comes back, unless the program
     or somebody has asked for another one since."""
+    if ROLLOUT_LABEL not in labels_of(spec):
+        return spec
     kept = json.loads(labels_of(spec)[ROLLOUT_LABEL])
     if spec["Availability"] != "drain" or labels_of(spec).get(AVAILABILITY_LABEL, "") != kept["given"]:
         return spec
@@ -229,14 +239,15 @@ def await_services(node: Json, seconds: int, lacking: set[str]) -> None:
         seen = look_at_node(node["ID"])
         if not seen or seen["Spec"]["Availability"] != "active":
             return True
-        missing = [service for service, here in global_services(node["ID"]).items() if not here]
+        services = global_services(inspect_swarm(name), node["ID"])
+        missing = [service for service, here in services.items() if not here]
         return not set(missing) & set(kept.get("global", []))
 
     # Until the managers have given the node its tasks, global services seem complete.
     wait_until(name, seconds, "global services to run on it again", run_here)
 
     def missing() -> list[str]:
-        return [one for one in sorted(services(whole=False) - lacking) if waiting(one)]
+        return sorted(incomplete_services(inspect_swarm(name)) - lacking)
 
     if not wait_until(name, seconds, "services to have their replicas", lambda: not missing()):
         fail(
@@ -273,6 +284,13 @@ def require_all_managers(name: str) -> None:
             f"its host is not updated, as managers are not reachable: {', '.join(unreachable())}. Bring them"
             " back or replace them, then run 'pulumi up' again",
         )
+
+    def allows_restart() -> bool:
+        return inspect_quorum(inspect_nodes(name)).allows_restart
+
+    if not wait_until(name, WAIT_SECONDS, "the other managers to have a quorum", allows_restart):
+        voters = "; ".join(inspect_quorum(inspect_nodes(name)).removed_voters)
+        fail(name, f"its host is not updated, as {voters}. {REMOVE_VOTER}. Then run 'pulumi up' again")
 
 
 run_step(main)

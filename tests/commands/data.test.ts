@@ -4,7 +4,7 @@ import { diagnose } from "../../commands/status/diagnose";
 import { reportOn, textOf } from "../../commands/status/report";
 import { inventoryIn } from "../../commands/volumes/inventory";
 import type { CheckedService, Copy } from "../../commands/volumes/view";
-import { checked, CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
+import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const ROWS: Copy = {
@@ -43,13 +43,6 @@ const old = {
 test.each([
   [found({}, mounted(5)), /\/mnt\/data of web-0 is 95 % full/],
   [found({}, mounted()), /\/mnt\/data of web-0 is not mounted/],
-  [found(having({ state: "held" })), /are stopped while it is copied/],
-  [found(having({ mayBeDeleted: true })), /`deleteData` lets any edit delete it/],
-  [
-    found({ data: checked({ missed: [{ name: "shop_rows", services: ["shop_db"] }] }) }),
-    /waits for shop_rows.*volumes import/,
-  ],
-  [found({ data: { error: "no Python" } }), /could not check the services and their data: no Python/],
   [
     found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
     /has data: shop_rows.*volumes move shop_rows/,
@@ -61,21 +54,12 @@ test.each([
   expect(findings.join()).not.toContain("node rm");
 });
 
-test("a task of a node that is down does not count, and that node is not to be replaced if it has data", () => {
+test("a node that is down is not to be replaced if it has data", () => {
   const nodes = NODES.map(node =>
     node.ID === "id-of-web-0" ? engineNode("web-0", { Status: { State: "down" } }) : node,
   );
-  const swarm = {
-    nodes,
-    services: [service("db", 1, 1)],
-    tasks: [task("db", "running", { NodeID: "id-of-web-0" })],
-    ...having(),
-  };
-  const { services, findings } = reportOn(CLUSTER, found(swarm, { "web-0": "timeout" }), NOW);
-  expect([services[0]?.running, findings[0]?.todo]).toEqual([
-    0,
-    "Power on its droplet: it has data that no other node has",
-  ]);
+  const { findings } = reportOn(CLUSTER, found({ nodes, ...having() }, { "web-0": "timeout" }), NOW);
+  expect(findings[0]?.todo).toBe("Power on its droplet: it has data that no other node has");
 });
 
 const [CURRENT, EARLIER] = ["a".repeat(64), "b".repeat(64)];
@@ -85,18 +69,10 @@ function withAnonymous(states: readonly string[], changes: Partial<CheckedServic
   const lines = states.map(
     state => `anonymous\t${state === "running" ? CURRENT : EARLIER}\tc0ffee\t${state}\tshop_db\t/state`,
   );
-  const db = service("shop_db", 1, 1);
-  const view = {
-    name: "shop_db",
-    running: 1,
-    desired: 1,
-    keepsFiles: true,
-    namedPaths: [],
-    disposablePaths: [],
-  };
+  const db = service("shop_db");
   const swarm = {
     services: [{ ...db, Spec: { ...db.Spec, Labels: { "com.docker.stack.namespace": "shop" } } }],
-    data: checked({ services: [{ ...view, ...changes }] }),
+    data: checked({ services: [{ ...counted("shop_db", 1), ...changes }] }),
   };
   return reportOn(
     CLUSTER,

@@ -1,8 +1,10 @@
 /** A cluster as a stack's outputs describe it, and as its engines report it. */
 import { readCluster } from "../../commands/cluster";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/inspect/engine-objects";
-import type { ClusterView, HostView, SwarmView } from "../../commands/inspect/inspect";
-import type { DataView } from "../../commands/volumes/view";
+import type { HostView } from "../../commands/inspect/host";
+import type { ClusterView } from "../../commands/inspect/inspect";
+import type { SwarmView } from "../../commands/inspect/swarm";
+import type { CheckedService, DataView } from "../../commands/volumes/view";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");
 export const KEY = [
@@ -56,7 +58,7 @@ export const engineNode = (name: string, changes: Partial<EngineNode> = {}): Eng
   ...changes,
 });
 
-export const service = (name: string, running: number, desired: number): EngineService => ({
+export const service = (name: string): EngineService => ({
   ID: `service-${name}`,
   Spec: {
     Name: name,
@@ -64,7 +66,6 @@ export const service = (name: string, running: number, desired: number): EngineS
     TaskTemplate: { ContainerSpec: { Image: `registry.example:5000/shop/${name}:2@sha256:00` } },
   },
   Endpoint: { Ports: [{ Protocol: "tcp", TargetPort: 8080, PublishedPort: 80, PublishMode: "ingress" }] },
-  ServiceStatus: { RunningTasks: running, DesiredTasks: desired },
 });
 
 /** Returns a running or ended task of a service's first replica. */
@@ -78,7 +79,20 @@ export const task = (of: string, State: string, changes: Partial<EngineTask> = {
 
 /** Returns the answer of the manager's script. */
 export const checked = (view: Partial<DataView> = {}): SwarmView["data"] => ({
-  view: { copies: [], missed: [], services: [], violations: [], ...view },
+  copies: [],
+  missed: [],
+  services: [],
+  ...view,
+});
+
+/** Returns the manager's counts of a service's tasks. */
+export const counted = (name: string, running: number, desired = running): CheckedService => ({
+  name,
+  running,
+  desired,
+  keepsFiles: true,
+  namedPaths: [],
+  disposablePaths: [],
 });
 
 export const HOST: HostView = {
@@ -86,6 +100,8 @@ export const HOST: HostView = {
   disk: { total: 100e9, free: 60e9 },
   volumesDisk: { total: 100e9, free: 60e9 },
   mounts: [],
+  inodes: [],
+  outOfMemory: [],
   tasks: [],
   memory: { total: 4e9, free: 3e9 },
   inventory: { volumes: [], anonymous: [] },
@@ -108,7 +124,10 @@ export function found(
         nodes,
         services: [],
         tasks: [],
-        data: checked(),
+        data: checked({ services: swarm.services?.map(({ Spec }) => counted(Spec.Name, 1)) ?? [] }),
+        routes: [],
+        raft: { voters: 3, reachable: 3, mayFail: 1 },
+        violations: [],
         ...swarm,
       },
     },

@@ -5,7 +5,7 @@ import type { EnginePort } from "../../commands/inspect/engine-objects";
 import { tasksIn } from "../../commands/inspect/listeners";
 import { checkPorts } from "../../commands/status/ports";
 import { reportOn, textOf } from "../../commands/status/report";
-import { CLUSTER, engineNode, found, HOST, NOW, service, task } from "./fixtures";
+import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
 const OPEN = { toAll: ["80/tcp", "5000-5001/udp"], toSome: ["81/tcp"] };
 const ALL = CLUSTER.nodes.map(({ name }) => name);
@@ -19,7 +19,8 @@ async function status(answers: boolean, port: Partial<EnginePort> = {}, more: Re
       nodes: ALL.map(name =>
         engineNode(name, { Description: { Engine: { EngineVersion: String(engine) } } }),
       ),
-      services: [{ ...service("web", Number(running), Number(running)), Endpoint: { Ports } }],
+      data: checked({ services: [counted("web", Number(running))] }),
+      services: [{ ...service("web"), Endpoint: { Ports } }],
       tasks: running ? [task("web", "running", { NodeID: "id-of-web-0" })] : [],
     },
     { "web-0": { ...HOST, tasks: running ? tasksIn(`service-web ${String(sockets)};`) : [] } },
@@ -90,7 +91,7 @@ test("a port is asked by a real connection", async () => {
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
   const Ports = [{ Protocol: "tcp", TargetPort: 80, PublishedPort: port }];
-  const look = found({ services: [{ ...service("web", 1, 1), Endpoint: { Ports } }] });
+  const look = found({ services: [{ ...service("web"), Endpoint: { Ports } }] });
   const cluster = { ...CLUSTER, nodes: CLUSTER.nodes.map(node => ({ ...node, publicAddress: "127.0.0.1" })) };
   expect(await checkPorts(cluster, look)).toMatchObject([{ answersOn: ALL }]);
   await once(server.close(), "close");

@@ -1,8 +1,7 @@
 import { diagnose } from "../../commands/status/diagnose";
-import { raftOf } from "../../commands/status/facts";
 import { reportOn, textOf } from "../../commands/status/report";
 import { topologyOf } from "../../commands/topology/model";
-import { checked, CLUSTER, engineNode, found, HOST, NOW, service } from "./fixtures";
+import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const withNode = (name: string, changes: Parameters<typeof engineNode>[1]) => ({
@@ -21,26 +20,6 @@ const inSwarm = (state: string) => ({
   engine: { ServerVersion: "28.5.2", Swarm: { LocalNodeState: state } },
 });
 
-const WITH_REMOVED_VOTER = found(
-  {},
-  {
-    "manager-1": {
-      ...HOST,
-      engine: {
-        ServerVersion: "28.5.1",
-        Swarm: {
-          LocalNodeState: "active",
-          ControlAvailable: true,
-          RemoteManagers: ["id-of-manager-1", "removed"].map(NodeID => ({
-            NodeID,
-            Addr: `${NodeID}:2377`,
-          })),
-        },
-      },
-    },
-  },
-);
-
 test.each([
   [
     "an engine that hangs",
@@ -50,11 +29,22 @@ test.each([
     /systemctl restart docker/,
   ],
   [
-    "an ingress network that is nearly full",
-    found({ ingress: "10.0.0.0/28", services: [service("web", 6, 6)] }),
-    "swarm",
-    /^the ingress network, 10\.0\.0\.0\/28, is 92 % full$/,
-    /larger/,
+    "a disk with free space but no inodes",
+    found(
+      {},
+      {
+        "web-0": {
+          ...HOST,
+          inodes: [
+            { folder: "/", total: 100, free: 0 },
+            { folder: "/btrfs", total: 0, free: 0 },
+          ],
+        },
+      },
+    ),
+    "web-0",
+    /^the file system \/ of web-0 has used 100 % of its inodes/,
+    /du --inodes/,
   ],
   [
     "a host that is not whole",
@@ -75,7 +65,12 @@ test.each([
   ],
   [
     "a node that the managers do not reach",
-    found(withNode("web-0", down)),
+    found({
+      ...withNode("web-0", down),
+      violations: [
+        { about: "web-0", what: "web-0 is down in the swarm", todo: "See journalctl", nodeId: "id-of-web-0" },
+      ],
+    }),
     "web-0",
     /^web-0 is down in the swarm, but its host is up/,
     /journalctl/,
@@ -109,25 +104,11 @@ test.each([
     /swarm\.reconcile/,
   ],
   [
-    "a manager that the others do not reach",
-    found(withNode("manager-2", { ManagerStatus: { Reachability: "unreachable" } })),
-    "manager-2",
-    /unreachable for the other managers/,
-    /2377/,
-  ],
-  [
     "a manager that Docker has mixed up with a worker",
     found(withNode("manager-2", { Description: engineNode("web-1").Description })),
     "manager-2",
     /^manager-2 has the hostname, resources and engine labels of web-1 in the swarm/,
     /`systemctl restart docker` on manager-2/,
-  ],
-  [
-    "a removed manager that has joined the raft again",
-    WITH_REMOVED_VOTER,
-    "swarm",
-    /removed, at removed:2377, still counts for the quorum/,
-    /`systemctl restart docker` on manager-1/,
   ],
   [
     "a disk that is nearly full",
@@ -144,14 +125,22 @@ test.each([
     /restart docker/,
   ],
   [
-    "a violation that the checks of a deployment find",
-    found({
-      data: checked({
-        violations: [{ about: "api", what: "api runs 1 of 2 tasks", todo: "See `docker service ps`" }],
-      }),
-    }),
+    "a failing service whose host knows the reason",
+    found(
+      {
+        violations: [
+          {
+            about: "api",
+            what: "api keeps failing",
+            todo: "See `docker service ps`",
+            containers: ["c0ffee"],
+          },
+        ],
+      },
+      { "web-0": { ...HOST, outOfMemory: ["other"] }, "web-1": { ...HOST, outOfMemory: ["c0ffee"] } },
+    ),
     "api",
-    /^api runs 1 of 2 tasks$/,
+    /^api keeps failing. It ran out of memory on web-1$/,
     /service ps/,
   ],
   [
@@ -161,13 +150,6 @@ test.each([
     /198\.51\.100\.1, does not lead to a manager that works: Connection refused/,
     /first manager/,
   ],
-  [
-    "backups that are not taken any more",
-    found({ ...withNode("manager-2", backedUp), backupDue: new Date(NOW.getTime() - 1) }),
-    "swarm",
-    /^the last two scheduled backups were missed: the last success was 3 hours ago$/,
-    /journalctl -u digitalocean-swarm-backup/,
-  ],
   ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /raise `swarm.generation`/],
 ])("%s is the only finding, and comes with advice", (_, look, about, what, todo) => {
   expect(diagnose(CLUSTER, look, NOW)).toEqual([
@@ -175,30 +157,12 @@ test.each([
   ]);
 });
 
-test("a backup counts as missed as soon as its due time has passed", () => {
-  const missed = (ms: number) =>
-    diagnose(CLUSTER, found({ backupDue: NOW }), new Date(NOW.getTime() + ms)).map(({ what }) => what);
-  expect(missed(0)).toEqual([]);
-  expect(missed(1)).toEqual(["the last two scheduled backups were missed: no success is recorded"]);
-});
-
-test("the table and the picture count tasks as the checks do; without the checks nothing is done, and all is not well", () => {
-  const counts = (data: ReturnType<typeof checked>) => {
-    const look = found({ services: [service("migration", 0, 1)], data });
-    const [drawn] = "view" in look.swarm ? topologyOf(CLUSTER, look.swarm.view).services : [];
-    const { services, healthy } = reportOn(CLUSTER, look, NOW);
-    return [services[0]?.desired, drawn?.desired, healthy];
-  };
-  const done = {
-    name: "migration",
-    running: 0,
-    desired: 0,
-    keepsFiles: false,
-    namedPaths: [],
-    disposablePaths: [],
-  };
-  expect(counts(checked({ services: [done] }))).toEqual([0, 0, true]);
-  expect(counts({ error: "no Python" })).toEqual([1, 1, false]);
+test("the table and the picture count tasks as the checks do", () => {
+  const look = found({ services: [service("web")], data: checked({ services: [counted("web", 2, 3)] }) });
+  const drawn = "view" in look.swarm ? topologyOf(CLUSTER, look.swarm.view).services : [];
+  expect([...drawn, ...reportOn(CLUSTER, look, NOW).services]).toMatchObject(
+    Array(2).fill({ running: 2, desired: 3 }),
+  );
 });
 
 test("a swarm without a leader is reported with the managers that are down; if no host answers, `looked` is false", () => {
@@ -217,32 +181,6 @@ test("after a power cut the advice is to unlock the managers, not to give them u
   const findings = diagnose(CLUSTER, { ...found({}, all), swarm: { error: "it is locked" } }, NOW);
   expect(findings.map(({ about }) => about)).toEqual(["swarm", "manager-0", "manager-1", "manager-2"]);
   for (const { todo } of findings) expect(todo).toMatch(/`digitalocean-swarm unlock`$/);
-});
-
-test.each([
-  [1, 0, 0],
-  [3, 1, 0],
-  [3, 2, -1],
-  [4, 0, 1],
-  [5, 1, 1],
-])("of %i managers, %i unreachable, %i more may fail", (voters, unreachable, mayFail) => {
-  const nodes = Array.from({ length: voters }, (_, i) =>
-    engineNode("manager-0", {
-      ManagerStatus: { Reachability: i < unreachable ? "unreachable" : "reachable" },
-    }),
-  );
-  expect(
-    raftOf({ from: "", clusterId: "", services: [], tasks: [], data: checked(), nodes }, 0),
-  ).toMatchObject({
-    voters,
-    mayFail,
-  });
-});
-
-test("a removed manager that still votes counts for the quorum in the report's first line", () => {
-  expect(textOf(reportOn(CLUSTER, WITH_REMOVED_VOTER, NOW), NOW)).toMatch(
-    /^3 managers and 2 workers\. 3 of 4 managers are reachable; one more failure loses the quorum\./,
-  );
 });
 
 test("the report shows the quorum, the backup, a line for each node, and sentences about what is wrong", () => {
@@ -289,19 +227,6 @@ test("the report says if nodes with the same engine version have different build
     /different builds of containerd\. To update all nodes to the newest build, change the value of `maintenance`/,
   );
   expect(text("05044ec", "05044ec")).not.toContain("containerd");
-});
-
-test.each([
-  [["api db", "api db"], []],
-  [["api db web", "api db web"], ["the service shop_web of the stack shop is gone"]],
-  [["api db web", "api db"], []],
-])("the services of a stack whose labels list %j", (lists, wrong) => {
-  const services = ["shop_api", "shop_db"].map((name, i) => {
-    const { Spec, ...rest } = service(name, 1, 1);
-    const Labels = { "com.docker.stack.namespace": "shop", "digitalocean-swarm.services": lists[i] ?? "" };
-    return { ...rest, Spec: { ...Spec, Labels } };
-  });
-  expect(diagnose(CLUSTER, found({ services }), NOW).map(({ what }) => what)).toEqual(wrong);
 });
 
 test("a sound first manager is not blamed if the control endpoint does not lead to it", () => {

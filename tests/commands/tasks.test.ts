@@ -1,9 +1,9 @@
-import type { SwarmView } from "../../commands/inspect/inspect";
+import type { SwarmView } from "../../commands/inspect/swarm";
 import { containerOf, serviceIn, servicesIn, splitCommand } from "../../commands/tasks";
 import { CLUSTER, engineNode, found, service, task } from "./fixtures";
 
 const inStack = (stack: string, name: string) => {
-  const plain = service(`${stack}_${name}`, 1, 1);
+  const plain = service(`${stack}_${name}`);
   return { ...plain, Spec: { ...plain.Spec, Labels: { "com.docker.stack.namespace": stack } } };
 };
 const on = (node: string, Slot: number) =>

@@ -1,13 +1,14 @@
 import { mermaid } from "../../commands/topology/mermaid";
 import { type Topology, topologyOf } from "../../commands/topology/model";
 import { svg } from "../../commands/topology/svg";
-import { CLUSTER, engineNode, found, service, task } from "./fixtures";
+import { checked, CLUSTER, counted, engineNode, found, service, task } from "./fixtures";
 
 const names = ["manager-0", "manager-1", "manager-2", "web-0", "web-1"];
 const on = (node: string, state = "running") => task("web", state, { NodeID: `id-of-${node}` });
 const { swarm } = found({
   nodes: [engineNode("stranger"), ...names.map(name => engineNode(name))],
-  services: [{ ...service("db", 1, 1), Endpoint: {} }, service("web", 2, 3)],
+  services: [{ ...service("db"), Endpoint: {} }, service("web")],
+  data: checked({ services: [counted("db", 1), counted("web", 2, 3)] }),
   tasks: [on("web-0"), on("web-0"), on("web-1", "failed")],
 });
 const topology = "view" in swarm ? topologyOf(CLUSTER, swarm.view) : ({} as Topology);

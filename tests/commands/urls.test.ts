@@ -66,6 +66,16 @@ test.each([
   expect(asked).toBe("shop.example.org/api");
 });
 
+test.each([500, 503])("the service's own %d is a problem, unless the route allows it", async status => {
+  answer = { status, headers: PROXIED };
+  expect([await problems("answer"), await problems("status")]).toEqual([
+    "",
+    `${ROUTE.url} responds with ${status}`,
+  ]);
+  const allowing = { ...ROUTE, allows5xx: true };
+  expect(await problems("status", allowing)).toBe("");
+});
+
 test("a service of an earlier version answers without an ID", async () => {
   const route = { ...ROUTE, ids: [] };
   expect(await problems("answer", route)).toMatch(/another service/);

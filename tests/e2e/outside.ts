@@ -132,10 +132,10 @@ export class Outside {
   }
 
   /** Does what `docker login` does on this machine. */
-  public logIn(password: string): Promise<void> {
+  public logIn(password: string, user = "me"): Promise<void> {
     return writeFile(
       path.join(String(this.env.DOCKER_CONFIG), "config.json"),
-      this.dockerConfig("me", password),
+      this.dockerConfig(user, password),
     );
   }
 

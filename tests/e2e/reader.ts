@@ -1,9 +1,12 @@
+import * as assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { appendFile, chmod, cp, mkdir, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
 import execa from "execa";
 
+import { withCleanup } from "../../lab/with-lab";
 import { fencesOf } from "../../tools/markdown";
 import { say } from "./make-world";
 import { copyExamples } from "./project";
@@ -17,6 +20,15 @@ const OWN_FILES = ["Pulumi.yaml", "Pulumi.dev.yaml"];
 const PASSPHRASE = "correct horse";
 /** The time limit for one block of commands, in ms. */
 const LONGEST = 20 * 60_000;
+
+const README = fencesOf(readFileSync(path.join(ROOT, "README.md"), "utf8"));
+
+/** Returns the README's first block that has this text. */
+export function readmeBlock(text: string): string {
+  const block = README.find(fence => fence.text.includes(text));
+  assert.ok(block, `the README has no block with ${text}`);
+  return block.text;
+}
 
 /**
  * A user who follows the documentation in a new terminal, in a clone of this repository. The reader has a new home directory,
@@ -47,13 +59,12 @@ export class Reader {
     const reader = new Reader(world, dir, env);
     // The nodes have no engine, and the lab has Docker's repository at another address.
     await reader.configure("dockerMirror", world.lab.dockerMirror);
-    try {
-      await act(reader);
-    } finally {
+    const cleanUp = async () => {
       reader.terminal.close();
       for (const stack of ["dev", "prod"])
         await reader.run(`! pulumi stack select ${stack} || pulumi destroy --yes --refresh`);
-    }
+    };
+    await withCleanup(() => act(reader), cleanUp, say);
   }
 
   /**

@@ -66,6 +66,10 @@ function serviceRemedy(
       file: withService(file, key, { unmount }),
     };
   }
+  if (reason.kind === "full") {
+    const port = service.port === "host" ? undefined : service.port;
+    return { text: `let ${key} need no room`, file: withService(file, key, { port, reserves: undefined }) };
+  }
   if (reason.kind === "crowded")
     return { text: `lower the replicas of ${key}`, file: withService(file, key, { replicas: 1 }) };
   const previous = deployed?.services[key].constraint;

@@ -57,7 +57,7 @@ function service(namespace: Namespace, workload: Workload): object {
         mount => `${mount.source === "path" ? mount.name : mount.source}:${mount.target}:${mode(mount)}`,
       ),
     ],
-    ports: port && [{ target: 80, published: namespace.port(stack, key), mode: port }],
+    ports: port && [{ target: 80, published: namespace.port(stack, key, port), mode: port }],
     restart: workload.restart,
     healthcheck: workload.healthcheck ? HEALTHCHECK : undefined,
     pre_start: workload.preStart ? [{ command: command("step") }] : undefined,
@@ -71,6 +71,7 @@ function deploy(namespace: Namespace, workload: Workload): object {
   return {
     replicas,
     endpoint_mode: workload.port === "ingress" ? "vip" : "dnsrr",
+    resources: workload.reserves && { reservations: { memory: "8m" } },
     labels: unmount ? { [UNMOUNT_LABEL]: unmount } : undefined,
     // A task that exits keeps the default of 5 s: on a busy machine its exit may be noticed after more than a second.
     update_config: fault || key === ONE_OFF ? undefined : { monitor: "1s", parallelism: 0 },

@@ -166,6 +166,24 @@ const ports: Changes = () => [
   ["no port", { port: undefined }],
 ];
 
+const reservations: Changes = ({ reserves }) => [
+  reserves ? ["reserve nothing", { reserves: undefined }] : ["reserve memory", { reserves: true }],
+];
+
+const newServices: Changes = service =>
+  service.enabled
+    ? []
+    : [
+        [
+          "start with spool and a reservation",
+          { ...mounted(service, "spool", false), enabled: true, reserves: true },
+        ],
+        [
+          "start with spool and a host port",
+          { ...mounted(service, "spool", false), enabled: true, port: "host" },
+        ],
+      ];
+
 const brokenReleases: Changes = service => {
   const { port, restart, preStart } = service;
   const broken = (text: string, fault: Fault, more: Partial<Service> = {}): Change[] => [
@@ -229,6 +247,8 @@ export const KINDS: readonly Kind[] = [
   { name: "healthcheck", weight: 2, edits: ofServices(SERVERS, healthchecks) },
   { name: "pre_start", weight: 3, edits: ofServices(SERVERS, steps) },
   { name: "port", weight: 3, edits: ofServices(SERVERS, ports) },
+  { name: "reservation", weight: 6, edits: ofServices(SERVERS, reservations) },
+  { name: "new service that needs room", weight: 6, edits: ofServices(SERVERS, newServices, true) },
   { name: "broken release", weight: 4, edits: ofServices(SERVERS, brokenReleases) },
   { name: "second stack", weight: 2, edits: secondStack },
 ];

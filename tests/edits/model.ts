@@ -20,6 +20,9 @@ export const ONE_OFF: ServiceKey = "loader";
 export const SOURCES = ["rows", "spool", "uploads", "archive", "assets", "path"] as const;
 export type Source = (typeof SOURCES)[number];
 
+/** The node on which a service outside the stacks has reserved all memory, and has taken the stacks' host ports. */
+export const FULL_NODE = "worker-0";
+
 export interface Mount {
   readonly source: Source;
   readonly target: string;
@@ -42,6 +45,8 @@ export interface Service {
   readonly constraint?: { readonly operator: "==" | "!="; readonly node: string };
   readonly spread?: "preferences" | "max_replicas_per_node";
   readonly port?: "ingress" | "host";
+  /** Whether it reserves memory. */
+  readonly reserves?: boolean;
   readonly restart?: "always" | "unless-stopped" | "on-failure" | "no";
   readonly fault?: Fault;
 }
@@ -96,10 +101,14 @@ export function needsNodePerReplica({ port, spread }: Service): boolean {
   return port === "host" || spread === "max_replicas_per_node";
 }
 
+export const needsRoom = ({ port, reserves = false }: Service): boolean => port === "host" || reserves;
+
 /** Returns whether the nodes have room for all replicas of a service, wherever its data is. */
 export function fitsOn(service: Service, nodes: readonly string[]): boolean {
   const needed = needsNodePerReplica(service) ? service.replicas : Math.min(service.replicas, 1);
-  return allowedNodes(service, nodes).length >= needed;
+  return (
+    allowedNodes(service, nodes).filter(node => node !== FULL_NODE || !needsRoom(service)).length >= needed
+  );
 }
 
 /** Returns whether a service must run again after it has exited with 0. Without `restart`, the swarm restarts it. */

@@ -15,7 +15,7 @@ import {
 /** All stacks, volumes and host paths of the test have this in their names. */
 export const PREFIX = "edits";
 export const PATHS = `/srv/${PREFIX}`;
-const FIRST_PORT = 10_000;
+const FIRST_PORTS = { ingress: 10_000, host: 20_000 };
 
 export interface NamedMount extends Mount {
   /** Docker's name of the volume, or the host path. */
@@ -47,9 +47,9 @@ export class Namespace {
     return this.name + stack;
   }
 
-  public port(stack: StackKey, key: ServiceKey): number {
+  public port(stack: StackKey, key: ServiceKey, mode: keyof typeof FIRST_PORTS): number {
     const stackNumber = this.number * STACKS.length + STACKS.indexOf(stack);
-    return FIRST_PORT + stackNumber * SERVICES.length + SERVICES.indexOf(key);
+    return FIRST_PORTS[mode] + stackNumber * SERVICES.length + SERVICES.indexOf(key);
   }
 
   /** Returns Docker's name of a volume, or the host path of a service. */
@@ -89,15 +89,15 @@ export const isPath = (name: string): boolean => name.startsWith("/");
 
 /** Returns whether a service's containers are the same in both definitions. Their number and their nodes may differ. */
 export function hasSameContainers(before: Workload, after: Workload): boolean {
-  const text = ({ version, mounts, healthcheck, port, restart }: Workload) =>
-    JSON.stringify([version, mounts, healthcheck, port, restart]);
+  const text = ({ version, mounts, healthcheck, port, restart, reserves }: Workload) =>
+    JSON.stringify([version, mounts, healthcheck, port, restart, reserves]);
   return text(before) === text(after);
 }
 
 /** Returns whether both definitions of a service ask for the same nodes. */
 export function hasSamePlacement(before: Workload, after: Workload): boolean {
-  const text = ({ mounts, replicas, constraint, spread, port }: Workload) =>
-    JSON.stringify([mounts, replicas, constraint, spread, port === "host"]);
+  const text = ({ mounts, replicas, constraint, spread, port, reserves }: Workload) =>
+    JSON.stringify([mounts, replicas, constraint, spread, port === "host", reserves]);
   return text(before) === text(after);
 }
 

@@ -9,7 +9,7 @@ export type Reason = { readonly line: string } & (
   | { readonly kind: "unmount"; readonly service: string; readonly names: readonly string[] }
   | { readonly kind: "move"; readonly name: string; readonly hostname: string }
   | { readonly kind: "owner" | "absent"; readonly volume: string }
-  | { readonly kind: "excluded" | "crowded"; readonly service: string }
+  | { readonly kind: "excluded" | "crowded" | "full"; readonly service: string }
   | { readonly kind: "other" }
 );
 
@@ -39,6 +39,7 @@ function readReason(line: string): Reason {
   if (service && names) return { line, kind: "unmount", service, names: names.split(/, ?/) };
   if (service && line.includes("which its constraints exclude")) return { line, kind: "excluded", service };
   if (service && line.includes("do not fit on one node")) return { line, kind: "crowded", service };
+  if (service && line.includes("there is no room on")) return { line, kind: "full", service };
   if (volume && line.includes("is external, but no node has")) return { line, kind: "absent", volume };
   if (volume && line.includes("mark it `external: true`")) return { line, kind: "owner", volume };
   if (name && hostname) return { line, kind: "move", name, hostname };

@@ -8,7 +8,7 @@ import { withCleanup } from "../../lab/with-lab";
 import { cli } from "../e2e/commands";
 import { say } from "../e2e/make-world";
 import type { OutputNode, World } from "../e2e/world";
-import { SERVICES, STACKS } from "./model";
+import { FULL_NODE, SERVICES, STACKS } from "./model";
 import { Namespace, PATHS, PREFIX } from "./namespace";
 import { hex, type Observation, type Report, type View } from "./observation";
 import type { NodeStep } from "./plan";
@@ -19,6 +19,7 @@ import type { Program } from "./program";
 export const TIMEOUT_SECONDS = 180;
 /** The marker in a volume that was made by hand. */
 export const HAND_MARKER = "by-hand";
+const BALLAST = "ballast";
 const SCRIPTS = `${PREFIX}-scripts.tar`;
 
 interface NodeAnswer {
@@ -65,6 +66,8 @@ export class Swarm {
         probes.set(name, await Probe.start(name, { ...world.target(publicAddress), hostKey: undefined }));
       const swarm = new Swarm(world, program, probes);
       await swarm.control.must(`base64 -d >${SCRIPTS}`, program.scripts.toString("base64"));
+      const memory = await swarm.probe(FULL_NODE).must("docker info --format '{{.MemTotal}}'");
+      await swarm.occupy("memory", `--reserve-memory ${memory}b`);
       return await withCleanup(
         () => act(swarm),
         () => (keep ? Promise.resolve() : swarm.clear()),
@@ -82,7 +85,20 @@ export class Swarm {
     await Promise.all(this.nodes.map(node => this.probe(node).must(`mkdir -p ${paths.join(" ")}`)));
     for (const folder of STACKS.map(stack => `swarm-stacks/${namespace.stack(stack)}`))
       await this.control.must(`mkdir -p ${folder} && tar -xmf ${SCRIPTS} -C ${folder}`);
+    const ports = STACKS.flatMap(stack => SERVICES.map(key => namespace.port(stack, key, "host")));
+    await this.occupy(
+      `ports-${this.namespaces}`,
+      ports.map(port => `--publish mode=host,target=${port},published=${port}`).join(" "),
+    );
     return namespace;
+  }
+
+  /** Starts a service that takes up room on {@link FULL_NODE}. In the host's network, its ports cost nothing. */
+  private async occupy(name: string, flags: string): Promise<void> {
+    const place = `--network host --constraint node.id==${this.world.node(FULL_NODE).nodeId}`;
+    await this.control.must(
+      `docker service create --quiet --detach --no-resolve-image --init --name ${BALLAST}-${name} ${place} ${flags} lab/workload:1 sleep 100000`,
+    );
   }
 
   /** Returns the name of the node that has this name or hostname. */
@@ -170,7 +186,7 @@ export class Swarm {
   }
 
   private async clear(): Promise<void> {
-    await this.removeStacks(PREFIX);
+    for (const prefix of [PREFIX, BALLAST]) await this.removeStacks(prefix);
     await this.perform({ action: "activate", node: "" });
     await this.control.must(`rm -rf ${SCRIPTS} swarm-stacks/${PREFIX}*`);
     const { labels } = await this.control.request<SwarmAnswer>("swarm", [[]]);

@@ -3,14 +3,16 @@
 from dataclasses import replace
 from itertools import count
 
-from data.labels import key_of
+from scheduler import has_room, is_allowed
+
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.model.service import Service, State, Task
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Node, Swarm
 from deploy.plan.operations import Action
 from deploy.plan.planner import plan_deployment
+from model.labels import key_of
+from model.service import Service, State, Task
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
 from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
 
 GIB = 2**30
@@ -44,7 +46,14 @@ def request(services, name="shop", volumes=None, **fields):
 class Cluster:
     def __init__(self, size=3):
         self.nodes = {
-            f"n{i}": Node(f"n{i}", f"n{i}", f"n{i}", resources={"MemoryBytes": 4 * GIB}) for i in range(size)
+            f"n{i}": Node(
+                f"n{i}",
+                f"n{i}",
+                f"n{i}",
+                reported={"node.ip": f"10.0.0.{i}", "node.platform.os": "linux"},
+                resources={"MemoryBytes": 4 * GIB},
+            )
+            for i in range(size)
         }
         self.services = {}
         self.networks = {}
@@ -55,17 +64,7 @@ class Cluster:
 
     @property
     def swarm(self):
-        nodes = [
-            replace(
-                node,
-                facts={
-                    "node.id": node.id,
-                    "node.hostname": node.hostname,
-                    **{f"node.labels.{key_of(name)}": mark for name, mark in node.records.items()},
-                },
-            )
-            for node in self.nodes.values()
-        ]
+        nodes = list(self.nodes.values())
         return Swarm(nodes, dict(self.services), dict(self.networks), {}, self.may_be_deleted, now=1e6)
 
     def plan(self, asked, **facts):
@@ -87,17 +86,14 @@ class Cluster:
         self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})
         for name in plan.removals:
             del self.services[name]
-        swarm = self.swarm
         for planned in plan.services.values():
             if planned.action is not Action.ADOPT and not planned.spec.is_step:
-                self.run(planned.spec, swarm=swarm)
+                self.run(planned.spec)
         return plan
 
-    def run(self, spec, on=(), swarm=None):
+    def run(self, spec, on=()):
         """Gives a service a spec. A task stays if only its placement differs and its node fits."""
-        fitting = [
-            node.id for node in (swarm or self.swarm).fitting(spec.template.constraints) if node.is_ready
-        ]
+        fitting = [node.id for node in self.nodes.values() if node.is_ready and is_allowed(node, spec.body)]
         same = spec.template.changed(Placement=None)
         old = self.services[spec.name].tasks if spec.name in self.services and not on else []
         tasks = [
@@ -106,8 +102,13 @@ class Cluster:
         tasks = tasks[: spec.replicas]
         for slot in sorted({str(i) for i in range(spec.replicas)} - {task.replica for task in tasks}):
             serial = next(self.serial)
-            if fitting and len(tasks) < spec.replicas:
-                node = on[int(slot)] if on else fitting[serial % len(fitting)]
+            roomy = [
+                node
+                for node in fitting
+                if has_room(self.nodes[node], spec.body, self.bodies_on(node, spec, tasks))
+            ]
+            if (on or roomy) and len(tasks) < spec.replicas:
+                node = on[int(slot)] if on else roomy[serial % len(roomy)]
                 tasks.append(
                     Task(
                         f"t{serial}",
@@ -121,9 +122,16 @@ class Cluster:
                 )
         self.services[spec.name] = Service(spec.name, spec, tasks, ports=spec.ports)
 
+    def bodies_on(self, node_id, spec, tasks):
+        """Yields the service spec of each task on a node, if the service of `spec` has these tasks."""
+        for other in {**self.services, spec.name: Service(spec.name, spec, tasks)}.values():
+            yield from (
+                other.spec.body for task in other.tasks if task.is_running and task.node_id == node_id
+            )
+
     def record(self, node_id, name, mark):
-        records = {**self.nodes[node_id].records, name: mark}
-        self.change(node_id, records={key: value for key, value in records.items() if value})
+        labels = {**self.nodes[node_id].labels, key_of(name): mark}
+        self.change(node_id, labels={key: value for key, value in labels.items() if value})
 
     def change(self, node_id, **fields):
         self.nodes[node_id] = replace(self.nodes[node_id], **fields)

@@ -3,12 +3,12 @@
 import pytest
 from cluster import Cluster, actions, request, said, service
 
+from checks.services import Rule, violations
 from deploy.model.facts import VolumeSearch
-from deploy.model.swarm import Availability
 from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Action
 from deploy.plan.summary import summarize
-from deploy.verify.checks import Rule, violations
+from model.swarm import Availability
 
 DISPOSABLE = {"digitalocean-swarm.disposable": "true"}
 TMPFS = {"driver_opts": {"type": "tmpfs", "device": "tmpfs"}}

@@ -7,10 +7,10 @@ from cluster import Cluster, actions, request, said, service
 from hypothesis import given
 from hypothesis import strategies as st
 
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Network
+from checks.services import isolation_violations
 from deploy.plan.operations import Action
-from deploy.verify.checks import isolation_violations
+from model.spec import ServiceSpec
+from model.swarm import Network
 from shared.service_labels import EXPLICIT_ALIASES_LABEL, INGRESS_LABEL, ROUTES_LABEL, STACK_LABEL
 
 INGRESS = "zz-ingress"
@@ -131,7 +131,7 @@ def test_status_finds_two_released_stacks_and_an_ingress_deployment_repairs_them
         cluster.deploy(stack_of(stack, {"api": routed(f"{stack}.org")}))
     for stack in ("prod", "stage"):
         as_released(cluster, f"{stack}_api")
-    assert [found.service for found in isolation_violations(cluster.swarm)] == ["prod_api", "stage_api"]
+    assert [found.about for found in isolation_violations(cluster.swarm)] == ["prod_api", "stage_api"]
     assert not cluster.plan(stack_of("blog", {"web": service()})).alias_removals
     cluster.deploy(
         request({"traefik": service(deploy={"labels": {INGRESS_LABEL: "loadBalancer"}})}, "ingress")

@@ -6,10 +6,10 @@ from cluster import Cluster, actions, request, service
 from hypothesis import given
 from hypothesis import strategies as st
 
-from deploy.model.service import Lifecycle, Service, State, Task
+from checks.services import Rule, violations
 from deploy.plan.operations import Action
 from deploy.plan.order import components
-from deploy.verify.checks import Rule, violations
+from model.service import Lifecycle, Service, State, Task
 
 policies = st.sampled_from(
     [{"condition": "none"}, {"condition": "on-failure"}, {"condition": "on-failure", "max_attempts": 3}]

@@ -41,5 +41,5 @@ def test_a_service_that_needs_no_earlier_data_does_not_wait(db):
 
 def test_a_path_on_a_block_volume_has_survived():
     cluster = Cluster()
-    cluster.change("n1", lasting=["/srv"])
+    cluster.change("n1", assumed_persistent=["/srv"])
     assert not cluster.plan(request({"db": service("/srv/rows")}), before_recovery=HAD).refusals

@@ -6,10 +6,10 @@ from cluster import GIB, Cluster, request, said, service
 from hypothesis import given
 from hypothesis import strategies as st
 
+from checks.services import violations
 from deploy.model.facts import VolumeSearch
 from deploy.plan.external import volumes_to_search
 from deploy.plan.operations import Action
-from deploy.verify.checks import violations
 
 VOLUMES = ("rows", "files", "logs")
 NODES = ("n0", "n1", "n2")

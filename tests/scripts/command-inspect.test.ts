@@ -1,15 +1,15 @@
 import { once } from "node:events";
-import { mkdirSync, rmSync, utimesSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
 
 import type { Cluster } from "../../commands/cluster";
-import { inspectCluster, inspectSwarm } from "../../commands/inspect/inspect";
+import { inspectCluster } from "../../commands/inspect/inspect";
 import { Ssh } from "../../commands/ssh";
 import { reportOn, type StatusReport } from "../../commands/status/report";
 import { unlock } from "../../commands/unlock";
 import { FakePrograms } from "../commands/fake-programs";
-import { CLUSTER, engineNode, OUTPUTS, service } from "../commands/fixtures";
+import { CLUSTER, found, OUTPUTS } from "../commands/fixtures";
 
 /**
  * Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable.
@@ -21,29 +21,21 @@ patience=10
 [ "$1" != -o ] || { patience="\${2#ConnectTimeout=}"; shift 2; }
 [ "$1" != -T ] || shift
 shift 2
-export HOST="$1" UNITS="$DIR/$1"
+export HOST="$1"
 shift
 [ -e "$DIR/$HOST" ] || { echo "ssh: connect to host $HOST port 22: No route to host" >&2; exit 255; }
 if [ -e "$DIR/$HOST/banner-seconds" ] && (($(cat "$DIR/$HOST/banner-seconds") > patience)); then
   echo "Connection timed out during banner exchange" >&2
   exit 255
 fi
+[ ! -e "$DIR/$HOST/hangs" ] || exec sleep 3600
 exec bash -c "$*"`,
   curl: `
 path="\${!#}"
 path="\${path#http://docker/}"
 cat "$DIR/$HOST/\${path%%\\?*}"`,
-  // The output of systemd-analyze in Berlin's time zone.
-  "systemd-analyze": `
-cat <<TURNS
-Normalized form: Mon..Fri *-*-* 03:30:00 UTC
-    Next elapse: Mon 2026-12-21 04:30:00 CET
-       (in UTC): Mon 2026-12-21 03:30:00 UTC
-       From now: 1 day 23h ago
-       Iter. #2: Tue 2026-12-22 04:30:00 CET
-       (in UTC): Tue 2026-12-22 03:30:00 UTC
-       From now: 23h ago
-TURNS`,
+  python3: `
+cat "$DIR/$HOST/status" || { echo "volumes: error: the swarm has no leader" >&2; exit 1; }`,
   docker: `
 case "$1 $2" in
 "info --format") cat "$DIR/$HOST/state" ;;
@@ -62,7 +54,6 @@ function cluster(swarm: Readonly<Record<string, unknown>>): void {
   const host = (name: string, answers: Readonly<Record<string, unknown>>) => {
     mkdirSync(fake.at(`${name}/swarm/certificates`), { recursive: true });
     fake.write(`${name}/swarm/certificates/swarm-node.crt`, pem);
-    mkdirSync(fake.at(`${name}/networks`), { recursive: true });
     for (const [path, answer] of Object.entries(answers))
       fake.write(`${name}/${path}`, `${JSON.stringify(answer)}\n`);
   };
@@ -72,17 +63,11 @@ function cluster(swarm: Readonly<Record<string, unknown>>): void {
     Swarm: { LocalNodeState: "active", ControlAvailable: true, Cluster: { ID: "the-swarm" } },
   });
   host("control-endpoint", { info: info("control-endpoint"), ...swarm });
-  for (const { name } of CLUSTER.nodes) host(name, { info: info(name) });
+  for (const { name } of CLUSTER.nodes) host(name, { info: info(name), version: {} });
 }
 
-const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
-const tasks = [{ ServiceID: "service-web", NodeID: "id-of-web-0", Status: { State: "running" } }];
-const SWARM = {
-  nodes: NODES,
-  services: [service("web", 1, 1)],
-  tasks,
-  "networks/ingress": { IPAM: { Config: [{ Subnet: "10.192.0.0/20" }] } },
-};
+const { swarm: healthy } = found();
+const SWARM = { status: "view" in healthy && healthy.view };
 
 const status = (of = CLUSTER): Promise<StatusReport> =>
   Ssh.within(of, async ssh => reportOn(of, await inspectCluster(of, ssh)));
@@ -134,32 +119,20 @@ test("a host without a certificate answers like any other", async () => {
 });
 
 test("if the control endpoint leads to no manager, the next one is asked", async () => {
-  cluster({ nodes: { message: "rpc error: The swarm does not have a leader." }, services: [], tasks: [] });
+  cluster({});
   for (const [path, answer] of Object.entries(SWARM)) fake.write(`manager-2/${path}`, JSON.stringify(answer));
   const { findings, raft } = await status();
   expect(findings[0]?.what).toMatch(/does not lead to a manager that works: the swarm has no leader$/);
   expect(raft?.voters).toBe(3);
 });
 
-test.each<[string, Readonly<Record<string, string>>, string]>([
-  ["the last backup", { "digitalocean-swarm.backup": "2026-12-18T09:00:00Z" }, "2026-12-01T09:00:00Z"],
-  ["a later schedule", { "digitalocean-swarm.backup": "2026-12-01T09:00:00Z" }, "2026-12-18T09:00:00Z"],
-  ["the schedule, if there was no backup", {}, "2026-12-18T09:00:00Z"],
-])(
-  "a manager reports when the second scheduled backup is due, counted from %s",
-  async (_, Labels, schedule) => {
-    const Spec = { Role: "manager", Availability: "active", Labels } as const;
-    cluster({ ...SWARM, nodes: [engineNode("manager-0", { Spec }), engineNode("manager-1")] });
-    const timer = "control-endpoint/digitalocean-swarm-backup.timer";
-    fake.write(timer, "[Timer]\nOnCalendar=Mon..Fri *-*-* 03:30:00 UTC\nAccuracySec=1s\n");
-    utimesSync(fake.at(timer), new Date(), new Date(schedule));
-    const { swarm } = await Ssh.within(CLUSTER, ssh => inspectSwarm(CLUSTER, ssh));
-    expect(swarm).toMatchObject({ view: { backupDue: new Date("2026-12-22T03:30:00Z") } });
-    expect(fake.calls()).toContain(
-      "systemd-analyze calendar --base-time=2026-12-18 09:00:00 UTC --iterations=2 Mon..Fri *-*-* 03:30:00 UTC",
-    );
-  },
-);
+test("a manager that hangs does not hold up the report", async () => {
+  cluster(SWARM);
+  fake.write("manager-1/status", JSON.stringify(SWARM.status));
+  for (const host of ["control-endpoint", "manager-0"]) fake.write(`${host}/hangs`, "");
+  const said = (await status()).findings.map(({ what }) => what).join("\n");
+  expect(said).toMatch(/manager that works: it did not respond in time\nmanager-0 may be overloaded/);
+}, 110_000);
 
 test("unlock gives the key to the locked managers, only on stdin, and names those that do not answer", async () => {
   cluster(SWARM);

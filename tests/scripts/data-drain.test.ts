@@ -56,6 +56,14 @@ describe.each<[string, (host: FakeHost) => ReturnType<FakeHost["run"]>]>([
     ]);
   });
 
+  test("waits for a running one-off, and drains nothing if it does not finish", async () => {
+    const host = swarmWith();
+    host.engine.specs.add("migrate", { labels: { "digitalocean-swarm.lifecycle": "one-off" } });
+    const { code, stderr } = await drain(host);
+    expect(stderr).toMatch(/waited 5 s for migrate to finish\n.*migrate is a one-off that is still running/);
+    expect([code, host.engine.changes]).toEqual([1, []]);
+  });
+
   test("goes on for one that fits its node alone, and warns of several replicas", async () => {
     const host = swarmWith();
     host.engine.specs.add("own", { mounts: ["rows"], constraints: ["node.hostname==host-web-0"] });

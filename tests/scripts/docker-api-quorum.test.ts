@@ -125,3 +125,11 @@ test.each([
   expect(await serve(host, { UNLOCK_KEY })).toMatchObject({ code: 0 });
   expect(restarts(host)).toBe(1);
 });
+
+test("one of three is not restarted while a removed manager still has a vote", async () => {
+  const host = among(healthy).is({ removedVoters: [{ NodeID: "old", Addr: "10.0.0.9:2377" }] });
+  expect((await serve(host)).stderr).toMatch(
+    /4 managers would have no quorum.* a removed manager at 10.0.0.9:2377/,
+  );
+  expect(restarts(host)).toBe(0);
+});

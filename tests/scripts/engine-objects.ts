@@ -111,8 +111,3 @@ export function nodeOf(ID: string, state: NodeState, TLSInfo: object): EngineNod
     ...(Reachability ? { ManagerStatus: { Reachability, Addr: Address && `${Address}:2377` } } : {}),
   };
 }
-/** The status of a task that the scheduler finds no node for. */
-export const NO_PLACE = {
-  State: "pending",
-  Err: "no suitable node (scheduling constraints not satisfied on 2 nodes)",
-};

@@ -35,8 +35,7 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
     return "";
   }
   if (line === "node ls --filter role=manager --quiet") return lines(managers(engine).map(({ ID }) => ID));
-  if (line === "ps --quiet --filter label=com.docker.swarm.task.id")
-    return lines(engine.tasks[engine.nodeId] ?? []);
+  if (line === "ps --quiet --filter label=com.docker.swarm.task.id") return lines(engine.containers);
   if (line.startsWith("ps --all --quiet --filter")) return "";
   if (line === "node ls --quiet") return lines([...engine.nodes.keys()]);
   if (line === "node ls --format {{.Status}} {{.ManagerStatus}}")
@@ -64,6 +63,8 @@ function info(engine: FakeEngine, view: string): string {
   const { state, manager, nodeId, error, root, hasLeader, swarm } = engine;
   if (view.startsWith("{{if .ID}}{{with .Swarm}}"))
     return [state, manager, nodeId || "-", (manager && hasLeader && swarm.ID) || "-", error].join(" ");
+  if (view.includes("{{println .NodeID .Addr}}"))
+    return lines(engine.voters.map(({ NodeID, Addr }) => `${NodeID} ${Addr}`));
   if (view.startsWith("{{range .Swarm.RemoteManagers}}"))
     return [...engine.nodes.values()].map(({ ManagerStatus }) => `${ManagerStatus?.Addr ?? ""} `).join("");
   if (view === "{{.DockerRootDir}}") return root;

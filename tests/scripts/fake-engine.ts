@@ -6,7 +6,6 @@ import {
   type EngineNode,
   newSwarm,
   NO_LEADER,
-  NO_PLACE,
   type NodeSpec,
   Refusal,
   refuse,
@@ -47,19 +46,8 @@ export class FakeEngine {
   public readonly joins: string[] = [];
   public readonly swarm = newSwarm();
   public readonly nodes = new Map<string, EngineNode>();
-  /** The numbers of running and of desired tasks, by service. */
-  public services: Record<string, [number, number]> = {};
-  /** The services that are tied to a node that takes no tasks. */
-  public readonly placeless = new Set<string>();
-  /** The modes, by service. Other services are replicated. */
-  public readonly modes: Record<string, "Global" | "ReplicatedJob"> = {};
-  /** The mounts, by service. */
-  public readonly mounts: Record<string, readonly object[]> = {};
-  /** The tasks of each service, if a test sets them. */
-  public readonly serviceTasks: Record<string, readonly object[]> = {};
-  /** The states of tasks, by node. A state may be followed by the task's service: `running web`. */
-  public tasks: Record<string, string[]> = {};
-  /** Further services, with whole specs and tasks that follow them. */
+  /** The IDs of the task containers on this host. */
+  public containers: string[] = [];
   public readonly specs = new FakeServices(this.nodes, what => this.changed(what));
   public readonly objects = new FakeObjects(what => this.changed(what));
   /** The local volumes, each as a line of `docker volume inspect` in disk.sh. */
@@ -118,6 +106,15 @@ export class FakeEngine {
     const node = this.nodes.get(id);
     if (!node) throw new Error(`there is no node ${id}`);
     return node;
+  }
+
+  /** The members of the Raft group. */
+  public get voters(): { NodeID: string; Addr: string }[] {
+    return [...this.nodes.values()]
+      .flatMap(({ ID: NodeID, ManagerStatus }) =>
+        ManagerStatus ? [{ NodeID, Addr: ManagerStatus.Addr }] : [],
+      )
+      .concat(this.removedVoters);
   }
 
   /** Notes a change. */
@@ -190,9 +187,8 @@ export class FakeEngine {
     }
     if (what === "GET /swarm/unlockkey") return { UnlockKey: this.unlockKey };
     if (what === "GET /nodes") return [...this.nodes.values()];
-    if (what === "GET /services") return [...this.listServices(query), ...this.specs.list(query)];
-    if (what === "GET /tasks")
-      return this.specs.all.size > 0 ? this.specs.listTasks(query) : this.listTasks(query);
+    if (what === "GET /services") return this.specs.list(query);
+    if (what === "GET /tasks") return this.specs.listTasks(query);
     if (top === "services") return this.specs.route(method, id ?? "", query, body, hasLogin);
     const node = top === "nodes" ? this.nodes.get(decodeURIComponent(id ?? "")) : undefined;
     if (top === "nodes" && !node) throw refuse(`node ${id ?? ""} not found`, 404);
@@ -226,11 +222,7 @@ export class FakeEngine {
         LocalNodeState: this.state,
         ControlAvailable: this.manager,
         Error: this.error,
-        RemoteManagers: [...this.nodes.values()]
-          .flatMap(({ ID: NodeID, ManagerStatus }) =>
-            ManagerStatus ? [{ NodeID, Addr: ManagerStatus.Addr }] : [],
-          )
-          .concat(this.removedVoters),
+        RemoteManagers: this.voters,
         ...(this.manager ? { Cluster: { ID: this.hasLeader ? ID : "" } } : {}),
       },
     };
@@ -251,39 +243,5 @@ export class FakeEngine {
     this.state = "active";
     this.nodeId = "joined-node";
     return undefined;
-  }
-
-  private listServices(query: URLSearchParams): object[] {
-    return Object.entries(this.services).map(([Name, [RunningTasks, DesiredTasks]]) => ({
-      ID: Name,
-      Spec: {
-        Name,
-        Mode: { [this.modes[Name] ?? "Replicated"]: {} },
-        TaskTemplate: { ContainerSpec: { Image: `${Name}:2.10@sha256:00`, Mounts: this.mounts[Name] } },
-      },
-      ...(query.get("status") === "true" && {
-        ServiceStatus: { RunningTasks, DesiredTasks, CompletedTasks: 0 },
-      }),
-    }));
-  }
-
-  private listTasks(query: URLSearchParams): readonly object[] {
-    const { node = [""], service } = JSON.parse(query.get("filters") ?? "") as {
-      node?: [string];
-      service?: [string];
-    };
-    if (service)
-      return (
-        this.serviceTasks[service[0]] ?? [
-          {
-            DesiredState: "running",
-            Status: this.placeless.has(service[0]) ? NO_PLACE : { State: "starting" },
-          },
-        ]
-      );
-    return (this.tasks[node[0]] ?? []).map(text => {
-      const [State, ServiceID = ""] = text.split(" ");
-      return { NodeID: node[0], ServiceID, Status: { State } };
-    });
   }
 }

@@ -75,6 +75,10 @@ export class FakeServices {
   public tasks: Task[] = [];
   /** The nodes that reject every task, as they lack the image. */
   public readonly rejecting = new Set<string>();
+  /** Why the scheduler finds no node for a task with the fate `no room`. */
+  public shortage = "insufficient resources";
+  /** Whether tasks ignore the request to stop. */
+  public hangs = false;
   /** The error of a rejected task. */
   public rejection = "No such image";
 
@@ -138,6 +142,12 @@ export class FakeServices {
     return this.toRun(name).flatMap(({ Status, NodeID }) => (Status.State === "running" ? [NodeID] : []));
   }
 
+  /** Sets the state of a service's tasks that have not ended. */
+  public setState(name: string, State: string): void {
+    for (const { ServiceID, Status } of this.tasks)
+      if (ServiceID === name && ["starting", "running"].includes(Status.State)) Status.State = State;
+  }
+
   public constraintsOf(name: string): string[] | undefined {
     return this.all.get(name)?.Spec.TaskTemplate.Placement.Constraints;
   }
@@ -148,10 +158,6 @@ export class FakeServices {
     return this.ofStack(query).map(service => ({
       ...service,
       Endpoint: { Ports: [...portsOf(service.Spec), ...(this.releasing.get(service.ID)?.ports ?? [])] },
-      ServiceStatus: {
-        RunningTasks: this.placesOf(service.ID).length,
-        DesiredTasks: replicasOf(service.Spec),
-      },
     }));
   }
 
@@ -242,7 +248,8 @@ export class FakeServices {
         const isMisplaced = task.NodeID
           ? !fitting.some(({ ID }) => ID === task.NodeID)
           : free && this.fateOf(task.Spec) !== "no room";
-        if (isMisplaced || !isCurrent(task) || task.Slot > replicasOf(service.Spec)) stop(task, "shutdown");
+        if (isMisplaced || !isCurrent(task) || task.Slot > replicasOf(service.Spec))
+          stop(task, this.hangs ? "running" : "shutdown");
       }
       for (let slot = 1; slot <= replicasOf(service.Spec); slot++) {
         const last = this.tasks.findLast(task => task.ServiceID === service.ID && task.Slot === slot);
@@ -256,7 +263,7 @@ export class FakeServices {
     const ID = `task-${String(this.made++).padStart(4, "0")}`;
     const fate = this.rejecting.has(node ?? "") ? "rejected" : this.fateOf(Spec.TaskTemplate);
     const NodeID = fate === "no room" ? undefined : node;
-    const lacks = fate === "no room" ? "insufficient resources" : "scheduling constraints not satisfied";
+    const lacks = fate === "no room" ? this.shortage : "scheduling constraints not satisfied";
     const Status = !NodeID
       ? {
           State: "pending",

@@ -2,6 +2,7 @@ import { utimesSync } from "node:fs";
 
 import { NO_LEADER, type NodeState, refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
+import type { Fate } from "./fake-services";
 
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 15 };
 const MANAGER: NodeState = { Role: "manager", Reachability: "reachable" };
@@ -37,7 +38,8 @@ describe("a node that leaves", () => {
 
   test("is removed after the time limit if its tasks do not stop", async () => {
     const host = new FakeHost().manager().node("gone");
-    host.engine.tasks = { gone: ["shutdown", "starting"] };
+    host.engine.specs.add("web");
+    host.engine.specs.hangs = true;
     expect(await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 })).toMatchObject({
       code: 0,
       stderr:
@@ -46,87 +48,66 @@ describe("a node that leaves", () => {
     expect(host.hasNode("gone")).toBe(false);
   });
 
-  test("waits until its services run as many tasks as before, and waits for no other service", async () => {
-    const host = new FakeHost().manager().node("gone");
-    const { engine } = host;
-    engine.tasks = { gone: ["running web", "running more"] };
-    engine.services = { web: [2, 2], broken: [0, 1], more: [3, 2] };
-    let looks = 0;
-    engine.when(/^POST \/nodes\/gone/, times => {
-      if (times < 2) return;
-      engine.tasks = {};
-      engine.services = { web: [1, 2], broken: [0, 1], more: [2, 2] };
-    });
-    engine.when(/^GET \/services/, () => {
-      if (engine.services.web?.[0] === 1 && ++looks === 3) engine.services.web = [2, 2];
-    });
-    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(looks).toBe(3);
-  });
-
-  test.each([
-    ["waits for other nodes that fetch the image of a global service", [], 3],
-    ["does not wait for a node on which that task has failed before", [{ State: "failed" }], 1],
-  ])("%s", async (_, before, looks) => {
-    const host = new FakeHost().manager().node("gone");
-    const { engine } = host;
-    const task = (Status: object) => ({ NodeID: "new", DesiredState: "running", Status });
-    engine.services = { ingress: [1, 2] };
-    engine.serviceTasks.ingress = [...before, { State: "preparing" }].map(task);
-    engine.when(/^GET \/services/, times => {
-      if (times === 3) engine.services.ingress = [2, 2];
-      if (times === looks + 1) expect(engine.changes).toEqual(["update gone Availability=pause Labels"]);
-    });
-    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(engine.count(/^GET \/services/)).toBeGreaterThan(looks);
-  });
-
-  /** Makes a host with a service whose only running task is on the leaving node, and cannot move to another one. */
-  function tied(Err: string) {
-    const host = new FakeHost().manager().node("gone");
-    const { engine } = host;
-    engine.services = { web: [1, 2] };
-    engine.tasks = { gone: ["running web"] };
-    engine.serviceTasks.web = [{ DesiredState: "running", Status: { State: "pending", Err } }];
-    engine.when(/^POST \/nodes\/gone/, times => {
-      if (times < 2) return;
-      engine.tasks = {};
-      engine.services = { web: [0, 2] };
-    });
+  /** Makes a host with a service on the leaving node, whose later tasks have this fate. */
+  function serving(fate: Fate) {
+    const host = new FakeHost().manager().node("gone").node("other");
+    host.engine.specs.add("web", { on: ["gone"] });
+    host.engine.specs.fateOf = () => fate;
     return host;
   }
 
-  test.each([
-    "No such image: web:2",
-    "no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)",
-    "no suitable node (host-mode port already in use on 1 node; scheduling constraints not satisfied on 1 node)",
-  ])("stays, and gets its tasks back, if a service would be worse off: %s", async reason => {
-    const host = tied(reason);
-    const { code, stderr } = await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 });
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringContaining(`worse off without it: web runs 0 of 2 tasks (${reason}). Mend that`),
-    ]);
-    expect(host.engine.changes).toEqual([...DRAINED, "locked update gone Availability=active Labels"]);
+  test("waits until its services run as many tasks as before, and waits for no other service", async () => {
+    const host = serving("unhealthy");
+    const { engine } = host;
+    engine.specs.add("broken", { constraints: ["node.role==none"] });
+    engine.when(/^GET \/services/, times => {
+      if (times === 12) engine.specs.setState("web", "running");
+    });
+    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
+    expect(engine.specs.placesOf("web")).toEqual(["other"]);
   });
 
-  test("does not wait out a task that finds no node", async () => {
-    const host = tied("no suitable node (insufficient resources on 2 nodes)");
-    const { stderr } = await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 600 });
-    expect(stderr).toContain("worse off without it");
-    expect(host.engine.asked.length).toBeLessThan(200);
+  test.each([
+    ["waits for other nodes that fetch the image of a global service", false],
+    ["does not wait for a node on which that task has failed before", true],
+  ])("%s", async (_, hasFailed) => {
+    const host = new FakeHost().manager().node("new").node("gone");
+    const fates: Fate[] = hasFailed ? ["rejected"] : [];
+    host.engine.specs.fateOf = () => fates.pop() ?? "unhealthy";
+    host.engine.specs.add("ingress", { mode: { Global: {} } });
+    const { code, stderr } = await host.run("leave", VARIABLES);
+    expect([code, stderr.includes("waited 15 s for services to start")]).toEqual([0, !hasFailed]);
   });
+
+  test.each<[Fate, string]>([
+    ["rejected", "its registry login is missing or no longer valid"],
+    ["no room", "insufficient resources"],
+    ["no room", "host-mode port already in use"],
+  ])(
+    "stays, and gets its tasks back at once, if a service would be worse off: %s, %s",
+    async (fate, reason) => {
+      const host = serving(fate);
+      host.engine.specs.shortage = reason;
+      const { code, stderr } = await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 600 });
+      expect([code, stderr]).toEqual([
+        1,
+        expect.stringMatching(`worse off without it: web runs 0 of 1 tasks .*${reason}`),
+      ]);
+      expect(host.engine.changes).toEqual([...DRAINED, "locked update gone Availability=active Labels"]);
+      expect(host.engine.asked.length).toBeLessThan(200);
+    },
+  );
 
   test("stays even if an earlier run was interrupted after it had drained the node", async () => {
-    const host = tied("No such image: web:2");
-    host.engine.when(/^GET \/tasks/, times => {
-      if (times === 3) host.kill();
+    const host = serving("no room");
+    host.engine.when(/^GET \/tasks/, () => {
+      if (host.engine.node("gone").Spec.Availability === "drain") host.kill();
     });
     expect((await host.run("leave", VARIABLES)).code).not.toBe(0);
     host.engine.forget();
     expect(host.engine.node("gone").Spec.Availability).toBe("drain");
     const { stderr } = await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 });
-    expect(stderr).toMatch(/error: stays in the swarm, .*web runs 0 of 2 tasks/);
+    expect(stderr).toMatch(/error: stays in the swarm, .*web runs 0 of 1 tasks/);
     expect(host.engine.node("gone").Spec.Availability).toBe("active");
   });
 
@@ -138,20 +119,10 @@ describe("a node that leaves", () => {
     expect(host.engine.changes.at(-1)).toBe("locked update gone Availability=active Labels");
   });
 
-  test("does not wait for tasks that have ended", async () => {
-    const host = new FakeHost().manager().node("gone");
-    host.engine.tasks = {
-      gone: ["shutdown", "complete", "failed", "rejected", "orphaned"],
-      other: ["running"],
-    };
-    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-  });
-
   test("is not waited for if it is dead", async () => {
     const host = new FakeHost().manager().node("gone", { ...MANAGER, State: "down" });
-    host.engine.tasks = { gone: ["running"] };
-    host.engine.services = { web: [1, 1] };
-    host.engine.when(/^POST \/nodes/, () => (host.engine.services = { web: [0, 1] }));
+    host.engine.specs.hangs = true;
+    host.engine.specs.add("web", { on: ["gone"] });
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
     expect(host.engine.changes).toEqual([
       ...DRAINED,

@@ -69,13 +69,14 @@ describe("a droplet that is being replaced, and never got a name", () => {
     "is drained before it is removed: %s",
     async Hostname => {
       const host = cluster({ left: { Hostname } });
-      host.engine.tasks.left = ["running"];
+      host.engine.specs.add("web", { on: ["left"] });
+      host.engine.specs.hangs = true;
       host.engine.when(/^GET \/tasks/, times => {
-        if (times === 3) host.engine.tasks.left = ["shutdown"];
+        if (times === 4) host.engine.specs.setState("web", "shutdown");
       });
       expect((await reconcile(host)).code).toBe(0);
       expect(host.engine.changes).toEqual(["update left Availability=drain", ...GOES]);
-      expect(host.engine.count(/^GET \/tasks/)).toBe(3);
+      expect(host.engine.count(/^GET \/tasks/)).toBe(4);
     },
   );
 

@@ -3,6 +3,10 @@ import * as path from "node:path";
 
 import { FakeHost, SCRIPTS } from "./fake-host";
 
+const hex = (name: string) => `digitalocean-swarm.data.hex.${Buffer.from(name).toString("hex")}`;
+/** The stack has all volumes of the first template. Another stack has one of the second. */
+const TEMPLATES = ["rows-{{.Task.Slot}}", "{{.Service.Name}}-logs", "/srv/(shop"].map(hex);
+
 /** A docker command whose objects are files: `KIND/NAME`, with the owner in it. A file `stuck` has why none can be removed. */
 const DOCKER = `#!/bin/bash
 cd "$FAKE"
@@ -10,9 +14,9 @@ case "$1 $2" in
   "stack ps") exit 1 ;;
   *" ls") for one in $(ls "$1" 2>/dev/null); do [[ $* != *owner=* || $* == *owner=$(<"$1/$one")* ]] && echo "$one"; done; true ;;
   "service create") echo "job" >>changes; [[ ! -e no-busybox ]] ;;
-  "service logs") echo shop_rows ;;
+  "service logs") printf '%s\\n' shop_rows rows-1 shop_web-logs kept:rows-old kept:blog_web-logs ;;
   "service ps" | "inspect --format") echo web-0 ;;
-  "node inspect") echo '{"digitalocean-swarm.data.volume.shop_rows":"here","digitalocean-swarm.data.volume.shop_rows2":"here"}' ;;
+  "node inspect") echo '{${TEMPLATES.map(key => `"${key}":"here"`).join()},"digitalocean-swarm.data.volume.shop_rows":"here","digitalocean-swarm.data.volume.shop_rows2":"here"}' ;;
   "node update") echo "forget $4" >>changes ;;
   "network rm") [[ ! -e stuck ]] || { cat stuck; exit 1; } ;&
   *" rm") for one in "\${@:3}"; do rm -f "$1/$one"; echo "remove $1 $one" >>changes; done ;;
@@ -26,7 +30,13 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
     "volumes go with their records if that is asked for",
     "remove",
     {},
-    [...ALL, "job", "forget digitalocean-swarm.data.volume.shop_rows", "remove service shop_remove-volumes"],
+    [
+      ...ALL,
+      "job",
+      `forget ${TEMPLATES[0]}`,
+      "forget digitalocean-swarm.data.volume.shop_rows",
+      "remove service shop_remove-volumes",
+    ],
     /^$/,
   ],
   [

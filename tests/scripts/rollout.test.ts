@@ -1,5 +1,4 @@
 import type { NodeState } from "./engine-objects";
-import type { FakeEngine } from "./fake-engine";
 import { FakeHost, type Outcome } from "./fake-host";
 
 const INPUT = {
@@ -29,18 +28,14 @@ describe("the next nodes", () => {
   test("are drained, and waited for until their tasks run elsewhere", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0")).node("w1", named("web-1"));
     const { engine } = host;
-    engine.services = { web: [2, 2], broken: [0, 1] };
-    engine.tasks = { w0: ["running web"] };
-    let looks = 0;
-    engine.when(/^POST/, () => (engine.services = { web: [1, 2], broken: [0, 1] }));
-    engine.when(/^GET \/tasks/, () => {
-      if (engine.services.web?.[0] === 1 && ++looks === 3) engine.tasks = {};
-    });
-    engine.when(/^GET \/services/, () => {
-      if (looks > 6) engine.services.web = [2, 2];
+    engine.specs.add("web", { on: ["w0", "w1"] });
+    engine.specs.add("broken", { constraints: ["node.role==none"] });
+    engine.specs.fateOf = () => "unhealthy";
+    engine.when(/^GET \/services/, times => {
+      if (times === 7) engine.specs.setState("web", "running");
     });
     expect(await roll(host)).toEqual({ code: 0, stdout: "", stderr: "web-0: is drained\n" });
-    expect(looks).toBeGreaterThan(6);
+    expect(engine.specs.placesOf("web")).toEqual(["w1", "w1"]);
     expect(engine.changes).toEqual(["locked update w0 Availability=drain Labels"]);
     const kept = host.engine.node("w0").Spec.Labels?.["digitalocean-swarm.rollout"] ?? "";
     expect(JSON.parse(kept)).toEqual({
@@ -72,14 +67,15 @@ describe("the next nodes", () => {
 
   test("get an engine that refuses old clients only after a warning names the services that use Docker's socket", async () => {
     const host = new FakeHost().manager().node("w0", named("web-0"));
-    host.engine.services = { ingress: [1, 1], web: [1, 1] };
-    host.engine.mounts.ingress = [{ Source: "/var/run/docker.sock", Target: "/var/run/docker.sock" }];
-    const warning = /^web-0: warning: Docker 29\.1\.0 does not answer .*: ingress \(ingress:2\.10\)\n/;
+    const client = { mounts: ["/var/run/docker.sock"] };
+    host.engine.specs.add("ingress", client);
+    host.engine.specs.add("web");
+    const warning = /^web-0: warning: Docker 29\.1\.0 does not answer .*: ingress \(image\)\n/;
     expect((await roll(host, { VERSION: "29.1.0" })).stderr).toMatch(warning);
     const other = new FakeHost().manager().node("w0", named("web-0"));
     expect((await roll(other)).stderr).not.toContain("warning");
     const later = new FakeHost().manager().node("w0", named("web-0"));
-    Object.assign(later.engine, { services: host.engine.services, mounts: host.engine.mounts });
+    later.engine.specs.add("ingress", client);
     expect((await roll(later, { VERSION: "29.3.0" })).stderr).not.toContain("warning");
   });
 
@@ -109,15 +105,22 @@ describe("the next nodes", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
+  test("may not be managers while a removed manager's vote would cost the quorum", async () => {
+    const host = new FakeHost().manager().is({ removedVoters: [{ NodeID: "old", Addr: "10.0.0.9:2377" }] });
+    for (const name of ["m0", "m1", "m2"])
+      host.node(name, named(name, { Role: "manager", Reachability: "reachable" }));
+    const { code, stderr } = await roll(host, { NAMES: "m0" });
+    expect([code, stderr, host.engine.changes]).toEqual([
+      1,
+      expect.stringContaining("at 10.0.0.9:2377, still counts"),
+      [],
+    ]);
+  });
+
   test("get their tasks back if a service would be worse off, and the rollout stops", async () => {
-    const host = new FakeHost().manager().node("w0", named("web-0"));
-    const { engine } = host;
-    engine.services = { web: [2, 2] };
-    engine.tasks = { w0: ["running web"] };
-    engine.when(/^POST/, times => {
-      engine.tasks = {};
-      engine.services = { web: [times === 1 ? 1 : 2, 2] };
-    });
+    const host = new FakeHost().manager().node("w0", named("web-0")).node("w1");
+    host.engine.specs.add("web", { on: ["w0", "w1"] });
+    host.engine.specs.fateOf = () => "unhealthy";
     const { code, stderr } = await roll(host);
     expect([code, stderr]).toEqual([
       1,
@@ -129,22 +132,15 @@ describe("the next nodes", () => {
     expect(host.labels("w0").join()).not.toContain("rollout");
   });
 
-  const portInUse =
-    "no suitable node (1 node not available for new tasks; host-mode port already in use on 1 node)";
-  const task = (DesiredState: string, Status: object) => ({
-    serviceTasks: { web: [{ DesiredState, Status }] },
-  });
-  test.each<[string, Partial<FakeEngine>, number]>([
-    ["a job", { modes: { web: "ReplicatedJob" } }, 1],
-    ["a service that ends once", task("shutdown", { State: "complete" }), 1],
-    ["a service with one task for each node", task("running", { State: "pending", Err: portInUse }), 2],
-    ["a service that is tied to them", { placeless: new Set(["web"]) }, 1],
-  ])("are not held up by %s", async (_, service, replicas) => {
-    const host = new FakeHost().manager().node("w0", named("web-0"));
-    host.is({ ...service, services: { web: [replicas, replicas] }, tasks: { w0: ["running web"] } });
-    host.engine.when(/^POST/, () => host.is({ tasks: {}, services: { web: [replicas - 1, replicas] } }));
-    expect((await roll(host)).code).toBe(0);
-  });
+  test.each(["host-mode port already in use", "scheduling constraints not satisfied"])(
+    "are not held up by a task that fits only there: %s",
+    async shortage => {
+      const host = new FakeHost().manager().node("w0", named("web-0"));
+      host.engine.specs.add("web");
+      Object.assign(host.engine.specs, { shortage, fateOf: () => "no room" });
+      expect((await roll(host)).code).toBe(0);
+    },
+  );
 });
 
 describe("nodes that were changed", () => {
@@ -167,10 +163,10 @@ describe("nodes that were changed", () => {
 
   test("first run the tasks that had no other place, before the next nodes are drained", async () => {
     const host = new FakeHost().manager().node("w0", changed()).node("w1", named("web-1"));
-    host.engine.services = { web: [1, 2] };
-    host.engine.placeless.add("web");
+    host.engine.specs.fateOf = () => "unhealthy";
+    host.engine.specs.add("web", { constraints: ["node.labels.digitalocean-swarm.node==web-0"] });
     host.engine.when(/^GET \/services/, times => {
-      if (times === 6) host.engine.services.web = [2, 2];
+      if (times === 4) host.engine.specs.setState("web", "running");
     });
     expect((await roll(host, { NAMES: "web-1" })).code).toBe(0);
     expect(host.engine.count(/^GET \/services/)).toBeGreaterThan(6);
@@ -193,12 +189,15 @@ describe("nodes that were changed", () => {
       .node("w0", changed({ "digitalocean-swarm.rollout": kept }))
       .node("w1", named("web-1"));
     const { engine } = host;
-    engine.services = { ingress: [1, 1] };
-    engine.modes.ingress = "Global";
+    engine.specs.fateOf = () => "unhealthy";
+    engine.specs.add("ingress", {
+      mode: { Global: {} },
+      constraints: ["node.labels.digitalocean-swarm.node==web-0"],
+    });
     engine.when(/^GET \/tasks/, times => {
       if (times !== 4) return;
       expect(engine.changes).toEqual(["locked update w0 Availability=active"]);
-      engine.tasks.w0 = ["running ingress"];
+      engine.specs.setState("ingress", "running");
     });
     expect((await roll(host, { NAMES: "web-1" })).code).toBe(0);
     expect(engine.changes).toHaveLength(3);

@@ -44,7 +44,7 @@ test.each([NEW, SPRING, { ...NOTHING, DAEMON: '{"defaults": {}, "wanted": {"debu
   "the host of a node that still runs tasks is not updated: it must be drained first",
   async input => {
     const host = member();
-    host.engine.tasks.this = ["running"];
+    host.engine.containers = ["running"];
     const { code, stderr } = await update(host, input);
     expect([code, stderr]).toEqual([
       1,

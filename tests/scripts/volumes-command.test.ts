@@ -1,6 +1,6 @@
 /** The manager's part of the command `volumes`. Each run gets all that the command would say, at once. */
+import type { SwarmView } from "../../commands/inspect/swarm";
 import type { OnDisk } from "../../commands/volumes/disk";
-import type { DataView } from "../../commands/volumes/view";
 import { DATA, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import { type FakeHost, SCRIPTS } from "./fake-host";
@@ -422,8 +422,8 @@ test.each<[string, ServiceState, number, RegExp | undefined]>([
     { RestartPolicy: { Condition: "on-failure" } },
   );
   complete(host, "app");
-  const [view] = (await talk(host, { action: "look" })).answers as DataView[];
-  expect(view?.services).toMatchObject([{ name: "app", running: 0, desired }]);
+  const [view] = (await talk(host, { action: "status" })).answers as SwarmView[];
+  expect(view?.data.services).toMatchObject([{ name: "app", running: 0, desired }]);
   expect(view?.violations.map(found => found.what)).toEqual(what ? [expect.stringMatching(what)] : []);
 });
 
@@ -433,7 +433,7 @@ test.each([[replicas(1)], [{ Global: {} }]])(
     const host = withDatabase();
     addUser(host, "web", { mounts: [], mode });
     host.engine.node("web-0").Spec.Availability = "drain";
-    const [view] = (await talk(host, { action: "look" })).answers as DataView[];
+    const [view] = (await talk(host, { action: "status" })).answers as SwarmView[];
     expect(view?.violations.map(({ what }) => what)).toContainEqual(
       expect.stringMatching(/^the service web runs 0 of 1 tasks/),
     );

@@ -1,11 +1,10 @@
 # shellcheck shell=bash
-# Prints the state of a host or of the swarm. Each line has a name, a tab and a value. JSON values are Docker API responses,
-# joined into one line. inspect.ts prepends the scripts that define what_is_lacking and volume_inventory.
-#
-# $1: "host" to print the host's state, or "swarm" to print the swarm's state, which works only on a manager.
+# Prints the state of a host. Each line has a name, a tab and a value. JSON values are Docker API responses,
+# joined into one line. host.ts prepends the scripts that define what_is_lacking and volume_inventory.
 
+# ask PATH SECONDS
 ask() {
-  curl --silent --max-time 25 --unix-socket /var/run/docker.sock "http://docker$1" | tr -d '\n'
+  curl --silent --max-time "$2" --unix-socket /var/run/docker.sock "http://docker$1" | tr -d '\n'
 }
 
 tell() {
@@ -36,6 +35,16 @@ listeners() {
     done
 }
 
+# inodes FOLDER...: prints the total and the free inodes, and the mount point, of these folders and of the block volumes.
+inodes() {
+  { printf '%s\n' "$@" && block_volumes | cut -d ' ' -f 1; } | xargs -d '\n' df --output=itotal,iavail,target | sed 1d | sort -u -k 3
+}
+
+out_of_memory() {
+  timeout 25 docker ps --quiet --filter status=exited --filter label=com.docker.swarm.task.id |
+    xargs -r timeout 25 docker inspect --format '{{if .State.OOMKilled}}{{.Id}}{{end}}'
+}
+
 tell_host() {
   local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
@@ -48,6 +57,8 @@ tell_host() {
   tell disk "$(df --output=size,avail,pcent "$root" "$images" 2>/dev/null | sed 1d | sort -n -k 3 | tail -n 1)"
   tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
   tell mounts "$(block_volumes | tr '\n' ';')"
+  tell inodes "$(inodes / "$root" "$root/volumes" "$images" 2>/dev/null | tr '\n' ';')"
+  tell out-of-memory "$([ -z "$1" ] || out_of_memory 2>/dev/null | tr '\n' ';')"
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   tell tasks "$([ -z "$1" ] || listeners 2>/dev/null)"
   [ -z "$1" ] || volume_inventory
@@ -55,43 +66,12 @@ tell_host() {
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
-# Prints the time at which backups or snapshots become overdue: when their systemd timer is due for the second time since the
-# last successful run. $1: the Docker API's response to /nodes. $2: "backup" or "snapshots".
-tell_due() {
-  local timer=${UNITS:-/etc/systemd/system}/digitalocean-swarm-$2.timer since
-  [ -e "$timer" ] || return 0
-  # Count the scheduled runs from the last successful run. If the timer file was modified later, count from that time instead,
-  # because the schedule was changed or enabled then.
-  since=$(
-    {
-      date --utc --reference="$timer" '+%F %T'
-      grep -o "\"digitalocean-swarm.$2\":\"[-0-9T:]*" <<<"$1" | cut -d '"' -f 4 | tr T ' '
-    } | sort | tail -n 1
-  )
-  # systemd-analyze prints the time of each scheduled run in UTC, whatever the host's time zone is. Skip its "form:" lines,
-  # which only repeat the schedule.
-  tell "$2-due" "$(
-    systemd-analyze calendar --base-time="$since UTC" --iterations=2 "$(sed -n 's/^OnCalendar=//p' "$timer")" |
-      grep -v form: | grep -o '[-0-9]* [:0-9]* UTC$' | sed -n 2p
-  )"
-}
-
 main() {
-  local info nodes
-  info=$(ask /info)
+  local info=
+  # A manager without a leader needs 20 s for /info. An engine that hangs is detected sooner.
+  [ -z "$(ask /version 10)" ] || info=$(ask /info 25)
   tell info "$info"
-  if [ "$1" = host ]; then
-    tell_host "$info"
-    return
-  fi
-  nodes=$(ask /nodes)
-  tell nodes "$nodes"
-  tell_due "$nodes" backup
-  tell_due "$nodes" snapshots
-  tell ingress "$(ask /networks/ingress)"
-  tell services "$(ask '/services?status=true')"
-  # The URL-encoded filter is {"desired-state":["running"]}.
-  tell tasks "$(ask '/tasks?filters=%7B%22desired-state%22%3A%5B%22running%22%5D%7D')"
+  tell_host "$info"
 }
 
-main "$@" </dev/null
+main </dev/null

@@ -9,7 +9,7 @@ import json
 from collections.abc import Callable, Collection, Mapping
 from pathlib import Path
 
-from data.labels import DELETE_LABEL, FORMER_LABEL
+from model.labels import DELETE_LABEL, FORMER_LABEL
 from shared.progress import fail, retry
 from shared.settings import update_swarm
 from shared.swarm import labels_of, look_at_swarm, with_labels

@@ -3,40 +3,31 @@ node can run."""
 
 import re
 import shlex
+from dataclasses import replace
 
-from data.labels import HELD, MOVED, RETIRING_LABEL, records_of, unpinned_constraints
-from data.mounts import DISPOSABLE_LABEL, disposable_of, is_global
-from data.survey import Survey, title_of
-from shared.engine import Json
-from shared.listing import hostname_of, is_ready
-from shared.placement import meets
-from shared.swarm import labels_of, name_of
-from shared.tasks import services_on
+from model.labels import HELD, MOVED
+from model.mounts import DISPOSABLE_LABEL
+from model.records import protected_data, writers_on
+from model.swarm import Node, Swarm
 
 
-def protected_data(survey: Survey, node: Json) -> list[str]:
-    """Returns the volumes and paths that would be lost if the node were removed, except those listed in
-    `deleteData`."""
-    return [name for name in survey.at_stake(node) if name not in survey.may_be_deleted]
-
-
-def data_in_the_way(survey: Survey, node: Json, leaves_first: bool = False) -> str:
+def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str:
     """Returns the end of the error message "NODE stays in the swarm, as ...". The text lists the data that
     would be lost with the node, and the possible fixes. Returns an empty string if the node may leave."""
-    names = protected_data(survey, node)
+    names = protected_data(swarm, node)
     if not names:
         return ""
-    lines = [f"it has data that would be lost with its droplet, {hostname_of(node)}:"]
-    lines += [f"  - {name}, {use_of(survey, node, name)}" for name in names]
+    lines = [f"it has data that would be lost with its droplet, {node.hostname}:"]
+    lines += [f"  - {name}, {use_of(swarm, node, name)}" for name in names]
     lines.append("Do one of these for each volume or path, then run `pulumi up` again:")
-    if not is_ready(node):
+    if not node.is_ready:
         lines.append(
             "  - The node is down. Switch its droplet on to move the data. If the droplet is gone for good,"
             " run `pulumi up --refresh`."
         )
     first = shlex.quote(names[0])
-    source = f" --from {hostname_of(node)}" if len(survey.holders(names[0])) > 1 else ""
-    targets = [hostname_of(successor) for successor in successors(survey, node)]
+    source = f" --from {node.hostname}" if len(swarm.holders(names[0])) > 1 else ""
+    targets = [successor.hostname for successor in successors(swarm, node)]
     before = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
         f"  - Move it: digitalocean-swarm volumes move {first} {targets[0] if targets else 'NODE'}{source}",
@@ -46,8 +37,8 @@ def data_in_the_way(survey: Survey, node: Json, leaves_first: bool = False) -> s
     return "\n".join(lines)
 
 
-def use_of(survey: Survey, node: Json, name: str) -> str:
-    value, users = records_of(node)[name], survey.users_on(node, name)
+def use_of(swarm: Swarm, node: Node, name: str) -> str:
+    value, users = node.records[name], writers_on(swarm, node, name)
     if value == MOVED:
         return (
             "which was moved to a node where its service does not run yet: deploy a constraint that matches"
@@ -58,58 +49,39 @@ def use_of(survey: Survey, node: Json, name: str) -> str:
     return f"of the service {', '.join(users)}" if users else "which no service mounts there now"
 
 
-def volumes_of_global_services(survey: Survey, node: Json) -> list[str]:
+def volumes_of_global_services(swarm: Swarm, node: Node) -> list[str]:
     """Returns the volumes and paths that global services write to on a node, and that are deleted with the
     node."""
-    specs = {service["ID"]: service["Spec"] for service in survey.services if is_global(service["Spec"])}
-    mounting = {key: spec for key, spec in specs.items() if disposable_of(spec)}
-    here = [mounting[key] for key in services_on(node["ID"]) & mounting.keys()] if mounting else []
     return sorted(
-        f"{name} of {spec['Name']}"
-        for spec in here
-        for name in disposable_of(spec)
-        if not survey.is_persistent(node, name)
+        f"{name} of {service.name}"
+        for service in swarm.services.values()
+        if service.spec.mode.is_global and service.runs_on(node.id)
+        for name in service.spec.disposable
+        if not node.is_persistent(name)
     )
 
 
-def tied_services(survey: Survey, node: Json, leaves_first: bool) -> list[str]:
+def tied_services(swarm: Swarm, node: Node, leaves_first: bool) -> list[str]:
     """Describes each service whose constraints would match no node once `node` has been replaced."""
-    if not is_ready(node) or not (leaves_first or successors(survey, node)):
+    if not node.is_ready or not (leaves_first or successors(swarm, node)):
         return []
-    others = [
-        other
-        for other in survey.nodes
-        if other is not node and RETIRING_LABEL not in labels_of(other["Spec"])
-    ]
+    others = [other for other in swarm.nodes if other is not node and not other.is_retiring]
     if leaves_first:
-        others.append({**node, "ID": "new", "Description": {**node["Description"], "Hostname": "new"}})
-    here = services_on(node["ID"])
-    specs = [
-        service["Spec"]
-        for service in survey.services
-        if service["ID"] in here and not is_global(service["Spec"])
-    ]
+        others.append(replace(node, id="new", hostname="new"))
     return [
-        f"{spec['Name']} ({' and '.join(unpinned_constraints(spec))}) can run only on {title_of(node)}"
-        for spec in specs
-        if unpinned_constraints(spec)
-        and not any(meets(other, unpinned_constraints(spec)) for other in others)
+        f"{service.name} ({' and '.join(constraints)}) can run only on {node.title}"
+        for service in swarm.services.values()
+        if service.runs_on(node.id) and not service.spec.mode.is_global
+        if (constraints := service.spec.unpinned_constraints)
+        and not any(other.meets(constraints) for other in others)
     ]
 
 
-def successors(survey: Survey, node: Json) -> list[Json]:
+def successors(swarm: Swarm, node: Node) -> list[Node]:
     """Returns the nodes that replace `node`: newer nodes with the same pool and number, in any revision."""
 
     def places(name: str) -> set[str]:
         return {name[: number.end()] for number in re.finditer(r"-\d+(?=-|$)", name)} | {name} - {""}
 
-    staying = [
-        other
-        for other in survey.nodes
-        if other is not node and RETIRING_LABEL not in labels_of(other["Spec"])
-    ]
-    return [
-        other
-        for other in staying
-        if other["CreatedAt"] > node["CreatedAt"] and places(name_of(other)) & places(name_of(node))
-    ]
+    newer = (other for other in swarm.nodes if other.created_at > node.created_at and not other.is_retiring)
+    return [other for other in newer if places(other.name) & places(node.name)]

@@ -1,9 +1,13 @@
 """Applies and verifies a plan, and rolls it back if that fails."""
 
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import NoReturn
 
-from data.survey import Survey
+from checks.services import violations
+from checks.violation import Rule, Violation
+from client.inspect import inspect_networks, list_objects
+from data.inventory import take_inventory
 from deploy.apply import report
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure
@@ -13,15 +17,14 @@ from deploy.apply.monitor import Monitor
 from deploy.apply.records import forget_unused_records, pin_running_services
 from deploy.apply.rollback import Rollback, running_one_offs
 from deploy.apply.stages import Stages
-from deploy.inspect.swarm import inspect_for_stack, inspect_networks, list_objects
 from deploy.model.facts import Facts
-from deploy.model.service import Lifecycle
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
 from deploy.plan.networks import unused_networks
 from deploy.plan.operations import Plan
-from deploy.verify.checks import Rule, Violation, violations
 from deploy.verify.routes import RouteCheck
+from model.health import is_failing
+from model.service import Lifecycle
+from model.spec import ServiceSpec
+from model.swarm import Swarm
 from shared.engine import EngineError
 from shared.progress import wait_until
 
@@ -55,7 +58,9 @@ class Deployment:
         try:
             failures = self.apply()
             errors = (
-                report.explain(self.console, self.monitor, failures, self.request.seconds) or self.verify()
+                report.explain(self.console, self.monitor, failures, self.request.seconds)
+                or self.route_check.errors(self.monitor, self.hand_over_if_asked)
+                or self.verify(self.pin_new_tasks())
             )
         except EngineError as error:
             errors = [str(error)]
@@ -80,29 +85,30 @@ class Deployment:
         self.stages.label_one_offs()
         return failures
 
-    def verify(self) -> list[str]:
+    def pin_new_tasks(self) -> Swarm:
+        """Pins the services whose node the plan has left to the scheduler. Returns the swarm as it will be
+        after the clean-up."""
+        inventory = take_inventory(self.client.who, self.request.name)
+        pin_running_services(inventory, self.request.name)
+        services = inventory.swarm.services
+        kept = {name: services[name] for name in services if name not in self.plan.removals}
+        return replace(inventory.swarm, services=kept)
+
+    def verify(self, swarm: Swarm) -> list[str]:
         """Checks the deployed stack. Returns an error wherever the running services do not match the plan,
         and prints warnings for other problems."""
-        errors = self.route_check.errors(self.monitor, self.hand_over_if_asked)
-        if errors:
-            return errors
-        survey = Survey(self.client.who).record_services()
-        pin_running_services(survey, self.request.name)
-        survey.services = [
-            found for found in survey.services if found["Spec"]["Name"] not in self.plan.removals
-        ]
-        swarm = inspect_for_stack(survey, self.request.name)
+        errors = []
         explained = {warning.service for warning in self.plan.warnings}
         found = violations(swarm, list(swarm.services_of(self.request.name).values()))
         failing = self.still_failing(swarm, found)
         for name in failing:
             self.console.warn(f"{name} is unchanged, and was already failing: see 'docker service ps {name}'")
         for violation in found:
-            name = violation.service
+            name = violation.about
             if self.is_broken_promise(swarm, violation):
                 errors.append(f"{violation.what}.")
             elif violation.rule is Rule.SCALED_TO_ZERO or (
-                violation.rule is Rule.RUNNING and name in failing
+                violation.rule in (Rule.RUNNING, Rule.CRASH_LOOP) and name in failing
             ):
                 # There has already been a warning, from the plan or above.
                 continue
@@ -113,17 +119,17 @@ class Deployment:
     def still_failing(self, swarm: Swarm, found: Sequence[Violation]) -> list[str]:
         """Returns the services that were failing before the deployment, and have not recovered. Counting
         tasks is not enough: a service in a crash loop has all its tasks for a moment after each restart."""
-        short = {violation.service for violation in found if violation.rule is Rule.RUNNING}
+        short = {violation.about for violation in found if violation.rule is Rule.RUNNING}
         return [
             name
             for name, service in sorted(swarm.services_of(self.request.name).items())
             if name in self.plan.services
             and self.plan.services[name].was_failing
-            and (name in short or service.is_failing(service.lifecycle, swarm.now))
+            and (name in short or is_failing(swarm, service, service.lifecycle))
         ]
 
     def is_broken_promise(self, swarm: Swarm, violation: Violation) -> bool:
-        service = self.plan.services.get(violation.service)
+        service = self.plan.services.get(violation.about)
         if service is None or service.was_failing:
             return False
         if violation.rule is Rule.RUNNING:
@@ -132,7 +138,7 @@ class Deployment:
         return violation.rule is Rule.CO_LOCATION and violation.volume in service.spec.pins
 
     def give_up(self, failures: Sequence[Failure], errors: Sequence[str]) -> NoReturn:
-        Survey(self.client.who).record_services().save()
+        take_inventory(self.client.who, self.request.name).save()
         self.monitor.poll()
         running = running_one_offs(self.client, self.monitor, self.plan)
         protected = frozenset(name for names in running.values() for name in names)
@@ -142,14 +148,15 @@ class Deployment:
             self.roll_back(failures, protected) if self.request.rollback else ["Nothing was rolled back."]
         )
         self.clean_up([], kept=protected | UNFINISHED.read())
-        forget_unused_records(Survey(self.client.who), self.plan.records, self.monitor.mounted)
+        inventory = take_inventory(self.client.who, self.request.name)
+        forget_unused_records(inventory, self.plan.records, self.monitor.mounted)
         text = "\n".join([*lines, *report.running_now(self.monitor.services)])
         self.console.fail(f"the deployment failed.\n{text}")
 
     def roll_back(self, failures: Sequence[Failure], protected: frozenset[str]) -> Sequence[str]:
         before = self.swarm.services_of(self.request.name)
         failing = {
-            name for name, service in before.items() if service.is_failing(service.lifecycle, self.swarm.now)
+            name for name, service in before.items() if is_failing(self.swarm, service, service.lifecycle)
         }
         outcome = Rollback(
             self.client,

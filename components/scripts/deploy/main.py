@@ -8,7 +8,9 @@ import json
 import sys
 from dataclasses import replace
 
-from data.survey import Survey
+from client.inspect import list_of_stack
+from client.parse import parse_services
+from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.journal import UNFINISHED, UNPROVEN
@@ -19,12 +21,10 @@ from deploy.apply.report import routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
 from deploy.inspect.images import look_up_tags, read_image_volumes
-from deploy.inspect.parse import parse_services
-from deploy.inspect.swarm import inspect_for_plan, list_of_stack
+from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.model.swarm import Swarm
 from deploy.plan.external import volumes_to_search
 from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Plan
@@ -33,6 +33,7 @@ from deploy.plan.routes import ingress_of
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
 from deploy.verify.proxy import Proxy
+from model.swarm import Swarm
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged
 
@@ -74,24 +75,24 @@ class Preparation:
 
     def run(self) -> tuple[Swarm, Facts, Plan]:
         with placement_lock(self.client.console, self.request.seconds):
-            survey, swarm, facts, plan = self.plan()
+            inventory, swarm, facts, plan = self.plan()
             if not plan.alias_removals:
-                self.reserve(survey, swarm, plan)
+                self.reserve(inventory, swarm, plan)
                 return swarm, facts, plan
         with self.swarm_lock.alone():
             _, swarm, _, plan = self.plan()
             remove_aliases(self.client, swarm, plan.alias_removals)
-            survey, swarm, facts, plan = self.plan()
-            self.reserve(survey, swarm, plan)
+            inventory, swarm, facts, plan = self.plan()
+            self.reserve(inventory, swarm, plan)
         return swarm, facts, plan
 
-    def plan(self) -> tuple[Survey, Swarm, Facts, Plan]:
+    def plan(self) -> tuple[Inventory, Swarm, Facts, Plan]:
         """Inspects the swarm and plans the deployment. Exits the script with an error if the plan refuses the
         stack."""
         who, request = self.client.who, self.request
-        survey = Survey(who).record_services()
-        find_templated(survey, self.before_recovery)
-        swarm = inspect_for_plan(survey, request)
+        inventory = take_inventory(who, request.name)
+        find_templated(inventory, self.before_recovery)
+        swarm = inspect_for_plan(who, inventory.swarm, request)
         searches = search_volumes(who, request, swarm, volumes_to_search(request, swarm))
         facts = Facts(
             self.lookups,
@@ -109,16 +110,16 @@ class Preparation:
         if plan.refusals:
             reasons = "".join(f"\n  - {refusal}" for refusal in plan.refusals)
             self.client.console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")
-        return survey, swarm, facts, plan
+        return inventory, swarm, facts, plan
 
-    def reserve(self, survey: Survey, swarm: Swarm, plan: Plan) -> None:
+    def reserve(self, inventory: Inventory, swarm: Swarm, plan: Plan) -> None:
         running = swarm.services_of(self.request.name)
         specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
         claim({name for spec in specs for name in spec.owned}, plan.exposures)
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
         # include the pins, so the services stay on the nodes that have their data.
-        pin_running_services(survey, self.request.name)
-        save_records(survey, plan.records)
+        pin_running_services(inventory, self.request.name)
+        save_records(inventory, plan.records)
 
 
 def show(request: Request, console: Console, facts: Facts, plan: Plan) -> None:

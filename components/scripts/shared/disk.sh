@@ -21,7 +21,7 @@ save_mounts() {
 }
 
 # report_data PATHS: prints "disk: found NAME" for each named local volume, and for each non-empty path in PATHS (one per
-# line) or in WRITTEN. data/mounts.py decides which of them are data. Prints "disk: lasting volumes" if the engine stores its
+# line) or in WRITTEN. model/mounts.py decides which of them are data. Prints "disk: lasting volumes" if the engine stores its
 # volumes on a block volume.
 report_data() {
   local path volumes name folder device options

@@ -9,7 +9,9 @@ import re
 from typing import Optional
 
 from data.former import record_safe_removal
-from data.survey import Survey
+from data.inventory import take_inventory
+from drain.tasks import is_up, runs_nothing
+from model.records import at_stake
 from shared.engine import Json
 from shared.listing import hostname_of, reachability
 from shared.pool import Pool
@@ -17,7 +19,6 @@ from shared.progress import WAIT_SECONDS, say, wait_until
 from shared.removal import demote, remove
 from shared.swarm import change_node, is_manager, leaving, list_nodes, look_at_node, membership_lock
 from shared.swarm import name_of
-from shared.tasks import is_up, runs_nothing
 
 
 def remove_dead(pool: Pool, others: list[Json]) -> None:
@@ -44,9 +45,9 @@ def remove_dead(pool: Pool, others: list[Json]) -> None:
 
 
 def has_data(who: str, node_id: str) -> bool:
-    survey = Survey(who).record_services().save()
-    node = survey.node(node_id)
-    return node is not None and bool(survey.at_stake(node))
+    swarm = take_inventory(who).save().swarm
+    node = swarm.node(node_id)
+    return node is not None and bool(at_stake(swarm, node))
 
 
 def fate(node: Optional[Json], addresses: set[str]) -> Optional[str]:
@@ -123,7 +124,7 @@ def drain(hostname: str, node_id: str) -> None:
     def is_drained() -> bool:
         if is_up(node_id):
             change_node(hostname, node_id, lambda spec: leaving(spec, "drain"))
-        return runs_nothing(node_id)
+        return runs_nothing(hostname, node_id)
 
     wait_until(hostname, WAIT_SECONDS, "its tasks to stop", is_drained)
 

@@ -14,16 +14,25 @@ wait_for_quorum_margin() {
 # Succeeds if the other managers have a quorum. That is impossible in a swarm of one or two managers, so there it is enough
 # that all other managers are reachable.
 may_stop() {
-  local id reachability hostname up=0 self
+  local id reachability hostname up=0 self address voters
   self=$(swarm_field .Swarm.NodeID) || return 1
+  voters=$(docker info --format '{{range .Swarm.RemoteManagers}}{{println .NodeID .Addr}}{{end}}') || return 1
   count=0 dead=
   while read -r id reachability hostname; do
     [[ $reachability != none ]] || continue
     count=$((count + 1))
+    voters=$(sed "/^$id /d" <<<"$voters")
     [[ $id != "$self" ]] || continue
     if [[ $reachability == reachable ]]; then up=$((up + 1)); else dead+="${dead:+, }$hostname ($id)"; fi
   done < <(inspect_managers '{{.ID}} {{with .ManagerStatus}}{{.Reachability}}{{else}}none{{end}} {{.Description.Hostname}}')
-  ((count > 0 && (2 * up > count || (count <= 2 && up == count - 1))))
+  ((count > 0)) || return 1
+  # A manager that was removed from the swarm can remain in the Raft group: see model/quorum.py.
+  while read -r id address; do
+    [[ $id ]] || continue
+    count=$((count + 1))
+    dead+="${dead:+, }a removed manager at $address (to drop it, run 'systemctl restart docker' on the leader)"
+  done <<<"$voters"
+  ((2 * up > count || (count <= 2 && up == count - 1)))
 }
 
 # inspect_managers TEMPLATE: prints a line for each manager, formatted by TEMPLATE. Returns 1 if none can be listed.

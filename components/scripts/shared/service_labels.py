@@ -41,6 +41,8 @@ EXPLICIT_ALIASES_LABEL = "digitalocean-swarm.explicit-aliases"
 INGRESS_LABEL = "digitalocean-swarm.ingress"
 ROUTES_LABEL = "digitalocean-swarm.routes"
 ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids"
+# Set by users: the URLs of the service that may respond with a 5xx status, separated by commas, or `true`.
+ALLOW_5XX_LABEL = "digitalocean-swarm.allow-5xx"
 
 # On a config or secret: its key in the compose file.
 CONTENT_KEY_LABEL = "digitalocean-swarm.version-of"

@@ -4,42 +4,42 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Optional
 
-from data.labels import INCOMING, MOVED, RETIRING_LABEL, key_of
-from data.mounts import is_path
-from data.pins import best_of, nodes_for, pin_services
-from data.survey import Survey
-from deploy.inspect.swarm import inspect_swarm
-from deploy.model.swarm import Node, Swarm
-from deploy.model.volume_templates import is_template, template_of
+from data.inventory import take_inventory
+from data.pins import pin_services
+from model.labels import INCOMING, MOVED, key_of
+from model.mounts import is_path
+from model.records import missing_data, node_for_missing
+from model.swarm import Node, Swarm
+from model.volume_templates import is_template, template_of
 from shared.service_labels import UNMOUNT_LABEL
-from shared.swarm import labels_of, membership_lock
+from shared.swarm import membership_lock
 from volumes import obstacles
 from volumes.dialog import COMMAND, Content, OnDisk, Refusal, expect, inspect_disk, reply
 from volumes.group import group_to_export, pinned_group
 from volumes.hold import held, prepare, restart
-from volumes.records import LISTED, find_node, find_origin, listed, refuse_tmpfs, set_records
+from volumes.records import LISTED, find_node, find_origin, refuse_tmpfs
 
 
 def export(name: str, source: str, stop: bool) -> None:
     """Reports to the CLI which node has the data to export. stop: whether to stop the services that use the
     data until the CLI has finished."""
     if not stop:
-        node, found = locate(inspect_swarm(Survey(COMMAND).record_services()), name, source)
+        node, found = locate(take_inventory(COMMAND).swarm, name, source)
         writers = {writer.service or writer.name for writer in found.writers}
         reply({"from": node.hostname, "writers": sorted(writers)})
         return
     with membership_lock(COMMAND):
-        survey = Survey(COMMAND).record_services()
-        swarm = inspect_swarm(survey)
+        inventory = take_inventory(COMMAND)
+        swarm = inventory.swarm
         node, found = locate(swarm, name, source)
         record = name if name in node.records else template_of(swarm, node, name) or name
-        group = group_to_export(survey, swarm, node, record)
+        group = group_to_export(swarm, node, record)
         obstacles.refuse(against_stop(node, name, found))
         obstacles.refuse(
             obstacles.against_stopping(swarm, group), obstacles.against_a_stopped_copy(group, {name: found})
         )
         if group.due:
-            with held(survey, group) as hold:
+            with held(inventory, group) as hold:
                 reply({"from": node.hostname, "writers": [], "hold": hold.announcement})
                 expect("done")
             return
@@ -96,18 +96,18 @@ def receive(name: str, to: str) -> None:
     """Chooses the node for an import, and records the data in that node's labels once the CLI has copied all
     of it. Services that wait for the data then start."""
     with membership_lock(COMMAND):
-        survey = Survey(COMMAND).record_services()
-        swarm = inspect_swarm(survey)
+        inventory = take_inventory(COMMAND)
+        swarm = inventory.swarm
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
-        replaced = replaced_records(survey, swarm, name)
+        replaced = replaced_records(swarm, name)
         # Change the node labels of the copies that the import replaces, but only in memory until the import
         # is complete. `missing_data` below then includes the services that used those copies, so that they
         # are pinned to the imported data.
         for node, value in replaced.items():
-            survey.label(listed(survey, node), key_of(name), value)
-        waiting = [mark for other, mark in survey.missing_data() if other == name]
-        target = find_node(swarm, to) if to else choose_node(survey, swarm, name)
+            inventory.label(node, key_of(name), value)
+        waiting = [mark for other, mark in missing_data(inventory.swarm) if other == name]
+        target = find_node(swarm, to) if to else choose_node(swarm, inventory.swarm, name)
         found = inspect_disk(target, [name])[name]
         is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
         if found.writers:
@@ -118,28 +118,28 @@ def receive(name: str, to: str) -> None:
         obstacles.refuse(*(obstacles.against_stopping(swarm, group) for group in groups))
         reply({"to": target.hostname})
         expect("go")
-        marking = Survey(COMMAND)
+        marking = take_inventory(COMMAND)
         completed = [service for group in groups for service in prepare(marking, group)]
-        set_records(marking, target, {name: INCOMING})
+        marking.set_records(target, {name: INCOMING}).save()
         for group in (group for group in groups if group.node is not target):
-            set_records(marking, group.node, {name: None})
-        survey.label(listed(survey, target), key_of(name), INCOMING)
+            marking.set_records(group.node, {name: None}).save()
+        inventory.label(target, key_of(name), INCOMING)
         reply({"completed": completed})
         expect("done")
         if len(waiting) == 1:
-            survey.label(listed(survey, target), key_of(name), waiting[0])
-        survey.record(listed(survey, target), name)
-        pin_services(survey)
-        restart(survey, [service for group in groups for service in group.due])
+            inventory.label(target, key_of(name), waiting[0])
+        inventory.record(target, name)
+        pin_services(inventory)
+        restart([service for group in groups for service in group.due])
         reply({})
 
 
-def replaced_records(survey: Survey, swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
+def replaced_records(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
     """Returns new label values for the existing copies that an import may replace: empty copies, and copies
     on a node that is down and about to be removed. Refuses the import if any other copy exists."""
     values: dict[Node, Optional[str]] = {}
     for node in swarm.holders(name):
-        if not node.is_ready and RETIRING_LABEL in labels_of(listed(survey, node)["Spec"]):
+        if not node.is_ready and node.is_retiring:
             values[node] = MOVED
         elif node.is_ready and inspect_disk(node, [name])[name].is_vacant:
             values[node] = None
@@ -152,20 +152,22 @@ def replaced_records(survey: Survey, swarm: Swarm, name: str) -> Mapping[Node, O
     return values
 
 
-def choose_node(survey: Survey, swarm: Swarm, name: str) -> Node:
+def choose_node(swarm: Swarm, after: Swarm, name: str) -> Node:
     """Chooses the node for an import, among the nodes that meet the waiting services' constraints. Prefers a
-    node whose labels already record the data, and then a node that has the path on a block volume."""
+    node whose labels already record the data, and then a node that has the path on a block volume.
+    after: the swarm without the records that the import replaces."""
     waiting = [
-        service for (other, _), found in survey.missing_data().items() if other == name for service in found
+        service for (other, _), found in missing_data(after).items() if other == name for service in found
     ]
-    fitting = nodes_for(survey, waiting)
     recorded = {node.id for node in swarm.holders(name)}
     best = (
-        best_of(survey, (node for node in fitting if node["ID"] in recorded))
-        or best_of(survey, (node for node in fitting if is_path(name) and survey.is_persistent(node, name)))
-        or best_of(survey, fitting)
+        node_for_missing(after, waiting, [node for node in after.nodes if node.id in recorded])
+        or node_for_missing(
+            after, waiting, [node for node in after.nodes if is_path(name) and node.is_persistent(name)]
+        )
+        or node_for_missing(after, waiting, after.nodes)
     )
-    target = swarm.node(best["ID"]) if best else None
+    target = swarm.node(best.id) if best else None
     if not target:
         raise Refusal(
             f"no active node meets the constraints of the services that use {name}; name the node as the"

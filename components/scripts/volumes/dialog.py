@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import NoReturn, Optional
 
-from deploy.model.swarm import Node
+from model.swarm import Node
 from shared.engine import Json
 
 # The prefix of this script's messages.

@@ -3,10 +3,10 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from data.labels import MEMORY
-from data.survey import Survey
-from deploy.model.service import Lifecycle, Service, State, Task
-from deploy.model.swarm import Node, Swarm
+from model.labels import MEMORY
+from model.records import is_disposable
+from model.service import Lifecycle, Service, State
+from model.swarm import Node, Swarm
 
 
 @dataclass(frozen=True)
@@ -28,21 +28,21 @@ class Group:
         return [
             service
             for service in self.services
-            if service.lifecycle is not Lifecycle.ONE_OFF and live_tasks(service)
+            if service.lifecycle is not Lifecycle.ONE_OFF and service.live_tasks
         ]
 
     def lacks_pin(self, service: Service) -> bool:
         return any(name in service.spec.mounted and name not in service.spec.pins for name in self.marks)
 
 
-def group_to_export(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
+def group_to_export(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns the services to stop for an export: those that write to the data, and those that are pinned to
     it. Other services that only read the data keep running."""
     mark = node.mark(name)
-    if mark is None or survey.is_disposable(name):
+    if mark is None or is_disposable(swarm, name):
         return Group(node, {}, [])
     users = users_of(swarm, node, name)
-    writers = [service for service in users if name in service.spec.data and live_tasks(service)]
+    writers = [service for service in users if name in service.spec.data and service.live_tasks]
     if not writers:
         return Group(node, {}, [])
     return Group(node, {name: mark}, [user for user in users if name in user.spec.pins or user in writers])
@@ -55,20 +55,20 @@ def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
     return Group(node, {name: node.mark(name) or ""}, pinned)
 
 
-def group_to_move(survey: Survey, swarm: Swarm, node: Node, name: str) -> Group:
+def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns everything that must move together with `name`: the services that use it, their other volumes
     and paths on the node, the services that use those, and so on."""
     marks = {
         other: mark
         for other in node.records
-        if (mark := node.mark(other)) and (other == name or not survey.is_disposable(other))
+        if (mark := node.mark(other)) and (other == name or not is_disposable(swarm, other))
     }
     names = [name]
     services: dict[str, Service] = {}
     for linked in names:
-        for service in [] if survey.is_disposable(linked) else users_of(swarm, node, linked):
+        for service in [] if is_disposable(swarm, linked) else users_of(swarm, node, linked):
             spec = service.spec
-            if linked in spec.pins or linked in spec.data or live_tasks(service):
+            if linked in spec.pins or linked in spec.data or service.live_tasks:
                 services[spec.name] = service
                 names += sorted(((spec.mounted | spec.pins.keys()) & marks.keys()) - set(names))
     return Group(
@@ -86,15 +86,10 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
             return spec.pins[name] == node.mark(name)
         if name not in spec.mounted or not spec.may_have_data:
             return False
-        is_assigned = any(task.node_id == node.id for task in live_tasks(service))
+        is_assigned = any(task.node_id == node.id for task in service.live_tasks)
         return is_assigned or node in swarm.nodes_used(service, next(iter(spec.pins), name))
 
     return sorted(filter(uses, swarm.users(name)), key=lambda service: service.name)
-
-
-def live_tasks(service: Service) -> list[Task]:
-    """Returns the tasks that run, or are about to."""
-    return [task for task in service.replicas if task.is_wanted and not task.has_exited]
 
 
 def would_run_again(group: Group, service: Service) -> bool:
@@ -106,7 +101,7 @@ def would_run_again(group: Group, service: Service) -> bool:
     if spec.mode.is_job:
         is_done = any(task.state is State.COMPLETE for task in service.replicas)
         return spec.replicas > 0 and (is_done or group.lacks_pin(service))
-    if service.lifecycle is Lifecycle.SERVER or live_tasks(service):
+    if service.lifecycle is Lifecycle.SERVER or service.live_tasks:
         return False
     return any(
         group.lacks_pin(service) or task.template.constraints != spec.template.constraints

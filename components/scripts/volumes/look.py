@@ -1,64 +1,54 @@
-"""Reports where data is, how many tasks each service runs, and which checks the services fail. Changes
-nothing."""
+"""Reports where data is, and how many tasks each service runs. Changes nothing."""
 
 import posixpath
 
-from data.labels import HELD, INCOMING, MEMORY, MOVED, is_pinned, records_of
-from data.mounts import is_disposable
-from data.survey import Survey
-from deploy.inspect.swarm import inspect_swarm
-from deploy.model.service import Lifecycle, Service
-from deploy.model.swarm import Node, Swarm
-from deploy.model.volume_templates import is_template, patterns_of
-from deploy.verify.checks import isolation_violations, task_counts, violations
+from data.inventory import take_inventory
+from model import records
+from model.health import task_counts
+from model.labels import INCOMING, MEMORY, MOVED
+from model.mounts import is_disposable
+from model.service import Lifecycle, Service
+from model.swarm import Node, Swarm
+from model.volume_templates import is_template, patterns_of
 from shared.engine import Json
 from volumes.dialog import COMMAND, reply
 
 
 def look() -> None:
-    survey = Survey(COMMAND).record_services()
-    swarm = inspect_swarm(survey)
-    services = sorted(swarm.services.values(), key=lambda service: service.name)
+    reply(describe_data(take_inventory(COMMAND).swarm))
+
+
+def describe_data(swarm: Swarm) -> Json:
     copies = [
-        describe_copy(survey, swarm, node, listed, name)
-        for listed in survey.nodes
-        if (node := swarm.node(listed["ID"]))
-        for name in records_of(listed)
-        if node.mark(name) != MEMORY and not survey.is_disposable(name)
+        describe_copy(swarm, node, name)
+        for node in swarm.nodes
+        for name in node.records
+        if node.mark(name) != MEMORY and not records.is_disposable(swarm, name)
     ]
-    missed = [
-        {"name": name, "services": [service["Spec"]["Name"] for service in waiting]}
-        for (name, mark), waiting in survey.missing_data().items()
-        if mark != MEMORY
-    ]
-    reply(
-        {
-            "copies": sorted(copies, key=lambda copy: (copy["name"], copy["hostname"])),
-            "missed": missed,
-            "services": [describe_service(swarm, service) for service in services],
-            "violations": [
-                {"about": found.service, "what": found.what, "todo": found.todo}
-                for found in (*violations(swarm, services), *isolation_violations(swarm))
-            ],
-        }
-    )
+    return {
+        "copies": sorted(copies, key=lambda copy: (copy["name"], copy["hostname"])),
+        "missed": [
+            {"name": name, "services": [service.name for service in waiting]}
+            for (name, mark), waiting in records.missing_data(swarm).items()
+            if mark != MEMORY
+        ],
+        "services": [describe_service(swarm, service) for _, service in sorted(swarm.services.items())],
+    }
 
 
-def describe_copy(survey: Survey, swarm: Swarm, node: Node, listed: Json, name: str) -> Json:
-    """Describes a node's copy of a volume or path for the CLI. listed: the same node, as an entry of
-    `survey.nodes`."""
-    users, value = survey.users_on(listed, name), node.records[name]
+def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
+    users = records.writers_on(swarm, node, name)
     states = {INCOMING: "incomplete", MOVED: "old"}
     return {
         "name": name,
         "hostname": node.hostname,
         "nodeId": node.id,
         "services": users,
-        "state": "held" if value.startswith(HELD) else states.get(value, "current"),
-        "isPinned": all(is_pinned(swarm.services[user].spec.body) for user in users),
+        "state": "held" if node.is_copying(name) else states.get(node.records[name], "current"),
+        "isPinned": all(swarm.services[user].spec.is_pinned for user in users),
         "outlivesNode": node.is_persistent(name),
-        "holdsNode": name in survey.at_stake(listed) and name not in survey.may_be_deleted,
-        "mayBeDeleted": name in survey.may_be_deleted,
+        "holdsNode": name in records.protected_data(swarm, node),
+        "mayBeDeleted": name in swarm.may_be_deleted,
         **({"patterns": patterns_of(swarm, node, name)} if is_template(name) else {}),
     }
 

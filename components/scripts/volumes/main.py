@@ -11,9 +11,11 @@ from volumes.archive import export, receive
 from volumes.dialog import COMMAND, Refusal
 from volumes.look import look
 from volumes.move import forget, move
+from volumes.status import status
 
 ACTIONS: dict[str, Callable[..., None]] = {
     "look": look,
+    "status": status,
     "move": move,
     "export": export,
     "import": receive,

@@ -5,64 +5,70 @@ import time
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
-from data.labels import HELD, HERE, INCOMING, MOVED
-from data.mounts import is_path
-from data.survey import Survey
-from deploy.inspect.swarm import inspect_swarm
-from deploy.model.service import Service, Task
-from deploy.model.spec import Restart
-from deploy.model.swarm import Node, Swarm, titles
-from deploy.model.volume_templates import template_of
+from data.inventory import Inventory, take_inventory
+from drain.prepare import prepare_drain
+from model.health import STEADY_SECONDS, follows_failure, most_of_one_replica
+from model.labels import HELD, HERE, INCOMING, MOVED
+from model.mounts import is_path
+from model.records import at_stake, missing_data
+from model.service import Service, Task
+from model.spec import Restart
+from model.swarm import Node, Swarm, titles
+from model.volume_templates import template_of
 from shared.engine import Json
 from shared.swarm import membership_lock
-from shared.tasks import STEADY_SECONDS
 from volumes import obstacles
 from volumes.dialog import COMMAND, Content, Refusal, expect, inspect_disk, reply
-from volumes.group import Group, group_to_move, live_tasks
+from volumes.group import Group, group_to_move
 from volumes.hold import held, poll, restart
-from volumes.records import find_node, find_origin, listed, refuse_tmpfs, set_records
+from volumes.records import find_node, find_origin, refuse_tmpfs
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600
+# The limit for each step that prepares the drain of the old node.
+DRAIN_SECONDS = 300
 # A service counts as failed on the new node once this many tasks of the same replica have failed.
 MOST_FAILURES = 3
 
 
 def move(name: str, to: str, source: str) -> None:
     with membership_lock(COMMAND):
-        survey = Survey(COMMAND).record_services()
-        swarm = inspect_swarm(survey)
+        inventory = take_inventory(COMMAND)
+        swarm = inventory.swarm
         refuse_tmpfs(swarm, name)
         if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(obstacles.template_refusal(name))
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
         if not swarm.holders(name) and not is_path(name) and not is_lost:
-            record_if_made_by_hand(survey, swarm, name, source)
-            swarm = inspect_swarm(survey)
+            record_if_made_by_hand(inventory, swarm, name, source)
+            swarm = inventory.swarm
         target = find_node(swarm, to)
         origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
-        adopt(survey, swarm, origin, name)
+        adopt(inventory, swarm, origin, name)
         if origin is target:
             stale = [node for node in swarm.nodes if node.records.get(name) in (MOVED, INCOMING)]
-            old = [node.hostname for node in stale if name not in survey.at_stake(listed(survey, node))]
+            old = [node.hostname for node in stale if name not in at_stake(inventory.swarm, node)]
             reply({"isThere": True, "old": old})
             return
-        swarm = inspect_swarm(survey)
+        swarm = inventory.swarm
         origin, target = find_node(swarm, origin.hostname), find_node(swarm, to)
-        group = group_to_move(survey, swarm, origin, name)
+        group = group_to_move(swarm, origin, name)
         copied = check(swarm, group, target)
+        if origin.is_retiring:
+            # The node is about to be drained. If that cannot succeed, its data should not move either.
+            obstacles.refuse(prepare_drain(COMMAND, [origin.id], DRAIN_SECONDS))
         uncreated = [other for other in group.data if other not in copied]
         reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
-        set_records(survey, target, dict.fromkeys(copied, INCOMING))
-        with held(survey, group) as hold:
+        inventory.set_records(target, dict.fromkeys(copied, INCOMING)).save()
+        with held(inventory, group) as hold:
             reply(hold.announcement)
             expect("done")
             hold.stays = False
-            reply(switch(survey, group, target, copied))
+            reply(switch(inventory, group, target, copied))
 
 
-def record_if_made_by_hand(survey: Survey, swarm: Swarm, name: str, source: str) -> None:
+def record_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source: str) -> None:
     """Searches the nodes for a volume that was created by hand, and records it in its node's labels. Such a
     volume is not recorded until a service has mounted it."""
     nodes = [node for node in swarm.nodes if node.is_ready and source in ("", node.hostname)]
@@ -71,7 +77,7 @@ def record_if_made_by_hand(survey: Survey, swarm: Swarm, name: str, source: str)
     if len(found) > 1:
         raise Refusal(f"there is a {name} on {titles(found)}; choose a node with --from")
     for node in found:
-        survey.record(listed(survey, node), name)
+        inventory.record(node, name)
 
 
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
@@ -88,18 +94,18 @@ def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
     return node in swarm.nodes_written(name) or node.mark(name) in pins
 
 
-def adopt(survey: Survey, swarm: Swarm, node: Node, name: str) -> None:
+def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     """Makes new services, and services that are waiting for the volume or path `name`, use the copy on this
     node. Also removes the prefix `held:` from the node's label values. A move adds that prefix to stop the
     services, and leaves it behind if the manager fails during the move."""
-    marks = dict(group_to_move(survey, swarm, node, name).marks)
-    missed = [mark for other, mark in survey.missing_data() if other == name]
+    marks = dict(group_to_move(swarm, node, name).marks)
+    missed = [mark for other, mark in missing_data(inventory.swarm) if other == name]
     if not is_in_use(swarm, node, name):
         if len(missed) == 1:
             marks[name] = missed[0]
         elif not swarm.writers(name) and not swarm.holder(name, HERE):
             marks[name] = HERE
-    set_records(survey, node, marks)
+    inventory.set_records(node, marks).save()
 
 
 def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
@@ -119,23 +125,23 @@ def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
     return [name for name in group.data if source[name].content is not Content.MISSING]
 
 
-def switch(survey: Survey, group: Group, target: Node, copied: Collection[str]) -> Json:
+def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[str]) -> Json:
     """Switches the services to the new copy by moving the data labels, and returns the outcome. If a service
     fails and no service that writes the data becomes healthy on the target, the labels are moved back. Once
     such a service is healthy, it may have written to the new copy, so the data stays on the target."""
     due = [service for service in group.due if obstacles.may_run_on(target, group, service)]
-    earlier = {task.id for service in poll(survey, due) for task in service.tasks if task.node_id}
-    give_marks(survey, group, target, group.node, copied)
-    restart(survey, due)
-    awaited = [service for service in due if not was_failing(service)]
-    start = await_start(survey, target, awaited, earlier)
+    earlier = {task.id for service in poll(due) for task in service.tasks if task.node_id}
+    give_marks(inventory, group, target, group.node, copied)
+    restart(due)
+    awaited = [service for service in due if not was_failing(inventory.swarm, service)]
+    start = await_start(target, awaited, earlier)
     writers = [service for service in awaited if service.spec.data & group.marks.keys()]
     rolls_back = bool(start.failures) and not any(
         service.name in start.healthy for service in writers or awaited
     )
     if rolls_back:
-        give_marks(survey, group, group.node, target, copied)
-        restart(survey, group.due)
+        give_marks(inventory, group, group.node, target, copied)
+        restart(group.due)
     return {
         "excluded": [service.name for service in group.due if service not in due],
         "failures": start.failures,
@@ -143,21 +149,21 @@ def switch(survey: Survey, group: Group, target: Node, copied: Collection[str]) 
     }
 
 
-def was_failing(service: Service) -> bool:
+def was_failing(swarm: Swarm, service: Service) -> bool:
     """Returns whether a service was already failing and restarting before the move, in which case a failure
     after the move is ignored."""
     return all(
-        not task.is_running and not task.has_no_node and service.follows_failure(task)
-        for task in live_tasks(service)
+        not task.is_running and not task.has_no_node and follows_failure(swarm, service, task)
+        for task in service.live_tasks
     )
 
 
-def give_marks(survey: Survey, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
+def give_marks(inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
     """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
     never both match a service's constraint, and that one of them always records the data."""
-    set_records(survey, other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()})
-    set_records(survey, to, group.marks)
-    set_records(survey, other, {name: MOVED if name in copied else None for name in group.marks})
+    inventory.set_records(other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()}).save()
+    inventory.set_records(to, group.marks).save()
+    inventory.set_records(other, {name: MOVED if name in copied else None for name in group.marks}).save()
 
 
 @dataclass
@@ -168,13 +174,13 @@ class Start:
     failures: list[str] = field(default_factory=list)
 
 
-def await_start(survey: Survey, node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
+def await_start(node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
     """Waits until each service has either failed or run all its replicas on `node` for STEADY_SECONDS.
     earlier: the IDs of the tasks from before the move, which are ignored."""
     start, began, left = Start(), time.monotonic(), list(services)
     since: dict[str, float] = {}
     while left:
-        now, polled, left = time.monotonic(), poll(survey, left), []
+        now, polled, left = time.monotonic(), poll(left), []
         for service in polled:
             tasks = [task for task in service.tasks if task.node_id == node.id and task.id not in earlier]
             running = [task for task in tasks if task.is_running]
@@ -187,7 +193,7 @@ def await_start(survey: Survey, node: Node, services: Sequence[Service], earlier
                 start.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
             else:
                 left.append(service)
-        time.sleep(0.25)
+        time.sleep(0.5)
     return start
 
 
@@ -195,23 +201,23 @@ def has_given_up(service: Service, tasks: Sequence[Task]) -> bool:
     template = service.spec.template
     attempts = (template.body.get("RestartPolicy") or {}).get("MaxAttempts") or MOST_FAILURES
     limit = 1 if template.restart is Restart.NONE else min(attempts, MOST_FAILURES)
-    exits = [task.replica for task in tasks if task.has_exited]
+    exits = [task for task in tasks if task.has_exited]
     is_complete = service.may_exit and any(task.has_exited and not task.has_failed for task in tasks)
-    return is_complete or any(exits.count(replica) >= limit for replica in exits)
+    return is_complete or most_of_one_replica(exits) >= limit
 
 
 def failure_reason(service: Service, tasks: Sequence[Task]) -> str:
     exited = [task for task in tasks if task.has_exited]
     if exited:
         return exited[-1].error or "it has exited with status 0"
-    errors = (task.error for task in live_tasks(service) if task.error)
+    errors = (task.error for task in service.live_tasks if task.error)
     return next(errors, f"it is not healthy after {START_SECONDS} s")
 
 
 def forget(name: str, hostname: str) -> None:
     """Removes the node label of an old or incomplete copy, after the CLI has deleted that copy."""
-    survey = Survey(COMMAND)
-    node = find_node(inspect_swarm(survey), hostname)
+    inventory = take_inventory(COMMAND)
+    node = find_node(inventory.swarm, hostname)
     if node.records.get(name) in (MOVED, INCOMING):
-        set_records(survey, node, {name: None})
+        inventory.set_records(node, {name: None}).save()
     reply({})

@@ -2,17 +2,16 @@
 
 import shlex
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 
-from data.labels import unpinned_constraints
-from data.mounts import is_path
-from deploy.model.service import Lifecycle, Service, State
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Availability, Node, Swarm, titles
-from deploy.model.volume_templates import is_template
-from deploy.plan.capacity import exceeded, reservations
+from model.capacity import Capacity
+from model.health import unfinished_tasks
+from model.mounts import is_path
+from model.service import Lifecycle, Service, State
+from model.swarm import Availability, Node, Swarm, titles
+from model.volume_templates import is_template
 from volumes.dialog import Content, OnDisk, Refusal
-from volumes.group import Group, live_tasks, would_run_again
+from volumes.group import Group, would_run_again
 
 MIB = 2**20
 # The disk space that must stay free on the target node, because the services need room to start.
@@ -31,10 +30,10 @@ def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
     if group.due and node.availability is Availability.PAUSE:
         yield f"{node.title} is paused, so the swarm would not stop its tasks: make the node active first"
     for service in group.services:
-        name, tasks = service.name, live_tasks(service)
-        has_begun = any(task.node_id or task.state is State.COMPLETE for task in service.replicas)
+        name, tasks = service.name, service.live_tasks
+        is_half_done = bool(tasks) and any(task.state is State.COMPLETE for task in service.replicas)
         is_one_off = service.lifecycle is Lifecycle.ONE_OFF
-        if is_one_off and tasks and has_begun:
+        if unfinished_tasks(swarm, service) or (is_one_off and is_half_done):
             yield (
                 f"{name} is a one-off that is still running, and it would be killed. Wait until"
                 f" `docker service ps {name}` on a manager shows that it has completed"
@@ -54,7 +53,7 @@ def may_be_scaled_down(service: Service) -> bool:
 
 def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[str]:
     spec = service.spec
-    node_ids = {task.node_id for task in live_tasks(service)}
+    node_ids = {task.node_id for task in service.live_tasks}
     others = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
     has_template = spec.replicas > 1 and any(map(is_template, spec.mounted))
     if others or spec.asks_to_be_spread or has_template:
@@ -121,7 +120,8 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
         if users:
             yield f"{target.title} has a {name} of its own, which {users[0]} uses. Choose another node"
     specs = [service.spec for service in group.due if may_run_on(target, group, service)]
-    for reason in shortages(swarm, group, specs, target):
+    others = (service for service in swarm.services.values() if service not in group.services)
+    if reason := Capacity(others).shortage(specs, target):
         yield f"the tasks do not fit on {target.title}: {reason}. Choose another node, or make room there"
 
 
@@ -130,29 +130,7 @@ def may_run_on(node: Node, group: Group, service: Service) -> bool:
     has_the_rest = all(
         name in group.marks or node.mark(name) == mark for name, mark in service.spec.pins.items()
     )
-    return has_the_rest and node.meets(unpinned_constraints(service.spec.body))
-
-
-def shortages(swarm: Swarm, group: Group, specs: Sequence[ServiceSpec], target: Node) -> Iterator[str]:
-    moving = {service.name for service in group.services}
-    neighbours = [
-        service.spec.with_template(task.template).with_replicas(1)
-        for service in swarm.services.values()
-        for task in live_tasks(service)
-        if task.node_id == target.id and service.name not in moving
-    ]
-    taken = {port.name: spec.name for spec in neighbours for port in spec.ports if port.is_on_host}
-    for spec in specs:
-        if 0 < spec.template.placement.get("MaxReplicas", 0) < spec.replicas:
-            yield f"{spec.name} has more replicas than its `max_replicas_per_node`"
-        for port in (port.name for port in spec.ports if port.is_on_host):
-            if port in taken or spec.replicas > 1:
-                yield f"{spec.name} needs the port {port}, as {taken.get(port, 'its other replica')} does"
-            taken[port] = spec.name
-    needed = +reservations(specs)
-    together = needed + reservations(neighbours)
-    for resource in exceeded({key: together[key] for key in needed}, target):
-        yield f"{', '.join(spec.name for spec in specs)} would reserve more {resource} than is left"
+    return has_the_rest and node.meets(service.spec.unpinned_constraints)
 
 
 def against_overwriting(

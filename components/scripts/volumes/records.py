@@ -1,12 +1,7 @@
-"""Finds the node that a request refers to, and changes that node's data labels (records)."""
+"""Finds the node that a request refers to."""
 
-from collections.abc import Mapping
-from typing import Optional
-
-from data.labels import HERE, MEMORY, key_of
-from data.survey import Survey
-from deploy.model.swarm import Node, Swarm
-from shared.engine import Json
+from model.labels import HERE, MEMORY
+from model.swarm import Node, Swarm
 from volumes.dialog import Refusal
 
 LISTED = "`digitalocean-swarm volumes` lists the names"
@@ -43,15 +38,3 @@ def refuse_tmpfs(swarm: Swarm, name: str) -> None:
     is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
     if (is_recorded or is_mounted) and not swarm.has_data(name):
         raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LISTED} of the data")
-
-
-def listed(survey: Survey, node: Node) -> Json:
-    """Returns the entry of `survey.nodes` for a node."""
-    return next(found for found in survey.nodes if found["ID"] == node.id)
-
-
-def set_records(survey: Survey, node: Node, values: Mapping[str, Optional[str]]) -> None:
-    """Sets several data labels of a node in one update. A value of None removes the label."""
-    for name, value in values.items():
-        survey.label(listed(survey, node), key_of(name), value)
-    survey.save()

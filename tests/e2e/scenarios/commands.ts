@@ -12,6 +12,7 @@ import { powerOff, powerOn } from "../disasters/disaster";
 import { fill, lostOf } from "../disasters/kept";
 import { must } from "../faults/fault";
 import { lastOfItsCluster, type Scenario } from "../scenario";
+import { say } from "../make-world";
 import { outputSecrets } from "../secrets";
 import { serves, webService } from "../service";
 import { settled, wellFormed } from "../swarm";
@@ -72,6 +73,22 @@ export const COMMANDS: readonly Scenario[] = [
       await signalSshd("STOP");
       assert.match((await status(world)).findings[0]?.what ?? "", /^worker-1 may be overloaded/);
       await signalSshd("CONT");
+
+      for (const unit of ["ssh", "docker"]) {
+        const send = (signal: string) =>
+          must(
+            world,
+            world.node("manager-0"),
+            `systemctl kill --kill-whom main --signal ${signal} ${unit}.service`,
+          );
+        await send("STOP");
+        const began = Date.now();
+        const report = await status(world);
+        say(`       status with a manager whose ${unit} hangs: ${(Date.now() - began) / 1000} s`);
+        await send("CONT");
+        assert.ok(report.raft && about(report).includes("manager-0"), JSON.stringify(report.findings));
+      }
+      await settled(world);
 
       await world.lab.act(drained.hostname, "power_off");
       await world.eventually(60, "the managers to miss it", async () => {

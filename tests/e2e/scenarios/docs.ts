@@ -1,5 +1,4 @@
 import * as assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -9,7 +8,7 @@ import { ask, limitDroplets } from "../account-api";
 import { labAuthority, pageOf, provideProxy, PROXY } from "../https";
 import { awaitingOnStock, onEachDroplet, provide, provideBusybox } from "../images/images";
 import { Outside } from "../outside";
-import { Reader } from "../reader";
+import { Reader, readmeBlock } from "../reader";
 import type { Scenario } from "../scenario";
 import { pageAt } from "../traffic";
 import type { World } from "../world";
@@ -34,7 +33,6 @@ export const DOCS: readonly Scenario[] = [
         assert.deepEqual(nodes.split("\n"), Array(6).fill("Ready"));
       }),
   },
-  { name: "docs: the README's first example works as it is printed", gate: true, run: firstExample },
   {
     name: "docs: the tutorial works, from the README to a replaced node and three managers",
     gate: true,
@@ -42,54 +40,6 @@ export const DOCS: readonly Scenario[] = [
   },
   EXISTING_SWARM,
 ];
-
-const README = fencesOf(readFileSync(path.join(__dirname, "../../../README.md"), "utf8"));
-
-/** Returns the README's first block that has this text. */
-function readmeBlock(text: string): string {
-  const block = README.find(fence => fence.text.includes(text));
-  assert.ok(block, `the README has no block with ${text}`);
-  return block.text;
-}
-
-/** Changes only the domain and the registry's address. The Dockerfile and the env file are the reader's own. */
-async function firstExample(world: World): Promise<void> {
-  await world.destroy();
-  await provideProxy(world);
-  await provide(world, "postgres", "17", /manager/);
-  await ask(world, "POST", "domains", { name: "example.org" });
-  await Outside.with(world, async outside => {
-    await limitDroplets(world, 3);
-    const follow = async (reader: Reader) => {
-      for (const name of ["../shop/compose.yaml", "../shop/.dockerignore", "Pulumi.prod.yaml"]) {
-        const text = readmeBlock(`# ${name}\n`).replaceAll("example.com", "example.org");
-        await reader.save(name, text.replaceAll("ghcr.io", outside.server));
-      }
-      await reader.save("../shop/db.env", "POSTGRES_PASSWORD=a-long-password\n");
-      await reader.save("../shop/Dockerfile", DOCKERFILE);
-      await reader.configure("dockerMirror", world.lab.dockerMirror, "prod");
-      await reader.configure("cloudInit", awaitingOnStock(...PROXY, "postgres:17") + outside.trust, "prod");
-      await reader.paste(readmeBlock("pulumi login"));
-      await reader.paste(readmeBlock("stack init prod"));
-      const address = await reader.run("pulumi stack output ingressAddress");
-      const files = await pageOf({ name: "shop.example.org", address, ca: await labAuthority(world) });
-      assert.equal(files, "Dockerfile\ncompose.yaml\nindex.html\n");
-      assert.doesNotMatch(await reader.run("pulumi preview --expect-no-changes 2>&1"), /warning: services/);
-    };
-    await Reader.begin(world, follow, outside.env);
-  });
-  await ask(world, "DELETE", "domains/example.org");
-}
-
-/** An application whose page lists the files of its image. */
-const DOCKERFILE = `FROM debian:trixie-slim
-RUN apt-get update && apt-get install --yes --no-install-recommends busybox curl
-WORKDIR /app
-COPY . .
-RUN ls >index.html
-STOPSIGNAL SIGKILL
-CMD ["busybox", "httpd", "-f", "-p", "8000"]
-`;
 
 async function beginWithReadme(world: World, reader: Reader): Promise<void> {
   provideBusybox(world);

@@ -17,6 +17,7 @@ import { ENGINES } from "./engines";
 import { ERRORS } from "./errors";
 import { EXAMPLES } from "./examples";
 import { FAULTS } from "./faults";
+import { FIRST_EXAMPLE } from "./first-example";
 import { FIRST_HOUR } from "./first-hour";
 import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
@@ -48,6 +49,7 @@ import { RELEASE_FAILURES } from "./release-failures";
 import { RELEASE_ORDER } from "./release-order";
 import { RELEASES } from "./releases";
 import { ROLLOUTS } from "./rollouts";
+import { ROOM_AND_DRAINS } from "./room-and-drains";
 import { ROTATIONS } from "./rotations";
 import { RULES_IN_PULUMI } from "./rules-in-pulumi";
 import { SECURITY } from "./security";
@@ -86,9 +88,10 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   [
     RANDOM_EDITS,
     ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inGate),
+    ...ROOM_AND_DRAINS,
     ...RULES_IN_PULUMI,
   ],
-  ...inParts(DOCS, 1),
+  ...inParts([...FIRST_EXAMPLE, ...DOCS], 1),
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,

@@ -46,7 +46,7 @@ export const WORSE_OFF: readonly Scenario[] = [
       const create =
         "docker service create --quiet --detach --no-resolve-image --constraint node.role==worker";
       await world.onControl(`${create} --name broken nowhere/to-be-found:1`);
-      await world.onControl(`${create} --name job --mode replicated-job lab/workload:1 sleep 100000`);
+      await world.onControl(`${create} --name job --mode replicated-job lab/workload:1 sleep 10`);
       await world.onControl(
         `${create} --name tied --constraint node.hostname==${last} --stop-grace-period 1s lab/workload:1 sleep 100000`,
       );

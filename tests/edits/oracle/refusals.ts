@@ -1,9 +1,9 @@
 /** Checks that a refusal has a reason and has changed nothing, and that a green deployment had no reason to be refused. */
 import { isDeepStrictEqual } from "node:util";
 
-import { allowedNodes, needsNodePerReplica, type StackKey } from "../model";
+import { allowedNodes, FULL_NODE, needsNodePerReplica, needsRoom, type StackKey } from "../model";
 import { hasSamePlacement, isUnchanged, type NamedMount, type Workload } from "../namespace";
-import { isRecordOf, type Observation } from "../observation";
+import { activeNodes, isRecordOf, type Observation } from "../observation";
 import type { Reason } from "../outcome";
 import type { Placement } from "./placement";
 import { Violation } from "./violation";
@@ -62,6 +62,7 @@ export function causesOf(attempt: Attempt): Set<Cause> {
     crowded: placedAnew
       .flatMap(workload => placement.groupOf(workload))
       .some(member => member.mounts.length > 0 && member.replicas > 1 && needsNodePerReplica(member)),
+    full: own.some(workload => !isUnchanged(workload, before) && lacksRoom(workload, placement)),
     drained: own.some(workload => !isUnchanged(workload, before) && placement.isStranded(workload)),
     renamed: removed.length > 0 && own.flatMap(claims).some(({ name }) => !placement.exists(name)),
   };
@@ -72,6 +73,17 @@ function hasConstraintConflict(workload: Workload, placement: Placement): boolea
   const group = placement.groupOf(workload);
   const allowed = group.reduce((nodes, member) => allowedNodes(member, nodes), placement.observation.nodes);
   return allowed.length === 0 || placement.dataNodes(workload).some(node => !allowed.includes(node));
+}
+
+function lacksRoom(workload: Workload, placement: Placement): boolean {
+  const group = placement.groupOf(workload);
+  const allowed = group.reduce(
+    (nodes, member) => allowedNodes(member, nodes),
+    activeNodes(placement.observation),
+  );
+  const isForced =
+    placement.dataNodes(workload).includes(FULL_NODE) || allowed.every(node => node === FULL_NODE);
+  return isForced && group.some(needsRoom);
 }
 
 export function checkReasons(attempt: Attempt, reasons: readonly Reason[]): void {

@@ -5,15 +5,17 @@ from collections import defaultdict
 from collections.abc import Sequence
 from functools import partial
 
+from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import FailureDetector
 from deploy.apply.monitor import Monitor
 from deploy.apply.report import explain
-from deploy.model.service import Service
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
 from deploy.plan.operations import Action, AliasRemoval, ServicePlan
 from deploy.plan.order import extra_seconds
+from model.health import is_failing
+from model.service import Service
+from model.spec import ServiceSpec
+from model.swarm import Swarm
 from shared.progress import wait_until
 
 
@@ -45,9 +47,9 @@ def update(
     name, seconds = service.name, client.request.seconds
     monitor = Monitor(client.who, service.spec.stack)
     current = monitor.services[name]
-    was_failing = current.is_failing(current.lifecycle, monitor.swarm.now)
+    was_failing = is_failing(monitor.swarm, current, current.lifecycle)
     old_tasks = {task.id for task in monitor.swarm.active_tasks(current)}
-    client.update(name, partial(without_aliases, swarm, removals))
+    update_service(client.who, name, partial(without_aliases, swarm, removals))
     plan = ServicePlan(current.spec, Action.RESTART, current.lifecycle)
     monitor.watch([plan])
     patience = seconds + extra_seconds(swarm, {name: plan}, [])

@@ -1,18 +1,19 @@
 """Changes the objects of a stack through the Engine API."""
 
 import subprocess
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import Optional
 
+from client.inspect import list_of_stack
+from client.update import update_service
 from deploy.console import Console
 from deploy.inspect.logins import auth_header
-from deploy.inspect.swarm import list_of_stack
-from deploy.model.request import CONTENT_KINDS, ContentKind, Request
-from deploy.model.service import Task
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Network
+from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Action, Content, ServicePlan
+from model.service import Task
+from model.spec import ServiceSpec
+from model.swarm import ContentKind, Network
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import CONTENT_KEY_LABEL
@@ -43,29 +44,15 @@ class StackClient:
         login = auth_header(spec.template.image, self.request.registries) if service.gets_login else None
 
         def with_force_count(current: ServiceSpec) -> ServiceSpec:
-            count = current.template.body.get("ForceUpdate", 0) + service.is_forced
-            return spec.with_template(spec.template.changed(ForceUpdate=count))
+            return spec.with_force_count(current.template.force_count + service.is_forced)
 
         try:
             if service.action is Action.CREATE:
                 self.call("POST", "/services/create", spec.body, login)
             else:
-                self.update(spec.name, with_force_count, login)
+                update_service(self.who, spec.name, with_force_count, login)
         except EngineError as error:
             raise EngineError(error.status, f"Docker refused the stack: {spec.name}: {error}") from error
-
-    def update(
-        self, name: str, change: Callable[[ServiceSpec], ServiceSpec], login: Optional[Json] = None
-    ) -> None:
-        """Applies `change` to a service's spec. If `login` is None, the service keeps its current registry
-        login. Any update also resumes a paused update."""
-
-        def attempt() -> None:
-            current = ask("GET", f"/services/{name}")
-            body = change(ServiceSpec(current["Spec"])).body
-            ask("POST", f"/services/{current['ID']}/update", body, login, version=current["Version"]["Index"])
-
-        retry(self.who, attempt)
 
     def restore(self, spec: ServiceSpec) -> None:
         """Restores an earlier spec of a service. If that spec is the service's PreviousSpec, this uses the

@@ -2,16 +2,15 @@
 caused the failure."""
 
 import time
-from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Optional
 
 from deploy.apply.monitor import Health, Monitor
-from deploy.model.service import Lifecycle, Service, State, Task, UpdateState
-from deploy.model.swarm import Availability, Node
-from shared.tasks import MOST_REJECTIONS, NO_NODE_SECONDS
+from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
+from model.service import Lifecycle, Service, State, Task, UpdateState
+from model.swarm import Availability, Node
 
 MOST_EXITS = 5
 # A service without a health check counts as healthy once it runs, but its program is assumed to need this
@@ -184,7 +183,3 @@ class FailureDetector:
         if new:
             return all(self.monitor.is_steady(service, task, watched.lifecycle) for task in new)
         return name not in early and not self.is_another_restarting(name, pending)
-
-
-def most_of_one_replica(tasks: Sequence[Task]) -> int:
-    return max(Counter(task.replica for task in tasks).values(), default=0)

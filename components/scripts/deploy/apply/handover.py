@@ -4,11 +4,12 @@ write to the same volume or path at once, unless the compose file sets `start-fi
 from collections.abc import Callable, Mapping, Sequence
 from typing import Optional
 
+from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.monitor import Monitor
-from deploy.model.service import Lifecycle
-from deploy.model.spec import Scale, ServiceSpec
 from deploy.plan.order import may_overlap_new_task
+from model.service import Lifecycle
+from model.spec import Scale, ServiceSpec
 from shared.engine import EngineError
 from shared.progress import wait_until
 
@@ -38,7 +39,8 @@ def release_for(
         lost_data = service.spec.data & written_by(monitor, name) & passing[name]
         if service.lifecycle is not Lifecycle.ONE_OFF and (lost_ports or lost_data):
             client.console.say(f"takes {', '.join(sorted(lost_ports | lost_data))} from {name}")
-            client.update(
+            update_service(
+                client.who,
                 name,
                 lambda spec: (spec.stopped(Scale.STOPPED) if lost_data else spec).without_ports(lost_ports),
             )

@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Optional
 
 from deploy.console import Console
-from deploy.model.exposure import Exposure
-from deploy.model.spec import ServiceSpec
+from model.exposure import Exposure
+from model.spec import ServiceSpec
 from shared.progress import wait_until
 
 # The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.

@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from deploy.inspect.swarm import poll_stack
-from deploy.model.service import Lifecycle, Service, State, Task, UpdateState
-from deploy.model.spec import ServiceSpec
+from client.inspect import poll_stack
 from deploy.plan.operations import Action, ServicePlan
-from shared.tasks import STEADY_SECONDS
+from model.health import STEADY_SECONDS, is_failing
+from model.service import Lifecycle, Service, State, Task, UpdateState
+from model.spec import ServiceSpec
 
 # The pause between two polls. It grows with the time that a poll takes, to limit the load on a busy manager.
 SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.2, 1.0, 4
@@ -75,7 +75,7 @@ class Monitor:
         self.swarm, self.orphans = poll_stack(who, stack)
         self.earlier_exits = {task.id for task in self.tasks() if task.has_exited}
         for service in self.services.values():
-            if not service.is_failing(service.lifecycle, self.swarm.now):
+            if not is_failing(self.swarm, service, service.lifecycle):
                 self.running_since.update(
                     {task.id: SINCE_BEFORE for task in service.tasks if task.is_running}
                 )

@@ -4,12 +4,11 @@ import json
 import re
 from collections.abc import Collection
 
-from data.labels import NEW_LABEL
-from data.mounts import is_path, own_path
-from data.survey import Survey
-from deploy.inspect.parse import parse_node
+from data.inventory import Inventory
 from deploy.model.request import Request
-from deploy.model.volume_templates import is_template, pattern_of
+from model.labels import NEW_LABEL
+from model.mounts import is_path, own_path
+from model.volume_templates import is_template, pattern_of
 from shared.progress import retry
 from shared.settings import label_swarm
 from shared.swarm import labels_of, look_at_swarm, noted_generation
@@ -32,15 +31,15 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
     return frozenset(filter(None, names))
 
 
-def find_templated(survey: Survey, names: Collection[str]) -> None:
+def find_templated(inventory: Inventory, names: Collection[str]) -> None:
     """Records a name such as `rows-{{.Task.Slot}}` on the nodes that reported a volume such as `rows-1`."""
-    for template in [name for name in names if is_template(name) and not survey.holders(name)]:
+    for template in [name for name in names if is_template(name) and not inventory.swarm.holders(name)]:
         nodes = [
-            listed
-            for listed, node in zip(survey.nodes, map(parse_node, survey.nodes))
+            node
+            for node in inventory.swarm.nodes
             if any(
                 re.match(pattern_of(template, node, None), name) for name in filter(node.mark, node.records)
             )
         ]
-        for listed in nodes:
-            survey.record(listed, template, is_first=len(nodes) == 1)
+        for node in nodes:
+            inventory.record(node, template, is_first=len(nodes) == 1)

@@ -8,11 +8,10 @@ from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.health import health_check_of
-from deploy.model.service import Lifecycle, Service, State, Task, UpdateState
-from deploy.model.traefik import Route, urls_of
+from model.service import Lifecycle, Service, State, Task, UpdateState
+from model.traefik import Route, urls_of
 
 LONGEST_LINE = 500
-MISSING_IMAGE = "No such image"
 REASONS = {
     Reason.ONE_OFF_FAILED: "has failed",
     Reason.UPDATE_FAILED: "failed in its update",
@@ -49,7 +48,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         )
         if task and task.is_unhealthy:
             lines += describe_health_check(console, monitor, task)
-        if task and MISSING_IMAGE in task.error:
+        if task and task.lacks_its_image:
             lines.append(
                 "  If the image is private, give the stack a login in `registries` or `dockerConfig`."
             )
@@ -134,5 +133,4 @@ def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping
 def routes_output(address: str, routes: Sequence[Route]) -> Mapping[str, object]:
     """Returns the ingress's address and the stack's routes. components/stack/urls.ts uses them to test the
     URLs from the machine that runs Pulumi."""
-    listed = [{"url": f"https://{route.url}", "service": route.service, "ids": route.ids} for route in routes]
-    return {"routes": listed, "address": address}
+    return {"routes": [route.as_json for route in routes], "address": address}

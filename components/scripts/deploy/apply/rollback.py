@@ -14,9 +14,9 @@ from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
 from deploy.apply.stages import check_and_resume
-from deploy.model.service import Lifecycle, Service, State
-from deploy.model.spec import ServiceSpec
 from deploy.plan.operations import Action, Plan, ServicePlan, with_dependencies
+from model.service import Lifecycle, Service, State
+from model.spec import ServiceSpec
 from shared.engine import EngineError
 from shared.service_labels import STEP_LABEL
 

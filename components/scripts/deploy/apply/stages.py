@@ -2,14 +2,17 @@
 
 from collections.abc import Callable, Collection, Sequence
 
+from client.inspect import poll_stack
+from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure, FailureDetector, Reason
 from deploy.apply.handover import release_for
 from deploy.apply.journal import UNPROVEN
 from deploy.apply.monitor import Health, Monitor
-from deploy.model.service import Lifecycle, State
-from deploy.model.spec import Scale
 from deploy.plan.operations import Action, Condition, Plan, ServicePlan
+from model.health import NO_NODE_SECONDS
+from model.service import Lifecycle, State
+from model.spec import Scale
 from shared.progress import wait_until
 from shared.service_labels import LIFECYCLE_LABEL
 
@@ -134,14 +137,30 @@ class Stages:
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
         if changing:
             self.client.console.say(f"deploys {', '.join(service.name for service in changing)}")
-        sent = []
+        sent: list[ServicePlan] = []
         try:
-            for service in stage:
+            for service in sorted(stage, key=competes_for_room):
+                if competes_for_room(service):
+                    self.await_scheduler(sent)
                 if not service.is_skipped:
                     self.client.deploy(service)
                 sent.append(self.waiting.pop(service.name))
         finally:
             self.monitor.watch(sent)
+
+    def await_scheduler(self, sent: Sequence[ServicePlan]) -> None:
+        """Lets new pinned services take the room that the plan has found for them, before a service that
+        could run elsewhere takes it."""
+        specs = (service.spec for service in sent if service.action is Action.CREATE)
+        names = [spec.name for spec in specs if spec.is_pinned and spec.needs_room and spec.replicas]
+
+        def are_scheduled() -> bool:
+            services = poll_stack(self.client.who, self.monitor.stack)[0].services
+            tasks = (services[name].tasks for name in names if name in services)
+            return all(own and all(task.node_id or task.has_no_node for task in own) for own in tasks)
+
+        if names:
+            wait_until(self.client.who, NO_NODE_SECONDS, f"{', '.join(names)} to get a node", are_scheduled)
 
     def park_one_offs(self) -> None:
         """Scales down new services that have exited with status 0, before the swarm restarts them. Changing
@@ -168,7 +187,9 @@ class Stages:
         labels = {LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}
 
         def stop() -> None:
-            self.client.update(name, lambda spec: spec.stopped(Scale.COMPLETED).with_labels(labels))
+            update_service(
+                self.client.who, name, lambda spec: spec.stopped(Scale.COMPLETED).with_labels(labels)
+            )
 
         def has_stopped() -> bool:
             self.monitor.poll()
@@ -198,7 +219,9 @@ class Stages:
         """If a service's lifecycle label is still "undecided", sets it to `lifecycle`. Changing a service
         label restarts no task."""
         if self.monitor.watched[name].spec.label(LIFECYCLE_LABEL) == Lifecycle.UNDECIDED.value:
-            self.client.update(name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value}))
+            update_service(
+                self.client.who, name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value})
+            )
 
 
 def check_and_resume(
@@ -209,5 +232,9 @@ def check_and_resume(
     failures = detector.failures(pending, early)
     for name in [] if failures else pending:
         if detector.may_resume(name, pending, early):
-            client.update(name, lambda _: detector.monitor.watched[name].spec)
+            update_service(client.who, name, lambda _: detector.monitor.watched[name].spec)
     return failures
+
+
+def competes_for_room(service: ServicePlan) -> bool:
+    return service.spec.needs_room and not service.spec.is_pinned

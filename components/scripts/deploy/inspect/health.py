@@ -4,7 +4,7 @@ import shlex
 from dataclasses import dataclass
 from typing import Optional
 
-from deploy.model.service import Task
+from model.service import Task
 from shared.engine import EngineError, Json, ask
 
 

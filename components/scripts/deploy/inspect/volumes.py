@@ -9,13 +9,13 @@ nothing is pulled.
 from collections.abc import Iterable, Mapping, Sequence
 from urllib.parse import quote
 
-from data.mounts import name_on_node
-from deploy.inspect.parse import parse_task
-from deploy.inspect.swarm import list_objects
+from client.inspect import list_objects
+from client.parse import parse_task
 from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
-from deploy.model.service import Task
-from deploy.model.swarm import Swarm
+from model.mounts import name_on_node
+from model.service import Task
+from model.swarm import Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL

@@ -1,1 +1,1 @@
-"""Immutable values that describe the request and the swarm."""
+"""Immutable values that describe the request."""

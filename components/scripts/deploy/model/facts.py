@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from deploy.model.exposure import Exposure
+from model.exposure import Exposure
 
 
 @dataclass(frozen=True)

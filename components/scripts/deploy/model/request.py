@@ -2,11 +2,11 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Literal, TypedDict
+from typing import TypedDict
 
 from deploy.model.compose import Declaration, File, Mount
+from model.swarm import ContentKind
 
-ContentKind = Literal["configs", "secrets"]
 CONTENT_KINDS: tuple[ContentKind, ...] = ("configs", "secrets")
 
 

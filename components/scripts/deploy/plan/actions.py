@@ -8,13 +8,14 @@ from typing import Optional
 
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.model.service import Lifecycle, Service, State
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Node, Swarm
 from deploy.plan.drafts import Draft
 from deploy.plan.lifecycle import may_be_one_off
 from deploy.plan.operations import Action, Needs, ServicePlan
 from deploy.plan.placement import Placement
+from model.health import is_failing
+from model.service import Lifecycle, Service, State
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
 
 # Finds host names in an environment variable: in a URL, before a port, or as the value of a variable such as
 # DB_HOST.
@@ -49,7 +50,7 @@ def plan_service(
         and lifecycle is not Lifecycle.ONE_OFF
         and draft.name not in facts.unproven
         and running is not None
-        and running.is_failing(lifecycle, swarm.now)
+        and is_failing(swarm, running, lifecycle)
     )
     is_retried = running is not None and action is Action.RESTART and needs_another_try(facts, draft, running)
     unscheduled = handle_unscheduled(swarm, spec, running, action)

@@ -8,13 +8,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from deploy.model.exposure import Exposure, aliases_of, exposure_of, is_foreign
-from deploy.model.isolation import NameIndex, how_to_close
 from deploy.model.request import Request
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
-from deploy.model.traefik import INGRESS_NETWORK
 from deploy.plan.operations import AliasRemoval, Notice
+from model.exposure import Exposure, aliases_of, exposure_of, is_foreign
+from model.isolation import NameIndex, how_to_close
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import INGRESS_NETWORK
 from shared.service_labels import EXPLICIT_ALIASES_LABEL, INGRESS_LABEL, VERSION_LABEL
 
 

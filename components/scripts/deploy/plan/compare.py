@@ -4,8 +4,8 @@ IDs that the engine adds are ignored."""
 import json
 from collections.abc import Mapping
 
-from deploy.model.spec import ServiceSpec, TaskTemplate
 from deploy.plan.translate import PREDEFINED_NETWORKS, familiar
+from model.spec import ServiceSpec, TaskTemplate
 
 IDS = ("SecretID", "ConfigID")
 DEFAULTS = {"Isolation": "default", "Runtime": "container", "Condition": "any"}

@@ -3,14 +3,13 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from data.mounts import DISPOSABLE_LABEL
 from deploy.model.request import CONTENT_KINDS, Request
-from deploy.model.service import Lifecycle
-from deploy.model.spec import Mode, Port, ServiceSpec, VolumeDeclaration
-from deploy.model.swarm import Availability, Node, Swarm
-from deploy.plan.capacity import RESOURCES
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
+from model.mounts import DISPOSABLE_LABEL
+from model.service import Lifecycle
+from model.spec import RESOURCES, Mode, Port, ServiceSpec, VolumeDeclaration
+from model.swarm import Availability, Node, Swarm
 from shared.service_labels import OWNER_LABEL, STACK_LABEL
 
 # The Docker versions that introduced these spec fields. Older engines silently ignore the fields: for
@@ -107,7 +106,7 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
     """Refuses a `max_replicas_per_node` that leaves too little room for all replicas. Running tasks may
     exceed the limit, because the swarm checks it only when it schedules a new task. An update would stop
     those tasks, and neither the update nor a rollback could schedule their replacements."""
-    spec, limit = draft.spec, draft.spec.template.placement.get("MaxReplicas") or 0
+    spec, limit = draft.spec, draft.spec.max_per_node
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
         return
     fitting = swarm.fitting(spec.own_constraints)

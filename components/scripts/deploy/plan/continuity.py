@@ -10,13 +10,13 @@ import shlex
 from collections.abc import Iterator, Sequence
 from typing import Optional
 
-from data.mounts import DISPOSABLE_LABEL, is_path
 from deploy.model.request import Request
-from deploy.model.service import Service
-from deploy.model.spec import Mount, ServiceSpec
-from deploy.model.swarm import Node, Swarm
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
+from model.mounts import DISPOSABLE_LABEL, is_path
+from model.service import Service
+from model.spec import Mount, ServiceSpec
+from model.swarm import Node, Swarm
 from shared.service_labels import UNMOUNT_LABEL
 
 

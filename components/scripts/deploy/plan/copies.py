@@ -14,15 +14,15 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from data.labels import HERE
-from data.mounts import DISPOSABLE_LABEL, is_path
 from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
-from deploy.model.service import Service
-from deploy.model.swarm import Node, Swarm, titles
-from deploy.plan.capacity import shortage
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
+from model.capacity import Capacity
+from model.labels import HERE
+from model.mounts import DISPOSABLE_LABEL, is_path
+from model.service import Lifecycle, Service
+from model.swarm import Node, Swarm, titles
 
 IF_A_CACHE = f"If the data is a cache, give the volume or the service the label {DISPOSABLE_LABEL}=true"
 
@@ -237,7 +237,8 @@ class CopyFinder:
             return f"because its other volumes are on {main_node.title}"
         if not node.takes_tasks:
             return "which is down or drained"
-        return "because its replicas do not fit on one node" if shortage([draft], node) else ""
+        is_crowded = draft.lifecycle is not Lifecycle.ONE_OFF and Capacity().shortage([draft.spec], node)
+        return "because its replicas do not fit on one node" if is_crowded else ""
 
     def may_be_apart(self, draft: Draft, name: str, node: Node) -> bool:
         running = draft.running

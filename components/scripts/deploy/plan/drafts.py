@@ -7,14 +7,14 @@ from typing import Optional
 
 from deploy.model import compose
 from deploy.model.request import Request
-from deploy.model.service import Lifecycle, Service
-from deploy.model.spec import Restart, Scale, ServiceSpec
-from deploy.model.swarm import Swarm
 from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
 from deploy.plan.operations import Notice
 from deploy.plan.translate import translate
 from deploy.plan.versions import is_redeployed, version_of
+from model.service import Lifecycle, Service
+from model.spec import Restart, Scale, ServiceSpec
+from model.swarm import Swarm
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     IMAGE_LABEL,
@@ -167,7 +167,7 @@ def could_start_first(spec: ServiceSpec) -> bool:
         any(mount.kind != "tmpfs" and not mount.is_read_only for mount in template.mounts)
         or any(port["PublishMode"] == "host" for port in ports)
         or (template.body.get("Resources") or {}).get("Reservations")
-        or template.placement.get("MaxReplicas")
+        or spec.max_per_node
     )
     takes_requests = bool(ports) or any(label.startswith(ROUTE_PREFIXES) for label in spec.labels)
     return takes_requests and not is_exclusive and "Order" not in spec.update_config

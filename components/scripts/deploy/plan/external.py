@@ -2,9 +2,9 @@
 the nodes are searched for it before the deployment is planned."""
 
 from deploy.model.request import Request
-from deploy.model.swarm import Swarm
 from deploy.plan.copies import is_per_node
 from deploy.plan.translate import translate
+from model.swarm import Swarm
 
 
 def volumes_to_search(request: Request, swarm: Swarm) -> frozenset[str]:

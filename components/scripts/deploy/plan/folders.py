@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from deploy.model import compose
 from deploy.model.request import CONTENT_KINDS, Request, UploadedMount
-from deploy.model.swarm import Swarm
 from deploy.plan.operations import Notice
+from model.swarm import Swarm
 
 
 def has_volume(request: Request, swarm: Swarm, key: str) -> bool:

@@ -6,9 +6,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from deploy.model.swarm import Node, Swarm
 from deploy.plan.copies import Copy, Requirement, Whereabouts, is_per_node
 from deploy.plan.drafts import Draft
+from model.service import Lifecycle
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
 
 
 @dataclass(frozen=True)
@@ -18,6 +20,11 @@ class Group:
     @property
     def drafts(self) -> Sequence[Draft]:
         return [member.draft for member in self.members]
+
+    @property
+    def concurrent_specs(self) -> Sequence[ServiceSpec]:
+        """The services that need room at the same time. One-offs can run one after another."""
+        return [draft.spec for draft in self.drafts if draft.lifecycle is not Lifecycle.ONE_OFF]
 
     @cached_property
     def copies(self) -> Sequence[Copy]:

@@ -5,10 +5,10 @@ import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from data.mounts import DISPOSABLE_LABEL, is_disposable
-from deploy.model.service import Lifecycle
-from deploy.model.spec import ServiceSpec
 from deploy.plan.operations import Action, Notice, Plan
+from model.mounts import DISPOSABLE_LABEL, is_disposable
+from model.service import Lifecycle
+from model.spec import ServiceSpec
 
 
 def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:

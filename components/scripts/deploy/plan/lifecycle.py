@@ -10,8 +10,8 @@
 from typing import Optional
 
 from deploy.model.request import Release
-from deploy.model.service import Lifecycle, Service
-from deploy.model.spec import Restart, ServiceSpec
+from model.service import Lifecycle, Service
+from model.spec import Restart, ServiceSpec
 from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
 
 

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from ipaddress import ip_network
 
 from deploy.model.request import Request
-from deploy.model.swarm import Network, Swarm
-from deploy.model.traefik import INGRESS_NETWORK
 from deploy.plan.translate import PREDEFINED_NETWORKS, networks_of
+from model.swarm import Network, Swarm
+from model.traefik import INGRESS_NETWORK
 from shared.service_labels import STACK_LABEL
 
 # A driver option that the swarm adds to every overlay network. It is not in the compose file.

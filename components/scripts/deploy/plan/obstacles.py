@@ -5,16 +5,17 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Optional
 
-from data.labels import HERE, MEMORY, key_of
-from data.mounts import DISPOSABLE_LABEL
 from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Node, Swarm, titles
-from deploy.plan.capacity import shortage
 from deploy.plan.copies import Copy, Whereabouts
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group
+from model.capacity import Capacity
+from model.labels import HERE, MEMORY, key_of
+from model.mounts import DISPOSABLE_LABEL
+from model.service import Service
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm, titles
 
 MOVE = "digitalocean-swarm volumes move"
 
@@ -34,11 +35,20 @@ class Obstacles:
     searches: Mapping[str, VolumeSearch]
     # The draft specs of all services of the stack, keyed by service name.
     specs: Mapping[str, ServiceSpec]
+    # The services whose tasks keep their reservations and host ports through this deployment.
+    staying: Sequence[Service]
 
     def of(self, group: Group) -> Sequence[Obstacle]:
         """Returns the obstacles from the first check that finds any. Later checks are skipped, because their
         findings may only be side effects of that first problem."""
-        checks = (self.not_found, self.on_several_nodes, self.excluded, self.unavailable, self.crowded)
+        checks = (
+            self.not_found,
+            self.on_several_nodes,
+            self.excluded,
+            self.unavailable,
+            self.crowded,
+            self.full,
+        )
         return next(filter(None, (list(check(group)) for check in checks)), [])
 
     def not_found(self, group: Group) -> Iterator[Obstacle]:
@@ -182,13 +192,39 @@ class Obstacles:
                 )
 
     def crowded(self, group: Group) -> Iterator[Obstacle]:
-        reasons = [shortage(group.drafts, node) for node in group.nodes or self.common_nodes(group)]
+        reasons = [
+            Capacity().shortage(group.concurrent_specs, node)
+            for node in group.nodes or self.common_nodes(group)
+        ]
         if reasons and all(reasons) and sum(draft.spec.replicas for draft in group.drafts) > 1:
             yield Obstacle(
                 f"{listed(group.drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
                 f" {reasons[0]}. Run fewer replicas, remove the host port or lower the reservations, or use"
                 " an NFS volume"
             )
+
+    def full(self, group: Group) -> Iterator[Obstacle]:
+        needing = [draft for draft in group.drafts if draft.spec.needs_room]
+        nodes = [node for node in group.nodes or self.common_nodes(group) if node.takes_tasks]
+        if needing and nodes and not self.with_room(group, nodes):
+            name, reason = (
+                group.copies[0].name,
+                self.capacity(group).shortage(group.concurrent_specs, nodes[0]),
+            )
+            where = f"which has {name}" if group.nodes else f"or on another node that could get {name}"
+            fix = f"move the data: {MOVE} {shlex.quote(name)} NODE" if group.nodes else "add a node"
+            yield Obstacle(
+                f"{listed(needing)}: there is no room on {nodes[0].title}, {where}: {reason}. Change the"
+                f" reservations or the host port, or {fix}"
+            )
+
+    def with_room(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
+        specs = [spec for spec in group.concurrent_specs if spec.needs_room]
+        return self.capacity(group).with_room(specs, nodes) if specs else nodes
+
+    def capacity(self, group: Group) -> Capacity:
+        members = {draft.name for draft in group.drafts}
+        return Capacity(service for service in self.staying if service.name not in members)
 
     def excluding(self, group: Group, node: Node) -> Sequence[Draft]:
         return [draft for draft in group.drafts if node not in self.swarm.fitting(draft.spec.own_constraints)]

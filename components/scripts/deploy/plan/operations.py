@@ -5,12 +5,11 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from deploy.model.exposure import Exposure
-from deploy.model.request import ContentKind
-from deploy.model.service import Lifecycle
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Network, Node
-from deploy.model.traefik import Route
+from model.exposure import Exposure
+from model.service import Lifecycle
+from model.spec import ServiceSpec
+from model.swarm import ContentKind, Network, Node
+from model.traefik import Route
 
 
 class Action(Enum):

@@ -6,9 +6,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Optional
 
 from deploy.model.request import Request
-from deploy.model.spec import NANOSECONDS, Mode, ServiceSpec
-from deploy.model.swarm import Swarm
 from deploy.plan.operations import Condition, Needs, Notice, ServicePlan
+from model.spec import NANOSECONDS, Mode, ServiceSpec
+from model.swarm import Swarm
 
 # The maximum number of seconds by which the services' settings can extend `timeoutSeconds`.
 # components/stack/deploy.ts includes this in the script's time limit.

@@ -3,13 +3,13 @@ external."""
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from data.mounts import DISPOSABLE_LABEL, is_path
 from deploy.model.request import Request
-from deploy.model.service import Service
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Node, Swarm
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
+from model.mounts import DISPOSABLE_LABEL, is_path
+from model.service import Service
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
 
 
 def ownership_refusals(

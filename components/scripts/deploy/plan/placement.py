@@ -13,18 +13,20 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
-from data.labels import HERE, MEMORY, PINNED_LABEL, free_mark, pin_to_mark, pin_to_node
-from data.mounts import is_path
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Node, Swarm
-from deploy.plan.capacity import exceeded, reservations, shortage
 from deploy.plan.copies import Copy, CopyFinder, Requirement
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group, groups_of
 from deploy.plan.obstacles import Obstacles, being_copied
 from deploy.plan.operations import Notice, Record
+from model.capacity import Capacity
+from model.labels import MEMORY, PINNED_LABEL
+from model.mounts import is_path
+from model.records import expected_capacity, unused_mark, with_pins
+from model.service import Lifecycle, Service
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
 
 
 @dataclass
@@ -47,8 +49,10 @@ class Placement:
 def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> Placement:
     finder = CopyFinder(request, swarm, drafts, facts.searches)
     requirements = [finder.requirement(draft) for draft in drafts]
-    obstacles = Obstacles(request, swarm, facts.searches, {draft.name: draft.spec for draft in drafts})
-    scheduler = Scheduler(request, swarm, drafts, obstacles, finder.shared_memory, facts.paths)
+    specs = {draft.name: draft.spec for draft in drafts}
+    obstacles = Obstacles(request, swarm, facts.searches, specs, staying_services(request, swarm, drafts))
+    capacity = capacity_for(swarm, requirements)
+    scheduler = Scheduler(request, swarm, drafts, obstacles, capacity, finder.shared_memory, facts.paths)
     # Groups whose volumes already exist are placed first, so that groups with new volumes go to the nodes
     # that have room left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
@@ -56,6 +60,33 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
     scheduler.remove_old_memory_records()
     scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
     return scheduler.result
+
+
+def staying_services(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> list[Service]:
+    """Returns the services that take up room on their nodes, and will not release it in this deployment."""
+    unedited = {draft.name for draft in drafts if not draft.is_edited}
+    return [
+        service
+        for name, service in swarm.services.items()
+        if service.spec.needs_room and service.lifecycle is not Lifecycle.ONE_OFF
+        if name in unedited or service.spec.stack not in (request.name, *request.removed_stacks)
+    ]
+
+
+def capacity_for(swarm: Swarm, requirements: Sequence[Requirement]) -> Capacity:
+    """Counts all tasks but those of the services that are about to be pinned. A service of this stack whose
+    nodes are certain counts with its new spec, even if it does not run yet."""
+    certain = [
+        (spec, nodes)
+        for spec in (requirement.draft.spec for requirement in requirements if not requirement.copies)
+        if len(nodes := swarm.fitting(spec.template.constraints)) == 1 or spec.mode.is_global
+    ]
+    pinned = {requirement.draft.name for requirement in requirements if requirement.copies}
+    capacity = expected_capacity(swarm, pinned | {spec.name for spec, _ in certain})
+    for spec, nodes in certain:
+        for node in nodes:
+            capacity.add([spec], node.id)
+    return capacity
 
 
 class Scheduler:
@@ -68,6 +99,7 @@ class Scheduler:
         swarm: Swarm,
         drafts: Sequence[Draft],
         obstacles: Obstacles,
+        capacity: Capacity,
         in_memory: set[str],
         paths: Mapping[str, frozenset[str]],
     ) -> None:
@@ -79,15 +111,9 @@ class Scheduler:
         self.result = Placement(
             {draft.key: as_placed(draft) if draft.is_settled else draft.spec for draft in drafts}
         )
-        self.volume_count = Counter({node: len(node.records) for node in swarm.nodes})
-        self.reserved: dict[Node, Counter[str]] = defaultdict(Counter)
+        self.capacity = capacity
         # The label values (marks) that this plan has assigned, keyed by volume name and then by node.
         self.marks: dict[str, dict[Node, str]] = defaultdict(dict)
-        for service in swarm.services.values():
-            spec = service.spec
-            if spec.stack != request.name and (spec.pins or spec.pinned_to):
-                for node in swarm.nodes_used(service, next(iter(spec.pins), "")):
-                    self.reserved[node].update(reservations([spec]))
 
     def place(self, group: Group) -> None:
         self.result.refusals += being_copied(group)
@@ -115,28 +141,25 @@ class Scheduler:
         for draft in group.drafts:
             self.result.specs[draft.key] = as_placed(draft)
             self.result.blocked.add(draft.key)
+            for task in draft.running.live_tasks if draft.running else []:
+                self.capacity.add([draft.spec.with_replicas(1)], task.node_id)
 
     def choose(self, group: Group) -> Optional[Node]:
         """Returns the node for a group whose volumes are all new, or None to let the swarm's scheduler
         choose."""
         if not any(draft.spec.replicas for draft in group.drafts):
             return None
-        roomy = [node for node in self.obstacles.common_nodes(group) if not shortage(group.drafts, node)]
-        fitting = self.with_paths(group, roomy)
-        active = [node for node in fitting if node.takes_tasks]
-        needed = reservations(draft.spec for draft in group.drafts)
-        nodes = (
-            [node for node in active if not exceeded(needed + self.reserved[node], node)] or active or fitting
-        )
+        specs = group.concurrent_specs
+        nodes = self.with_paths(group, self.obstacles.with_room(group, self.obstacles.common_nodes(group)))
         # A group that shares only tmpfs volumes has no data on disk, so its services stay on their current
         # node.
         is_data = any(copy.name not in self.in_memory for copy in group.copies)
         running = (draft.running for draft in group.drafts if draft.running and not is_data)
         tasks = Counter(node_id for service in running for node_id in service.node_ids)
-        return min(
-            nodes,
-            key=lambda node: (-tasks[node.id], node.rank, self.volume_count[node], node.title),
-            default=None,
+        usable = [node for node in self.capacity.with_room(specs, nodes) if node.takes_tasks]
+        most = max((tasks[node.id] for node in usable), default=0)
+        return self.capacity.node_for_data(
+            specs, [node for node in usable if tasks[node.id] == most] or nodes
         )
 
     def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
@@ -161,13 +184,15 @@ class Scheduler:
     def pin(self, group: Group, node: Node) -> None:
         for copy in group.copies:
             self.record(copy, node)
-        self.reserved[node].update(reservations(draft.spec for draft in group.drafts))
+        self.capacity.add(group.concurrent_specs, node.id)
         for member in group.members:
             draft, names = member.draft, [copy.name for copy in member.copies]
-            self.result.specs[draft.key] = self.pinned(member, node)
+            self.result.specs[draft.key] = with_pins(
+                draft.spec, node, {name: self.marks[name][node] for name in names}
+            )
             self.result.nodes[draft.key] = node
             before = draft.running.spec if draft.running else None
-            was_told = before is not None and before.replicas > 1 and bool(before.pins or before.pinned_to)
+            was_told = before is not None and before.replicas > 1 and before.is_pinned
             if draft.spec.replicas > 1 and not was_told:
                 self.result.warnings.append(
                     Notice(
@@ -176,19 +201,6 @@ class Scheduler:
                     )
                 )
 
-    def pinned(self, member: Requirement, node: Node) -> ServiceSpec:
-        """Returns a service's spec with constraints that pin it to `node`. For a path on a block volume, the
-        constraint matches the node's name instead of the node label that records the path, because a
-        replacement droplet has the same name but starts without that label."""
-        spec, pins = member.draft.spec, []
-        for copy in member.copies:
-            if is_path(copy.name) and node.is_persistent(copy.name):
-                pins.append(pin_to_node(node.name))
-                spec = spec.with_labels({PINNED_LABEL: node.name})
-            else:
-                pins.append(pin_to_mark(copy.name, self.marks[copy.name][node]))
-        return spec.with_constraints(list(dict.fromkeys([*spec.template.constraints, *pins])))
-
     def record(self, copy: Copy, node: Node) -> None:
         name = copy.name
         if node in self.marks[name]:
@@ -196,17 +208,14 @@ class Scheduler:
         self.result.locations[name].append(node)
         mark = node.mark(name)
         if mark is None:
-            mark = MEMORY if name in self.in_memory else self.new_mark(name, node)
+            mark = (
+                MEMORY
+                if name in self.in_memory
+                else unused_mark(self.swarm, node, name, self.marks[name].values())
+            )
             self.result.records.append(Record(node, name, mark, is_new=copy.node is None))
-            self.volume_count[node] += 1
+            self.capacity.new_volumes[node.id] += 1
         self.marks[name][node] = mark
-
-    def new_mark(self, name: str, node: Node) -> str:
-        """Returns the value (mark) for the node label that records the volume `name` on `node`. The value is
-        unused: no other node's label for this volume has it, and no service's constraint requires it."""
-        taken = {holder.mark(name) for holder in self.swarm.holders(name)} | {*self.marks[name].values()}
-        taken |= {service.spec.pins.get(name) for service in self.swarm.users(name)}
-        return free_mark([HERE, node.name, node.hostname, node.id], taken)
 
     def remove_old_memory_records(self) -> None:
         """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""

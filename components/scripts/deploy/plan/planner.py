@@ -5,13 +5,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from deploy.model import compose
-from deploy.model.exposure import exposure_of, running_exposures
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.model.service import Lifecycle
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
-from deploy.model.traefik import routes_of
 from deploy.plan.actions import needed_by_others, plan_service
 from deploy.plan.aliases import isolate, plan_isolation
 from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
@@ -28,6 +23,11 @@ from deploy.plan.recovery import lost_data, recovery_refusals, recovery_warnings
 from deploy.plan.routes import ingress_of, label_warnings, route_refusals, withdrawn_definitions
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
+from model.exposure import exposure_of, running_exposures
+from model.service import Lifecycle
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import routes_of
 from shared.service_labels import PRE_START_PENDING_LABEL, STEP_LABEL
 
 

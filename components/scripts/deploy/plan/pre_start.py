@@ -8,11 +8,11 @@ from typing import cast
 from deploy.model import compose
 from deploy.model.facts import Lookup
 from deploy.model.request import Request
-from deploy.model.service import Lifecycle
-from deploy.model.swarm import Swarm
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Action, Condition, ServicePlan
 from deploy.plan.translate import networks_of, translate
+from model.service import Lifecycle
+from model.swarm import Swarm
 from shared.service_labels import (
     LIFECYCLE_LABEL,
     OWNER_LABEL,

@@ -3,14 +3,14 @@
 import shlex
 from collections.abc import Iterator, Sequence
 
-from data.labels import HERE, key_of
-from data.mounts import is_path
 from deploy.model.facts import Facts
-from deploy.model.swarm import Swarm
 from deploy.plan.drafts import Draft
 from deploy.plan.obstacles import give_up
 from deploy.plan.operations import Notice
 from deploy.plan.placement import Placement
+from model.labels import HERE, key_of
+from model.mounts import is_path
+from model.swarm import Swarm
 
 
 def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, Draft]:

@@ -3,13 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Optional
 
-from deploy.model.exposure import Exposure, rule_hash
 from deploy.model.request import Request
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
-from deploy.model.traefik import is_enabled, objects_of, option, router_of, urls_of
 from deploy.plan.operations import Notice
 from deploy.plan.traefik_labels import custom_routers, unmatched_routers
+from model.exposure import Exposure, rule_hash
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import is_enabled, objects_of, option, router_of, urls_of
 from shared.service_labels import INGRESS_LABEL
 
 

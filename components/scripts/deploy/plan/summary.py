@@ -3,8 +3,8 @@
 from collections import defaultdict
 from collections.abc import Iterator
 
-from deploy.model.service import Lifecycle
 from deploy.plan.operations import Action, Plan, ServicePlan
+from model.service import Lifecycle
 
 
 def summarize(plan: Plan) -> Iterator[str]:

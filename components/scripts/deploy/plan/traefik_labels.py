@@ -8,11 +8,11 @@ service's name as a suffix, and keeps that suffix in later deployments.
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
-from deploy.model.exposure import Exposure, definition_hash
-from deploy.model.hashing import hash_of
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
-from deploy.model.traefik import (
+from model.exposure import Exposure, definition_hash
+from model.hashing import hash_of
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import (
     CHECK_HEADER,
     HTTP_MIDDLEWARE,
     HTTP_ROUTER,

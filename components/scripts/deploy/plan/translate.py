@@ -9,8 +9,9 @@ from fractions import Fraction
 from typing import Optional
 
 from deploy.model import compose
-from deploy.model.request import ContentKind, Request
-from deploy.model.spec import NANOSECONDS, ServiceSpec
+from deploy.model.request import Request
+from model.spec import NANOSECONDS, ServiceSpec
+from model.swarm import ContentKind
 from shared.service_labels import DOCKER_IMAGE_LABEL, STACK_LABEL
 
 Body = dict[str, object]

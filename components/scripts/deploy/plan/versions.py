@@ -11,13 +11,13 @@ from typing import Optional
 
 from deploy.model import compose
 from deploy.model.facts import Lookup
-from deploy.model.hashing import HASH_LENGTH, hash_of
-from deploy.model.request import CONTENT_KINDS, ContentKind, Request
-from deploy.model.service import Service
-from deploy.model.swarm import Swarm
+from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Content
 from deploy.plan.templates import escape_service, escape_volume
 from deploy.plan.translate import networks_of
+from model.hashing import HASH_LENGTH, hash_of
+from model.service import Service
+from model.swarm import ContentKind, Swarm
 from shared.service_labels import (
     CONTENT_KEY_LABEL,
     DOCKER_IMAGE_LABEL,

@@ -12,8 +12,8 @@ from enum import Enum, auto
 from typing import Optional
 
 from deploy.console import Console
-from deploy.model.spec import ServiceSpec
-from deploy.model.traefik import CHECK_HEADER, ID_HEADER, Route
+from model.spec import ServiceSpec
+from model.traefik import CHECK_HEADER, ID_HEADER, Route
 from shared.progress import wait_until
 from shared.service_labels import INGRESS_LABEL
 

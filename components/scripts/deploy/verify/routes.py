@@ -5,17 +5,17 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Optional
 
+from client.inspect import poll_stack
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
-from deploy.inspect.swarm import poll_stack
-from deploy.model.exposure import key_of
 from deploy.model.request import Request
-from deploy.model.swarm import Availability, Swarm
-from deploy.model.traefik import Route, is_enabled, routes_of
 from deploy.plan.operations import Plan
 from deploy.plan.routes import ingress_of
 from deploy.plan.traefik_labels import route_id
 from deploy.verify.proxy import Problem, Proxy
+from model.exposure import key_of
+from model.swarm import Availability, Swarm
+from model.traefik import Route, is_enabled, routes_of
 from shared.engine import ask
 from shared.progress import WAIT_SECONDS, retry
 from shared.service_labels import INGRESS_LABEL

@@ -122,7 +122,7 @@ function parse(text: string): Route | string {
 const urlOf = ({ host, path }: Route): string => `${host}${path}`;
 
 /**
- * Returns the name of a route's router and service in Traefik. scripts/deploy/model/traefik.py must compute the same name.
+ * Returns the name of a route's router and service in Traefik. scripts/model/traefik.py must compute the same name.
  */
 const routerOf = (route: Route): string =>
   urlOf(route).replace("*", "").replaceAll(".", "_").replaceAll("/", "__");

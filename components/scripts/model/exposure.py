@@ -4,12 +4,12 @@ names of its Traefik objects."""
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from deploy.model import traefik
-from deploy.model.hashing import hash_of
-from deploy.model.service import Lifecycle, Service
-from deploy.model.spec import ServiceSpec
-from deploy.model.swarm import Swarm
-from deploy.model.traefik import INGRESS_NETWORK
+from model import traefik
+from model.hashing import hash_of
+from model.service import Lifecycle, Service
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import INGRESS_NETWORK
 from shared.service_labels import EXPLICIT_ALIASES_LABEL, OWNER_LABEL, STACK_LABEL
 
 

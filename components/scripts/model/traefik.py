@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from deploy.model.spec import ServiceSpec
-from shared.service_labels import ROUTE_IDS_LABEL, ROUTES_LABEL
+from model.spec import ServiceSpec
+from shared.service_labels import ALLOW_5XX_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL
 
 INGRESS_NETWORK = "zz-ingress"
 # The response header that identifies the service whose router matched the request.
@@ -60,6 +60,17 @@ class Route:
     ids: tuple[str, ...]
     # The token for CHECK_HEADER. Empty unless this deployment has written the route's labels.
     token: str = ""
+    allows_5xx: bool = False
+
+    @property
+    def as_json(self) -> Mapping[str, object]:
+        """The `Route` of components/network/url-check.ts."""
+        return {
+            "url": f"https://{self.url}",
+            "service": self.service,
+            "ids": self.ids,
+            "allows5xx": self.allows_5xx,
+        }
 
     @property
     def host(self) -> str:
@@ -77,7 +88,10 @@ def urls_of(spec: ServiceSpec) -> list[str]:
 
 
 def routes_of(spec: ServiceSpec, token: str = "") -> list[Route]:
-    return [Route(url, spec.name, tuple(spec.label(ROUTE_IDS_LABEL).split()), token) for url in urls_of(spec)]
+    ids = tuple(spec.label(ROUTE_IDS_LABEL).split())
+    words = spec.label(ALLOW_5XX_LABEL).lower().replace(",", " ").split()
+    allowed = {word.removeprefix("https://").rstrip("/") for word in words}
+    return [Route(url, spec.name, ids, token, bool({"true", url.lower()} & allowed)) for url in urls_of(spec)]
 
 
 def router_of(url: str) -> Name:

@@ -1,4 +1,4 @@
-"""An immutable snapshot of the swarm's nodes, services and networks. data/labels.py explains records, marks
+"""An immutable snapshot of the swarm's nodes, services and networks. model/labels.py explains records, marks
 and pins."""
 
 from collections import defaultdict
@@ -6,12 +6,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
-from typing import Optional
+from typing import Literal, Optional
 
-from data.labels import HELD, MEMORY, is_persistent, mark_in
-from deploy.model.request import ContentKind
-from deploy.model.service import Service, Task
-from shared.placement import fits
+from model.constraints import matches
+from model.labels import ALL_VOLUMES, HELD, LASTING_LABEL, MEMORY, RETIRING_LABEL, mark_in, name_in
+from model.mounts import is_path
+from model.service import Service, Task
+
+ContentKind = Literal["configs", "secrets"]
 
 
 class Availability(Enum):
@@ -28,17 +30,39 @@ class Node:
     hostname: str
     is_ready: bool = True
     availability: Availability = Availability.ACTIVE
-    # The node attributes that placement constraints can test, such as `node.role`, `node.labels.tier`.
-    facts: Mapping[str, str] = field(default_factory=dict)
-    # The values of the node's data labels (records), keyed by volume name or path.
-    records: Mapping[str, str] = field(default_factory=dict)
-    # The paths and volumes that survive the deletion of the node's droplet.
-    lasting: Sequence[str] = ()
+    is_manager: bool = False
+    # Empty unless the node is a member of the managers' Raft group.
+    reachability: str = ""
+    manager_address: str = ""
+    labels: Mapping[str, str] = field(default_factory=dict)
+    # What the node's engine has reported for placement constraints, such as `node.platform.os`.
+    reported: Mapping[str, str] = field(default_factory=dict)
+    # The paths that are assumed to survive the deletion of the droplet, if no label of the node lists them.
+    assumed_persistent: Sequence[str] = ()
     # The node's `NanoCPUs` and `MemoryBytes`, if the node has reported them.
     resources: Mapping[str, int] = field(default_factory=dict)
     engine_version: str = ""
-    # The node's rank as a place for new volumes. The node with the lowest rank is preferred.
-    rank: tuple[bool, ...] = ()
+    created_at: float = 0
+
+    @cached_property
+    def records(self) -> Mapping[str, str]:
+        """The values of the node's data labels, keyed by volume name or path."""
+        return {name: value for key, value in self.labels.items() if (name := name_in(key))}
+
+    @cached_property
+    def attributes(self) -> Mapping[str, str]:
+        """The values that placement constraints can test."""
+        return {
+            **self.reported,
+            "node.id": self.id,
+            "node.hostname": self.hostname,
+            "node.role": "manager" if self.is_manager else "worker",
+            **{f"node.labels.{key}": value for key, value in self.labels.items()},
+        }
+
+    @property
+    def is_retiring(self) -> bool:
+        return RETIRING_LABEL in self.labels
 
     @property
     def title(self) -> str:
@@ -49,7 +73,7 @@ class Node:
         return self.is_ready and self.availability is Availability.ACTIVE
 
     def meets(self, constraints: Iterable[str]) -> bool:
-        return all(fits(self.facts, constraint) for constraint in constraints)
+        return all(matches(self.attributes, constraint) for constraint in constraints)
 
     def mark(self, name: str) -> Optional[str]:
         return mark_in(self.records.get(name))
@@ -57,8 +81,16 @@ class Node:
     def is_copying(self, name: str) -> bool:
         return self.records.get(name, "").startswith(HELD)
 
+    @property
+    def has_persistent_volumes(self) -> bool:
+        return ALL_VOLUMES in self.labels.get(LASTING_LABEL, "").split()
+
     def is_persistent(self, name: str) -> bool:
-        return is_persistent(self.lasting, name)
+        """Returns whether a volume or path survives the deletion of the node's droplet."""
+        if not is_path(name):
+            return self.has_persistent_volumes
+        folders = self.labels.get(LASTING_LABEL, "").split() or self.assumed_persistent
+        return any(f"{name}/".startswith(f"{folder}/") for folder in folders)
 
 
 @dataclass(frozen=True)
@@ -90,6 +122,7 @@ class Swarm:
     may_be_deleted: frozenset[str] = frozenset()
     # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
+    data_path_port: int = 4789
     # When the swarm was created, in the engine's timestamp format.
     created_at: str = ""
     # The Unix time of the inspection.
@@ -144,6 +177,11 @@ class Swarm:
             nodes = [self.node(node_id) for node_id in service.node_ids]
         return list(dict.fromkeys(node for node in nodes if node))
 
+    def data_node(self, service: Service) -> Optional[Node]:
+        """Returns the node that a service is pinned to, or else the node of its most recent container."""
+        nodes = [node for name in service.spec.pins or [""] for node in self.nodes_used(service, name)]
+        return nodes[-1] if nodes else None
+
     def nodes_written(self, name: str) -> Sequence[Node]:
         """Returns the nodes on which services write to a volume or path."""
         if name not in self._written:
@@ -155,12 +193,21 @@ class Swarm:
         """Returns the tasks of a service whose containers run on a node that is up."""
         return [task for task in service.tasks if task.has_process and self.is_up(task.node_id)]
 
+    def running_since(self, node_id: str) -> float:
+        """Returns when the oldest running task of a node started, or the current time if it has none."""
+        return self._running_since.get(node_id, self.now)
+
     def is_up(self, node_id: str) -> bool:
         return node_id in self._nodes and self._nodes[node_id].is_ready
 
     @cached_property
     def _nodes(self) -> Mapping[str, Node]:
         return {node.id: node for node in self.nodes}
+
+    @cached_property
+    def _running_since(self) -> Mapping[str, float]:
+        tasks = (task for service in self.services.values() for task in service.tasks if task.is_running)
+        return dict(sorted(((task.node_id, task.state_since) for task in tasks), reverse=True))
 
     @cached_property
     def _network_names(self) -> Mapping[str, str]:

@@ -8,13 +8,9 @@ droplet starts without records.
 """
 
 import re
-from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
 
-from data.mounts import is_path
-from shared.engine import Json
-from shared.placement import constraints_of
-from shared.swarm import NAME_LABEL, labels_of
+from shared.swarm import NAME_LABEL
 
 PREFIX = "digitalocean-swarm.data."
 # Node label: a space-separated list of the data that survives the deletion of the node's droplet. Each entry
@@ -67,32 +63,8 @@ def name_in(key: str) -> Optional[str]:
     return found[1] or bytes.fromhex(found[2]).decode(errors="replace")
 
 
-def records_of(node: Json) -> dict[str, str]:
-    """Returns the values of a node's data labels (records), keyed by volume name or path."""
-    return {name: value for key, value in labels_of(node["Spec"]).items() if (name := name_in(key))}
-
-
-def mark_of(node: Json, name: str) -> Optional[str]:
-    """Returns the label value (mark) that identifies a node's copy of a volume or path, or None if the node
-    has no copy that a service may use."""
-    return mark_in(labels_of(node["Spec"]).get(key_of(name)))
-
-
 def mark_in(record: Optional[str]) -> Optional[str]:
     return None if record is None or record in (INCOMING, MOVED) else record.removeprefix(HELD)
-
-
-def free_mark(choices: Sequence[str], taken: Collection[Optional[str]]) -> str:
-    """Returns the first of `choices` that is neither empty nor in `taken`. Falls back to the last choice."""
-    return next((mark for mark in choices if mark and mark not in taken), choices[-1])
-
-
-def is_persistent(lasting: Iterable[str], name: str) -> bool:
-    """Returns whether a volume or path survives the deletion of a node's droplet, given the entries of that
-    node's LASTING_LABEL."""
-    if not is_path(name):
-        return ALL_VOLUMES in lasting
-    return any(f"{name}/".startswith(f"{folder}/") for folder in lasting)
 
 
 def pin_to_mark(name: str, mark: str) -> str:
@@ -101,27 +73,3 @@ def pin_to_mark(name: str, mark: str) -> str:
 
 def pin_to_node(name: str) -> str:
     return f"node.labels.{NAME_LABEL}=={name}"
-
-
-def pins_of(spec: Json) -> dict[str, str]:
-    """Returns the label values (marks) that a service's constraints require, keyed by volume name or path."""
-    parts = [
-        constraint.replace(" ", "").removeprefix("node.labels.").partition("==")
-        for constraint in constraints_of(spec)
-    ]
-    return {name: mark for key, _, mark in parts if (name := name_in(key))}
-
-
-def pinned_to(spec: Json) -> str:
-    """Returns the name of the node that a service is pinned to by name; empty if there is none."""
-    name = labels_of(spec).get(PINNED_LABEL, "")
-    return name if pin_to_node(name) in constraints_of(spec) else ""
-
-
-def is_pinned(spec: Json) -> bool:
-    return bool(pins_of(spec) or pinned_to(spec))
-
-
-def unpinned_constraints(spec: Json) -> list[str]:
-    """Returns a service's constraints, without those that pin it to a node's data label."""
-    return [constraint for constraint in constraints_of(spec) if PREFIX not in constraint]

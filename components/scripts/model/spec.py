@@ -7,12 +7,22 @@ from enum import Enum
 from functools import cached_property
 from typing import Optional
 
-from data import labels as records
-from data.mounts import data_of, disposable_of, is_cache, is_in_memory, may_have_data, name_on_node
+from model import labels as records
+from model.mounts import (
+    data_of,
+    disposable_of,
+    is_cache,
+    is_in_memory,
+    marked_disposable,
+    may_have_data,
+    name_on_node,
+)
 from shared.engine import Json
-from shared.service_labels import SCALE_LABEL, STACK_LABEL, STEP_LABEL
+from shared.service_labels import ROUTES_LABEL, SCALE_LABEL, STACK_LABEL, STEP_LABEL
 
 NANOSECONDS = 10**9
+# The resources that a task can reserve, with their names in a compose file.
+RESOURCES = {"NanoCPUs": "cpus", "MemoryBytes": "memory"}
 # No node meets this constraint. It stops a global service, which cannot be scaled.
 NO_NODE = "node.id==none"
 
@@ -150,6 +160,11 @@ class TaskTemplate:
         """The `stop_grace_period` in seconds, or 0 if the spec does not set it."""
         return float(self.container.get("StopGracePeriod") or 0) / NANOSECONDS
 
+    @property
+    def force_count(self) -> int:
+        """A counter whose change makes the swarm replace the tasks."""
+        return int(self.body.get("ForceUpdate") or 0)
+
     def reserved(self, resource: str) -> int:
         """Returns the reservation of `NanoCPUs` or `MemoryBytes`."""
         return int(((self.body.get("Resources") or {}).get("Reservations") or {}).get(resource) or 0)
@@ -222,6 +237,24 @@ class ServiceSpec:
         return bool((self.body.get("EndpointSpec") or {}).get("Ports"))
 
     @property
+    def has_clients(self) -> bool:
+        return self.has_ports or bool(self.label(ROUTES_LABEL))
+
+    @property
+    def host_ports(self) -> Sequence[str]:
+        return [port.name for port in self.ports if port.is_on_host]
+
+    @property
+    def max_per_node(self) -> int:
+        """The service's `max_replicas_per_node`, or 0 if there is no limit."""
+        return int(self.template.placement.get("MaxReplicas") or 0)
+
+    @cached_property
+    def needs_room(self) -> bool:
+        """Whether other tasks on a node can keep this service off it."""
+        return bool(self.host_ports or self.max_per_node or any(map(self.template.reserved, RESOURCES)))
+
+    @property
     def update_config(self) -> Json:
         return self.body.get("UpdateConfig") or {}
 
@@ -236,7 +269,7 @@ class ServiceSpec:
     @property
     def asks_to_be_spread(self) -> bool:
         placement = self.template.placement
-        is_limited = 0 < (placement.get("MaxReplicas") or 0) < self.replicas
+        is_limited = 0 < self.max_per_node < self.replicas
         return is_limited or (self.replicas > 1 and bool(placement.get("Preferences")))
 
     @cached_property
@@ -254,6 +287,10 @@ class ServiceSpec:
     def disposable(self) -> frozenset[str]:
         """The volumes and paths that the service writes to, and that may be lost."""
         return frozenset(disposable_of(self.body))
+
+    @cached_property
+    def marked_disposable(self) -> frozenset[str]:
+        return frozenset(marked_disposable(self.body))
 
     @cached_property
     def mounted(self) -> frozenset[str]:
@@ -274,19 +311,31 @@ class ServiceSpec:
     @cached_property
     def pins(self) -> Mapping[str, str]:
         """The label values (marks) that the service's constraints require, keyed by volume name or path."""
-        return records.pins_of(self.body)
+        texts = (text.replace(" ", "").removeprefix("node.labels.") for text in self.template.constraints)
+        parts = (text.partition("==") for text in texts)
+        return {name: mark for key, _, mark in parts if (name := records.name_in(key))}
 
     @property
     def pinned_to(self) -> str:
         """The name of the node that the service is pinned to because it mounts a path on that node's block
         volume. Empty if there is no such pin."""
-        return records.pinned_to(self.body)
+        name = self.label(records.PINNED_LABEL)
+        return name if records.pin_to_node(name) in self.template.constraints else ""
+
+    @property
+    def is_pinned(self) -> bool:
+        return bool(self.pins or self.pinned_to)
+
+    @property
+    def unpinned_constraints(self) -> Sequence[str]:
+        """The service's constraints, without those that pin it to a node's data label."""
+        return [text for text in self.template.constraints if records.PREFIX not in text]
 
     @cached_property
     def own_constraints(self) -> Sequence[str]:
         """The service's constraints, without those that a deployment has added to pin or stop the service."""
         added = [NO_NODE, records.pin_to_node(self.pinned_to)]
-        return [text for text in records.unpinned_constraints(self.body) if text not in added]
+        return [text for text in self.unpinned_constraints if text not in added]
 
     def changed(self, **fields: object) -> "ServiceSpec":
         return ServiceSpec({**self.body, **fields})
@@ -303,6 +352,13 @@ class ServiceSpec:
 
     def with_replicas(self, replicas: int) -> "ServiceSpec":
         return self.changed(Mode={Mode.REPLICATED.value: {"Replicas": replicas}})
+
+    def with_force_count(self, count: int) -> "ServiceSpec":
+        return self.with_template(self.template.changed(ForceUpdate=count))
+
+    def forced(self) -> "ServiceSpec":
+        """Returns the spec with which the swarm replaces all tasks."""
+        return self.with_force_count(self.template.force_count + 1)
 
     def stopped(self, why: Scale) -> "ServiceSpec":
         """Returns the spec scaled to 0 tasks, with the reason in a label."""

@@ -1,62 +1,32 @@
-"""Checks a running swarm for problems, such as missing tasks or a task on a node without its volume. The
+"""Checks the services for problems, such as missing tasks or a task on a node without its volume. The
 checks run after each deployment, and for the `status` command."""
 
+import math
 import shlex
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
-from enum import Enum
+from dataclasses import replace
 
-from data.mounts import DISPOSABLE_LABEL, is_path
-from deploy.model.exposure import running_exposures
-from deploy.model.isolation import NameIndex, how_to_close
-from deploy.model.service import Lifecycle, Service, State
-from deploy.model.spec import Scale
-from deploy.model.swarm import Node, Swarm, titles
+from checks.violation import Rule, Violation
+from model.exposure import running_exposures
+from model.health import crash_loop, lacks_tasks, last_error, task_counts
+from model.isolation import NameIndex, how_to_close
+from model.mounts import DISPOSABLE_LABEL, is_path
+from model.service import Lifecycle, Service, State, Task
+from model.spec import Scale
+from model.swarm import Node, Swarm, titles
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     LIFECYCLE_LABEL,
     OWNER_LABEL,
     PRE_START_PENDING_LABEL,
     SCALE_LABEL,
+    SERVICES_LABEL,
 )
 
 REDEPLOY = "give its `SwarmStack` another value of `redeploy`, and run `pulumi up`"
 IF_A_CACHE = (
     f"If the data is a cache or a network file system, give the service the label {DISPOSABLE_LABEL}=true"
 )
-
-
-class Rule(Enum):
-    # A task runs on a node that does not have its volume.
-    CO_LOCATION = "co-location"
-    # Services are writing to separate copies of the same volume on different nodes.
-    ONE_COPY = "one-copy"
-    ONE_OWNER = "one-owner"
-    # A service has fewer running tasks than desired.
-    RUNNING = "running"
-    # A deployment has stopped a service, and has neither removed it nor started it again.
-    HANDED_OVER = "handed-over"
-    # A server was scaled to 0 by hand.
-    SCALED_TO_ZERO = "scaled-to-zero"
-    # A service has exited with status 0, and it is unknown whether it was meant to keep running.
-    UNKNOWN_LIFECYCLE = "unknown-lifecycle"
-    # A server has a restart policy that can leave it stopped.
-    RESTART_POLICY = "restart-policy"
-    PRE_START = "pre-start"
-    # A stack's requests to one of its own service names can reach a service of another stack.
-    ISOLATION = "isolation"
-
-
-@dataclass(frozen=True)
-class Violation:
-    rule: Rule
-    # The name of a service.
-    service: str
-    # `what` describes the problem and `todo` the fix, each as a sentence without a final full stop.
-    what: str
-    todo: str
-    # The volume or path that is missing on the task's node.
-    volume: str = ""
 
 
 def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
@@ -115,46 +85,51 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
             f"If it is a server, give it `restart: always`. If it is a one-off, add `{LIFECYCLE_LABEL}:"
             " one-off` to its `deploy.labels`",
         )
-    running, wanted = task_counts(swarm, service)
-    if running + (len(completed) if lifecycle is Lifecycle.UNDECIDED else 0) >= wanted:
+    failures = crash_loop(swarm, service)
+    if not lacks_tasks(swarm, service):
+        if failures:
+            yield repeated_exits(swarm, service, failures)
         return
-    errors = [task.error for task in reversed(service.tasks) if task.error]
-    why = next(iter(errors), "")
+    running, wanted = task_counts(swarm, service)
+    why = last_error(service)
     if completed and lifecycle is Lifecycle.SERVER:
         why = "it is a server, and has exited with status 0"
     todo = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
         todo = f"The swarm does not start it again. To start it, {REDEPLOY}"
     what = f"{title_of(service)} runs {running} of {wanted} tasks"
-    yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, todo)
+    if failures and failures[-1].has_container:
+        yield replace(repeated_exits(swarm, service, failures), rule=Rule.RUNNING)
+    else:
+        failed = [task.container_id for task in service.tasks if task.error][-1:]
+        yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, todo, containers=failed)
 
 
-def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
-    """Returns a service's numbers of running and desired tasks. For a one-off, completed tasks are subtracted
-    from the desired number."""
-    if service.spec.mode.is_job or service.spec.is_step:
-        active = len(swarm.active_tasks(service))
-        return active, active
-    # The swarm still lists the tasks of a node that is down as running, so they are excluded here.
-    running = sum(task.is_running and swarm.is_up(task.node_id) for task in service.replicas)
-    completed = sum(task.state is State.COMPLETE for task in service.stopped_replicas)
-    done = completed if service.lifecycle is Lifecycle.ONE_OFF else 0
-    return running, max(0, wanted_tasks(swarm, service) - done)
+def repeated_exits(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:
+    running, wanted = task_counts(swarm, service)
+    minutes = math.ceil((swarm.now - failures[0].state_since) / 60)
+    return Violation(
+        Rule.CRASH_LOOP,
+        service.name,
+        f"{title_of(service)} runs {running} of {wanted} tasks, and keeps failing ({len(failures)} times in"
+        f" the last {minutes} min): {failures[-1].error or 'it is a server, and exits with status 0'}",
+        f"`digitalocean-swarm logs {service.name}` shows its output",
+        containers=[task.container_id for task in failures],
+    )
 
 
-def wanted_tasks(swarm: Swarm, service: Service) -> int:
-    """Returns the desired number of tasks. A global service needs a task on each active node that meets its
-    constraints. The result is at least 1 for a global server, and for a global service whose matching nodes
-    are all drained or down, so that a service that runs nowhere is reported."""
-    spec = service.spec
-    if not spec.mode.is_global or spec.is_parked:
-        return spec.replicas
-    on_live_nodes = sum(swarm.is_up(task.node_id) for task in service.replicas)
-    fitting = swarm.fitting(spec.template.constraints)
-    is_stranded = bool(fitting) and not any(node.takes_tasks for node in fitting)
-    if service.lifecycle is Lifecycle.ONE_OFF:
-        return on_live_nodes
-    return max(on_live_nodes, int(service.lifecycle is Lifecycle.SERVER or is_stranded))
+def removed_services(swarm: Swarm) -> Iterator[Violation]:
+    """Finds services that a SwarmStack deployed and that no longer exist. Each service has a label that lists
+    all services of its stack. The lists can differ after a rollback or without `prune`, so a service counts
+    only if it is in every list."""
+    expected: dict[str, set[str]] = {}
+    for spec in (service.spec for service in swarm.services.values() if service.spec.label(SERVICES_LABEL)):
+        names = {f"{spec.stack}_{key}" for key in spec.label(SERVICES_LABEL).split()}
+        expected[spec.stack] = expected.get(spec.stack, names) & names
+    for stack, names in sorted(expected.items()):
+        for name in sorted(names - swarm.services.keys()):
+            todo = "Change the value of `redeploy` on its `SwarmStack`, and run `pulumi up`"
+            yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", todo)
 
 
 def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:

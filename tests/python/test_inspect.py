@@ -1,4 +1,4 @@
-from data import survey
+from client import inspect
 from shared.engine import EngineError
 
 
@@ -8,5 +8,5 @@ def test_a_service_that_another_deployment_removes_has_no_tasks(monkeypatch):
             raise EngineError(404, "service gone not found")
         return [{"ServiceID": "there"}, {"ServiceID": "other"}]
 
-    monkeypatch.setattr(survey, "ask", ask)
-    assert survey.tasks_of_services("test", ["gone", "there"]) == [{"ServiceID": "there"}]
+    monkeypatch.setattr(inspect, "ask", ask)
+    assert inspect.tasks_of_services("test", ["gone", "there"]) == [{"ServiceID": "there"}]

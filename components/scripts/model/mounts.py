@@ -44,11 +44,6 @@ def marked_disposable(spec: Json) -> set[str]:
     return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
 
 
-def mounted_by(spec: Json) -> set[str]:
-    """Returns all local volumes and paths of a service, including read-only mounts."""
-    return names_of(mounts_of(spec))
-
-
 def may_have_data(spec: Json) -> bool:
     container = spec["TaskTemplate"].get("ContainerSpec") or {}
     return not is_global(spec) and not is_disposable(spec) and not is_disposable(container)
@@ -56,16 +51,6 @@ def may_have_data(spec: Json) -> bool:
 
 def is_global(spec: Json) -> bool:
     return any(mode.startswith("Global") for mode in spec["Mode"])
-
-
-def is_job(spec: Json) -> bool:
-    return any(mode.endswith("Job") for mode in spec["Mode"])
-
-
-def replicas_of(spec: Json) -> int:
-    """Returns how many tasks a replicated service or job has."""
-    [mode] = spec["Mode"].values()
-    return int(mode.get("Replicas", mode.get("TotalCompletions", 1)))
 
 
 def is_path(name: str) -> bool:

@@ -8,8 +8,8 @@ import re
 from collections.abc import Mapping
 from typing import Optional
 
-from deploy.model.service import Service
-from deploy.model.swarm import Node, Swarm
+from model.service import Service
+from model.swarm import Node, Swarm
 
 ID = "[a-z0-9]{25}"
 ANY = r"[\w.-]+"

@@ -6,11 +6,9 @@ from enum import Enum
 from functools import cached_property
 from typing import Optional
 
-from deploy.model.spec import Mode, Port, Restart, ServiceSpec, TaskTemplate
-from shared.service_labels import LIFECYCLE_LABEL, ROUTES_LABEL
+from model.spec import Mode, Port, Restart, ServiceSpec, TaskTemplate
+from shared.service_labels import LIFECYCLE_LABEL
 
-# A service counts as failing for this long after a failed task was replaced.
-RECOVERY_SECONDS = 60
 # A service without the lifecycle label counts as a one-off if it completed within this many seconds.
 ONE_OFF_SECONDS = 60
 
@@ -95,6 +93,15 @@ class Task:
         return self.desired_state not in (State.SHUTDOWN, State.REMOVE, State.ORPHANED)
 
     @property
+    def is_live(self) -> bool:
+        """Whether the task runs, or is about to."""
+        return self.is_wanted and not self.has_ended
+
+    @property
+    def has_ended(self) -> bool:
+        return self.has_exited or self.state in (State.SHUTDOWN, State.REMOVE, State.ORPHANED)
+
+    @property
     def is_running(self) -> bool:
         """Whether both the task's state and its desired state are `running`. A task with a health check
         counts only after it has passed the check. A job's task never counts, because its desired state is
@@ -120,6 +127,10 @@ class Task:
     def has_no_node(self) -> bool:
         """Whether the scheduler has found no node for the task."""
         return self.state is State.PENDING and bool(self.error)
+
+    @property
+    def lacks_its_image(self) -> bool:
+        return "No such image" in self.error
 
     @property
     def lacks_a_path(self) -> bool:
@@ -154,6 +165,22 @@ class Service:
         last = {task.replica: task for task in tasks}
         final = {replica: task for replica, task in last.items() if self.is_final(task)}
         return list({**final, **{task.replica: task for task in tasks if task.is_wanted}}.values())
+
+    @property
+    def live_tasks(self) -> Sequence[Task]:
+        return [task for task in self.replicas if task.is_live]
+
+    @property
+    def waiting_tasks(self) -> Sequence[Task]:
+        """The tasks that should run, and do not run yet."""
+        return [task for task in self.live_tasks if task.state is not State.RUNNING]
+
+    @property
+    def is_running(self) -> bool:
+        return any(task.is_running for task in self.tasks)
+
+    def runs_on(self, node_id: str) -> bool:
+        return any(task.state is State.RUNNING and task.node_id == node_id for task in self.tasks)
 
     def is_final(self, last: Task) -> bool:
         """Returns whether `last`, a replica's newest task, has ended or been told to stop, and the service's
@@ -212,23 +239,11 @@ class Service:
         running = [task.node_id for task in self.tasks if task.has_process and task.is_wanted]
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
 
-    def is_failing(self, lifecycle: Lifecycle, now: float) -> bool:
-        """Returns whether the service is failing: a replica is neither running nor starting normally, or its
-        task has only just replaced a task that crashed."""
-
-        def is_sound(task: Task) -> bool:
-            if self.is_serving(task, lifecycle):
-                is_young = task.is_running and now - task.created_at < RECOVERY_SECONDS
-                return not (is_young and self.follows_failure(task))
-            is_starting = task.is_wanted and bool(task.node_id) and not task.has_no_node
-            return is_starting and self.is_current(task) and not self.follows_failure(task)
-
-        return sum(map(is_sound, self.replicas)) < self.wanted
-
-    def follows_failure(self, task: Task) -> bool:
+    def exit_before(self, task: Task) -> Optional[Task]:
+        """Returns the task that `task` has replaced, if that task had the same settings and has exited."""
         same = [other for other in self.tasks if other.replica == task.replica]
-        earlier = same[: same.index(task)]
-        return bool(earlier) and earlier[-1].has_exited and earlier[-1].template == task.template
+        earlier = same[: same.index(task)][-1:]
+        return next((last for last in earlier if last.has_exited and last.template == task.template), None)
 
     @property
     def has_passed_health_check(self) -> bool:
@@ -245,8 +260,7 @@ class Service:
         # action only on a service whose completion other services wait for.
         if not label and self.may_exit and spec.update_config.get("FailureAction") == "continue":
             return Lifecycle.ONE_OFF
-        has_clients = spec.has_ports or bool(spec.label(ROUTES_LABEL))
-        if label == Lifecycle.SERVER.value or has_clients or self.has_passed_health_check:
+        if label == Lifecycle.SERVER.value or spec.has_clients or self.has_passed_health_check:
             return Lifecycle.SERVER
         return Lifecycle.ONE_OFF if not label and self.has_completed_quickly else Lifecycle.UNDECIDED
 

@@ -8,8 +8,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from deploy.model.exposure import Exposure
-from deploy.model.traefik import INGRESS_NETWORK
+from model.exposure import Exposure
+from model.traefik import INGRESS_NETWORK
 
 
 @dataclass(frozen=True)

@@ -1,23 +1,42 @@
 """Turns the objects of the Engine API into the values of `model`."""
 
 import calendar
+import json
+import time
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Optional
 
-from data.labels import records_of
-from data.mounts import is_global
-from deploy.model.service import Service, State, Task, UpdateState
-from deploy.model.spec import ServiceSpec, TaskTemplate, parse_ports
-from deploy.model.swarm import Availability, Network, Node
+from model.labels import DELETE_LABEL, KNOWN_LABEL
+from model.mounts import is_global
+from model.service import Service, State, Task, UpdateState
+from model.spec import ServiceSpec, TaskTemplate, parse_ports
+from model.swarm import Availability, Network, Node, Swarm
 from shared.engine import Json
-from shared.listing import hostname_of, is_ready
-from shared.placement import facts_of
-from shared.swarm import name_of
+from shared.listing import hostname_of, is_ready, reachability
+from shared.swarm import is_manager, labels_of, name_of
 
 
-def parse_node(node: Json, lasting: Sequence[str] = (), rank: tuple[bool, ...] = ()) -> Node:
+def parse_swarm(
+    settings: Json, nodes: Iterable[Json], services: Iterable[Json], tasks: Iterable[Json]
+) -> Swarm:
+    """settings: the swarm's own object."""
+    labels = labels_of(settings["Spec"])
+    return Swarm(
+        sorted((parse_node(node, KNOWN_LABEL in labels) for node in nodes), key=lambda node: node.created_at),
+        parse_services(services, tasks),
+        may_be_deleted=frozenset(json.loads(labels.get(DELETE_LABEL, "[]"))),
+        data_path_port=settings.get("DataPathPort") or Swarm.data_path_port,
+        created_at=settings["CreatedAt"],
+        now=time.time(),
+    )
+
+
+def parse_node(node: Json, knows_block_volumes: bool = True) -> Node:
+    """knows_block_volumes: whether record-data.py has labelled the nodes. Until then, everything under /mnt
+    is assumed to survive the deletion of a droplet."""
     description = node["Description"]
+    platform, engine = description.get("Platform") or {}, description.get("Engine") or {}
     resources = description.get("Resources") or {}
     return Node(
         id=node["ID"],
@@ -25,12 +44,20 @@ def parse_node(node: Json, lasting: Sequence[str] = (), rank: tuple[bool, ...] =
         hostname=hostname_of(node),
         is_ready=is_ready(node),
         availability=Availability(node["Spec"]["Availability"]),
-        facts=facts_of(node),
-        records=records_of(node),
-        lasting=lasting,
+        is_manager=is_manager(node),
+        reachability=reachability(node),
+        manager_address=(node.get("ManagerStatus") or {}).get("Addr", ""),
+        labels=labels_of(node["Spec"]),
+        reported={
+            "node.ip": node["Status"].get("Addr", ""),
+            "node.platform.os": platform.get("OS", ""),
+            "node.platform.arch": platform.get("Architecture", ""),
+            **{f"engine.labels.{key}": value for key, value in labels_of(engine).items()},
+        },
+        assumed_persistent=["/mnt"] if name_of(node) and not knows_block_volumes else [],
         resources={key: resources[key] for key in ("NanoCPUs", "MemoryBytes") if key in resources},
-        engine_version=(description.get("Engine") or {}).get("EngineVersion", ""),
-        rank=rank,
+        engine_version=engine.get("EngineVersion", ""),
+        created_at=parse_time(node["CreatedAt"]),
     )
 
 

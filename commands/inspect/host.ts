@@ -1,0 +1,107 @@
+/** Inspects a host over SSH. */
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import type { Ssh } from "../ssh";
+import { type Inventory, inventoryIn } from "../volumes/inventory";
+import type { EngineInfo } from "./engine-objects";
+import { tasksIn, type TaskView } from "./listeners";
+
+const SCRIPT = [
+  "../../components/scripts/shared/whole.sh",
+  "../volumes/scripts/inventory.sh",
+  "scripts/inspect.sh",
+]
+  .map(file => readFileSync(path.join(__dirname, file), "utf8"))
+  .join("");
+/**
+ * The timeout for inspecting one host. It is long because, on a manager without a leader, each Docker API request needs 20 s
+ * to fail.
+ */
+const SECONDS = 120;
+
+/** The state of a host, as it was found over SSH. */
+export interface HostView {
+  /** Missing if the Docker engine does not respond. */
+  readonly engine?: EngineInfo;
+  /** The total and free space of the file system that Docker stores its data on. */
+  readonly disk: Share;
+  /** The total and free space of the file system that Docker's volumes are on. */
+  readonly volumesDisk: Share;
+  /** The host's block volumes. `share` is missing for a volume that is not mounted. */
+  readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
+  /** The inodes of the root file system, of Docker's file systems and of the block volumes, each with its mount point. */
+  readonly inodes: readonly (Share & { readonly folder: string })[];
+  /** The IDs of the exited containers in which the kernel has killed a process for lack of memory. */
+  readonly outOfMemory: readonly string[];
+  /** The total and the available memory. */
+  readonly memory: Share;
+  /** The containers of the tasks on this host. */
+  readonly tasks: readonly TaskView[];
+  readonly inventory: Inventory;
+  /**
+   * What is wrong with the host's provisioning, worded to follow the node's name in a message: "has not finished its first
+   * boot ...". Empty if the host is fully provisioned.
+   */
+  readonly lacking: string;
+  /** The period in which the node's certificate is valid. Missing if it has none. */
+  readonly certificate?: { readonly from: Date; readonly to: Date };
+}
+
+/** The total and the free amount of a resource: bytes of a disk or of memory, or inodes. */
+export interface Share {
+  readonly total: number;
+  readonly free: number;
+}
+
+export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
+  const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [], { seconds: SECONDS });
+  if (code !== 0) throw new Error(stderr.trim());
+  const fields = fieldsIn(printed);
+  const share = (key: string): Share => shareOf((fields.get(key) ?? "").trim().split(/\s+/));
+  const rows = (key: string) =>
+    (fields.get(key) ?? "")
+      .split(";")
+      .filter(Boolean)
+      .map(line => line.trim().split(/\s+/));
+  const pem = Buffer.from(fields.get("certificate") ?? "", "base64").toString();
+  return {
+    engine: json(fields, "info") as EngineInfo | undefined,
+    disk: share("disk"),
+    volumesDisk: share("volumes-disk"),
+    mounts: rows("mounts").map(([folder = "", ...kib]) => ({
+      folder,
+      ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
+    })),
+    inodes: rows("inodes").map(([total, free, folder = ""]) => ({
+      folder,
+      total: Number(total),
+      free: Number(free),
+    })),
+    outOfMemory: rows("out-of-memory").flat(),
+    memory: share("memory"),
+    tasks: tasksIn(fields.get("tasks") ?? ""),
+    inventory: inventoryIn(printed),
+    lacking: fields.get("lacking") ?? "",
+    ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
+  };
+}
+
+function shareOf([total = "0", free = "0"]: readonly string[]): Share {
+  return { total: Number(total) * 1024, free: Number(free) * 1024 };
+}
+
+function fieldsIn(printed: string): ReadonlyMap<string, string> {
+  const lines = printed.split("\n");
+  return new Map(lines.map(line => [line.split("\t", 1)[0] ?? "", line.slice(line.indexOf("\t") + 1)]));
+}
+
+function json(fields: ReadonlyMap<string, string>, name: string): unknown {
+  const text = fields.get(name);
+  return text ? JSON.parse(text) : undefined;
+}
+
+function lifetimeOf({ validFrom, validTo }: X509Certificate): { from: Date; to: Date } {
+  return { from: new Date(validFrom), to: new Date(validTo) };
+}

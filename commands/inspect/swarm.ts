@@ -1,0 +1,96 @@
+/** Asks a manager for the state of the swarm and the results of its checks: see components/scripts/volumes/status.py. */
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { Route } from "../../components/network/url-check";
+import type { Cluster } from "../cluster";
+import { messageOf } from "../process";
+import type { Ssh } from "../ssh";
+import { CONTROL } from "../ssh-files";
+import type { Finding } from "../status/finding";
+import { Manager } from "../volumes/manager";
+import type { DataView } from "../volumes/view";
+import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
+
+/** How long the control endpoint may take before the other managers are asked too. */
+const HEAD_START_MS = 3000;
+
+/** The result of an inspection, or the reason why the inspection failed. */
+export type Inspected<View> = { readonly view: View } | { readonly error: string };
+
+/** The managers' Raft group. The swarm can only be changed while more than half of the voters are reachable. */
+export interface Raft {
+  readonly voters: number;
+  readonly reachable: number;
+  /** How many more managers can fail without losing the quorum. Negative if the quorum is already lost. */
+  readonly mayFail: number;
+}
+
+/** A problem that the manager has found. */
+export interface Violation extends Finding {
+  /** The IDs of the containers that have failed. */
+  readonly containers?: readonly string[];
+  /** Set if the problem is that this node is unavailable. */
+  readonly nodeId?: string;
+}
+
+/** The state of the swarm, as one of its managers knows it. */
+export interface SwarmView {
+  /** The name of the manager that responded, or `CONTROL` if the query went through the control endpoint. */
+  readonly from: string;
+  readonly clusterId: string;
+  readonly nodes: readonly EngineNode[];
+  readonly services: readonly EngineService[];
+  /** The tasks whose desired state is `running`. */
+  readonly tasks: readonly EngineTask[];
+  readonly data: DataView;
+  /** The URLs of the services that should have a task. */
+  readonly routes: readonly Route[];
+  readonly raft: Raft;
+  readonly violations: readonly Violation[];
+}
+
+/** Returns the first response of any manager. */
+export async function inspectSwarm(cluster: Cluster, ssh: Ssh): Promise<Inspected<SwarmView>> {
+  const done = new AbortController();
+  return querySwarm(cluster, ssh.until(done.signal)).first.finally(() => done.abort());
+}
+
+/**
+ * Queries the control endpoint, and all managers if that fails or is slow. The caller closes the connections that remain.
+ * @returns The control endpoint's result, and the first view of any manager.
+ */
+export function querySwarm(
+  cluster: Cluster,
+  ssh: Ssh,
+): Record<"control" | "first", Promise<Inspected<SwarmView>>> {
+  const query = async (from: string): Promise<SwarmView> => {
+    const session = { cluster, ssh, report: () => undefined };
+    return {
+      ...(await Manager.with(session, { action: "status" }, manager => manager.answer<SwarmView>(), from)),
+      from,
+    };
+  };
+  const direct = query(CONTROL);
+  const control = inspected(direct);
+  const others = Promise.race([control, sleep(HEAD_START_MS, {}, { ref: false })]).then(result =>
+    "view" in result
+      ? direct
+      : Promise.any(cluster.nodes.filter(({ role }) => role === "manager").map(({ name }) => query(name))),
+  );
+  return {
+    control,
+    first: Promise.any([direct, others]).then(
+      view => ({ view }),
+      () => control,
+    ),
+  };
+}
+
+/** Turns a failure into a result with the last line of its message. */
+export async function inspected<View>(view: Promise<View>): Promise<Inspected<View>> {
+  try {
+    return { view: await view };
+  } catch (error) {
+    return { error: messageOf(error).replace(/^[^]*\n/, "") };
+  }
+}

@@ -1,0 +1,103 @@
+"""Runs all checks that a manager can run on its own. Those of the nodes, the data and the ingress network
+are in this file."""
+
+import ipaddress
+import shlex
+from collections.abc import Iterator
+
+from checks.backups import overdue_backups
+from checks.services import isolation_violations, removed_services, violations
+from checks.violation import Rule, Violation
+from model.health import task_counts
+from model.labels import MEMORY
+from model.quorum import REMOVE_VOTER, Quorum
+from model.records import missing_data, writers_on
+from model.swarm import Swarm, titles
+
+# The ingress network is reported if more than this fraction of its addresses is in use.
+MOST_ADDRESSES = 0.8
+
+
+def check_swarm(swarm: Swarm, quorum: Quorum) -> list[Violation]:
+    return [
+        *unavailable_nodes(swarm),
+        *(Violation(Rule.QUORUM, "swarm", what, REMOVE_VOTER) for what in quorum.removed_voters),
+        *overdue_backups(swarm),
+        *ingress_addresses(swarm),
+        *lost_data(swarm),
+        *data_in_use(swarm),
+        *violations(swarm, [service for _, service in sorted(swarm.services.items())]),
+        *isolation_violations(swarm),
+        *removed_services(swarm),
+    ]
+
+
+def unavailable_nodes(swarm: Swarm) -> Iterator[Violation]:
+    for node in swarm.nodes:
+        name = node.name or node.hostname
+        if not node.is_ready:
+            todo = (
+                "Check `journalctl -u docker` on that node: the managers and the node must reach each other"
+            )
+            yield Violation(Rule.NODE, name, f"{name} is down in the swarm", todo, node_id=node.id)
+        elif node.reachability not in ("", "reachable"):
+            todo = (
+                f"Check that the other managers can connect to {node.manager_address}, and check"
+                " `journalctl -u docker` on that node"
+            )
+            what = f"{name} is unreachable for the other managers"
+            yield Violation(Rule.NODE, name, what, todo, node_id=node.id)
+
+
+def ingress_addresses(swarm: Swarm) -> Iterator[Violation]:
+    """Reports an ingress network that is running out of addresses, for which Docker shows no error. Each node
+    uses an address, and so does each service with a port in the routing mesh, and each of its tasks."""
+    ingress = swarm.networks.get("ingress")
+    if not ingress or not ingress.subnets:
+        return
+    published = [
+        service for service in swarm.services.values() if any(not port.is_on_host for port in service.ports)
+    ]
+    used = len(swarm.nodes) + sum(1 + task_counts(swarm, service)[1] for service in published)
+    # The network address, the gateway and the broadcast address cannot be used.
+    fraction = used / (ipaddress.ip_network(ingress.subnets[0], strict=False).num_addresses - 3)
+    if fraction > MOST_ADDRESSES:
+        yield Violation(
+            Rule.ADDRESSES,
+            "swarm",
+            f"the ingress network, {ingress.subnets[0]}, is {round(100 * fraction)} % full",
+            "Create a larger ingress network before published services need more tasks: docs/networking.md"
+            " says how",
+        )
+
+
+def lost_data(swarm: Swarm) -> Iterator[Violation]:
+    for (name, mark), waiting in missing_data(swarm).items():
+        if mark == MEMORY:
+            continue
+        word = shlex.quote(name)
+        todo = (
+            f"If a copy on {titles(swarm.holders(name))} is the correct data, select it by its node:"
+            f" `digitalocean-swarm volumes move {word} NODE`"
+            if swarm.holders(name)
+            else f"Restore it with `digitalocean-swarm volumes import {word}`, or add it to `deleteData`"
+            " to start with an empty volume"
+        )
+        names = ", ".join(service.name for service in waiting)
+        yield Violation(Rule.DATA, name, f"{names} waits for {name}, whose node is gone", todo)
+
+
+def data_in_use(swarm: Swarm) -> Iterator[Violation]:
+    for node in swarm.nodes:
+        for name in sorted(node.records):
+            if node.is_copying(name) and node.mark(name) != MEMORY:
+                yield Violation(
+                    Rule.DATA,
+                    name,
+                    f"the services of {name} are stopped while it is copied",
+                    "If no `volumes` command is still running, start the services again:"
+                    f" `digitalocean-swarm volumes move {shlex.quote(name)} {node.hostname}`",
+                )
+            elif name in swarm.may_be_deleted and writers_on(swarm, node, name):
+                what = f"{name} is in use, and `deleteData` lets any edit delete it"
+                yield Violation(Rule.DATA, name, what, "Remove it from `deleteData`, and run `pulumi up`")

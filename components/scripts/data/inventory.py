@@ -1,0 +1,83 @@
+"""Maintains the node labels that record which nodes have which data."""
+
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Optional
+
+from client.inspect import inspect_swarm
+from client.update import Change, update_service
+from model.labels import HERE, key_of
+from model.records import unused_mark
+from model.service import Service
+from model.swarm import Node, Swarm
+from shared.swarm import change_node, with_labels
+
+
+class Inventory:
+    """Keeps the snapshot `swarm` up to date with this script's changes. Node labels change in the snapshot
+    immediately, and in the swarm with `save`. Methods accept the nodes of an earlier snapshot."""
+
+    def __init__(self, who: str, swarm: Swarm) -> None:
+        self.who = who
+        self.swarm = swarm
+        self.unsaved: dict[str, dict[str, Optional[str]]] = defaultdict(dict)
+
+    def current(self, node: Node) -> Node:
+        return self.swarm.node(node.id) or node
+
+    def record_services(self) -> "Inventory":
+        """Adds a node label for each volume and path of each service. The labels go on the service's current
+        node, and on other nodes that have run the service."""
+        for service in self.swarm.services.values():
+            spec = service.spec
+            for name in sorted(spec.data - spec.pins.keys()):
+                if spec.replicas <= 1 and (data_node := self.swarm.data_node(service)):
+                    self.record(data_node, name)
+            for task in service.tasks if spec.data and not spec.is_pinned else []:
+                for name in sorted(spec.data & {mount.name or "" for mount in task.template.mounts}):
+                    node = self.swarm.node(task.node_id)
+                    if node and task.has_container and name not in node.records:
+                        self.record(node, name, is_first=False)
+        return self
+
+    def record(self, node: Node, name: str, is_first: bool = True) -> None:
+        """Records that a node has a usable copy of a volume or path, unless its label says so already.
+        is_first: whether the value may be HERE, which is meant for the first node that has `name`."""
+        if not self.current(node).mark(name):
+            self.set_records(node, {name: unused_mark(self.swarm, node, name, () if is_first else (HERE,))})
+
+    def set_records(self, node: Node, values: Mapping[str, Optional[str]]) -> "Inventory":
+        for name, value in values.items():
+            self.label(node, key_of(name), value)
+        return self
+
+    def label(self, node: Node, key: str, value: Optional[str]) -> None:
+        """Sets a label of a node, or removes the label if `value` is None."""
+        node = self.current(node)
+        if node.labels.get(key) != value:
+            labels = {name: text for name, text in {**node.labels, key: value}.items() if text is not None}
+            nodes = [replace(node, labels=labels) if other is node else other for other in self.swarm.nodes]
+            self.swarm = replace(self.swarm, nodes=nodes)
+            self.unsaved[node.id][key] = value
+
+    def save(self) -> "Inventory":
+        for node_id, changes in self.unsaved.items():
+            change_node(self.who, node_id, lambda spec: with_labels(spec, changes))
+        self.unsaved.clear()
+        return self
+
+    def forget(self, node: Node) -> None:
+        """Drops a node that was removed from the swarm."""
+        self.swarm = replace(self.swarm, nodes=[other for other in self.swarm.nodes if other.id != node.id])
+
+    def update(self, service: Service, change: Change) -> None:
+        """Updates a service at once, unless `change` changes nothing."""
+        if change(service.spec) != service.spec:
+            changed = replace(service, spec=update_service(self.who, service.id, change))
+            self.swarm = replace(self.swarm, services={**self.swarm.services, service.name: changed})
+
+
+def take_inventory(who: str, stack: str = "") -> Inventory:
+    """Inspects the swarm, and adds the records that its services imply. stack: as for `inspect_swarm`."""
+    return Inventory(who, inspect_swarm(who, stack)).record_services()

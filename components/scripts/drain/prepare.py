@@ -1,0 +1,93 @@
+"""Prepares nodes for a drain. Docker's drain stops all tasks at once, whatever their update order, so it
+would kill a migration, and take down a site whose replicas are all on those nodes."""
+
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
+
+from client.inspect import inspect_swarm
+from drain.relocate import relocate, services_to_relocate
+from model.health import RECENT_SECONDS, follows_failure, unfinished_tasks
+from model.service import Lifecycle
+from model.spec import Restart
+from model.swarm import Swarm
+from shared.engine import Json
+from shared.progress import say, wait_until
+from shared.swarm import change_node, labels_of, with_labels
+
+# Node label: the node was active until this module paused it. After an interruption, the next run resumes it.
+PAUSED_LABEL = "digitalocean-swarm.paused"
+
+
+def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str]:
+    """Waits for the one-offs on these nodes, and moves the services that can start elsewhere first. Returns
+    the reasons why the nodes must not be drained. seconds: the limit for each of the two steps."""
+    swarm = inspect_swarm(who)
+    for node in swarm.nodes:
+        if PAUSED_LABEL in node.labels and node.id in node_ids:
+            change_node(who, node.id, resumed)
+    if names := awaited_services(swarm, node_ids):
+        what = f"{', '.join(names)} to finish"
+        say(who, f"waits up to {seconds} s for {what}")
+        wait_until(who, seconds, what, lambda: not awaited_services(inspect_swarm(who), node_ids))
+        swarm = inspect_swarm(who)
+    if names := running_one_offs(swarm, node_ids):
+        return [
+            f"{name} is a one-off that is still running, and a drain would kill it (wait until it has"
+            f" finished, or stop it with 'docker service rm {name}' on a manager)"
+            for name in names
+        ]
+    services = services_to_relocate(swarm, node_ids)
+    if not services:
+        return []
+    with paused(who, node_ids):
+        return relocate(who, services, node_ids, seconds)
+
+
+def running_one_offs(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
+    """Returns the one-offs on these nodes, except those that only wait for their next attempt."""
+    return sorted(
+        {
+            name
+            for name, service in swarm.services.items()
+            for task in unfinished_tasks(swarm, service)
+            if task.node_id in node_ids and (task.has_process or not follows_failure(swarm, service, task))
+        }
+    )
+
+
+def awaited_services(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
+    """Returns the running one-offs, and the services that may be one-offs: they have started recently, and
+    are set not to restart."""
+    undeclared = {
+        name
+        for name, service in swarm.services.items()
+        if service.lifecycle is Lifecycle.UNDECIDED and service.spec.template.restart is Restart.NONE
+        for task in swarm.active_tasks(service)
+        if task.node_id in node_ids and swarm.now - task.created_at < RECENT_SECONDS
+    }
+    return sorted({*running_one_offs(swarm, node_ids), *undeclared})
+
+
+@contextmanager
+def paused(who: str, node_ids: Collection[str]) -> Iterator[None]:
+    """Keeps new tasks off these nodes."""
+
+    def pause(spec: Json) -> Json:
+        if spec["Availability"] != "active":
+            return spec
+        return {**with_labels(spec, {PAUSED_LABEL: "true"}), "Availability": "pause"}
+
+    try:
+        for node_id in node_ids:
+            change_node(who, node_id, pause)
+        yield
+    finally:
+        for node_id in node_ids:
+            change_node(who, node_id, resumed)
+
+
+def resumed(spec: Json) -> Json:
+    if PAUSED_LABEL not in labels_of(spec):
+        return spec
+    availability = "active" if spec["Availability"] == "pause" else spec["Availability"]
+    return {**with_labels(spec, {PAUSED_LABEL: None}), "Availability": availability}

@@ -1,0 +1,114 @@
+"""Moves services off paused nodes with a forced update, which starts each new task before the old stops."""
+
+import time
+from collections.abc import Collection, Sequence
+
+from client.inspect import inspect_swarm
+from client.update import update_service
+from drain.tasks import why_not_running
+from model.capacity import Capacity
+from model.health import MOST_REJECTIONS, STEADY_SECONDS, crash_loop, most_of_one_replica
+from model.service import Lifecycle, Service
+from model.spec import Mode, ServiceSpec
+from model.swarm import Node, Swarm
+from shared.progress import WAIT_SECONDS, say, wait_until
+
+PAUSE_SECONDS = 0.5
+
+
+def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Service]:
+    """Returns the services that run only on these nodes, start first in updates, and fit on other nodes."""
+    capacity, chosen = Capacity(swarm.services.values()), []
+    for _, service in sorted(swarm.services.items()):
+        spec = service.spec
+        if spec.mode is not Mode.REPLICATED or not spec.starts_first or spec.is_pinned or spec.data:
+            continue
+        if service.lifecycle is Lifecycle.ONE_OFF or crash_loop(swarm, service):
+            continue
+        places = {task.node_id for task in swarm.active_tasks(service) if task.is_running}
+        fitting = swarm.fitting(spec.template.constraints)
+        others = [node for node in fitting if node.takes_tasks and node.id not in node_ids]
+        if places and places <= set(node_ids) and reserve(capacity, spec, others):
+            chosen.append(service)
+    return chosen
+
+
+def reserve(capacity: Capacity, spec: ServiceSpec, nodes: Sequence[Node]) -> bool:
+    """Reserves room for a service's replicas on these nodes, and returns whether there is room for all."""
+    replica = [spec.with_replicas(1)]
+    for _ in range(spec.replicas):
+        roomy = capacity.with_room(replica, nodes)
+        if not roomy:
+            return False
+        capacity.add(replica, roomy[0].id)
+    return True
+
+
+class Relocation:
+    """The move of one service."""
+
+    def __init__(self, who: str, service: Service, node_ids: Collection[str]) -> None:
+        self.who = who
+        self.before = self.service = service
+        self.node_ids = node_ids
+        self.running_since: dict[str, float] = {}
+        # How many tasks have run on other nodes for STEADY_SECONDS.
+        self.moved = 0
+        self.spec = update_service(who, service.id, ServiceSpec.forced)
+
+    def observe(self, service: Service) -> None:
+        self.service, now = service, time.monotonic()
+        running = [task for task in service.tasks if task.is_running and task.node_id not in self.node_ids]
+        self.moved = sum(
+            now - self.running_since.setdefault(task.id, now) >= STEADY_SECONDS for task in running
+        )
+        # The swarm pauses an update at the first exit, even if the next attempt succeeds.
+        if service.update.is_paused and self.moved and not service.waiting_tasks:
+            update_service(self.who, service.id, lambda spec: spec)
+
+    @property
+    def is_done(self) -> bool:
+        return self.moved >= self.service.spec.replicas
+
+    @property
+    def has_failed(self) -> bool:
+        earlier = {task.id for task in self.before.tasks}
+        failed = (task for task in self.service.tasks if task.has_failed and task.id not in earlier)
+        is_rolled_back = self.service.spec.template.force_count < self.spec.template.force_count
+        return is_rolled_back or most_of_one_replica(failed) >= MOST_REJECTIONS
+
+    def undo(self) -> None:
+        """Restores the spec of the tasks that still run, so that the swarm drops the new ones."""
+        count = next(task.template.force_count for task in self.before.tasks if task.is_running)
+        update_service(self.who, self.service.id, lambda spec: spec.with_force_count(count))
+
+        def is_undone() -> bool:
+            service = inspect_swarm(self.who).services.get(self.service.name)
+            return service is None or all(task.template.force_count == count for task in service.live_tasks)
+
+        wait_until(self.who, WAIT_SECONDS, f"the new tasks of {self.service.name} to stop", is_undone)
+
+
+def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], seconds: int) -> list[str]:
+    """Moves services to other nodes. Describes those that have no task there in the end, and undoes their
+    updates. One task is enough to keep a service up, so a slow update is not a failure."""
+    names = ", ".join(service.name for service in services)
+    say(who, f"starts {names} on other nodes first")
+    moves = [Relocation(who, service, node_ids) for service in services]
+
+    def is_decided() -> bool:
+        time.sleep(PAUSE_SECONDS)
+        current = inspect_swarm(who).services
+        moves[:] = [move for move in moves if move.service.name in current]
+        for move in moves:
+            move.observe(current[move.service.name])
+        return all(move.is_done or move.has_failed for move in moves)
+
+    wait_until(who, seconds, f"{names} to run on other nodes", is_decided)
+    failed = [move for move in moves if not move.is_done and (move.has_failed or not move.moved)]
+    for move in failed:
+        move.undo()
+    return [
+        f"the tasks of {move.service.name} do not run on another node ({why_not_running(move.service)})"
+        for move in failed
+    ]

@@ -1,0 +1,144 @@
+"""Finds out what a drain has done to the services that ran on the node."""
+
+import re
+import time
+from collections.abc import Mapping
+
+from client.inspect import inspect_swarm, list_objects
+from client.parse import parse_task
+from model.health import (
+    MOST_REJECTIONS,
+    NO_NODE_SECONDS,
+    is_starting,
+    last_error,
+    most_of_one_replica,
+    task_counts,
+)
+from model.service import Service, State
+from model.spec import Mode
+from model.swarm import Swarm
+from shared.listing import is_ready
+from shared.progress import say, wait_until
+from shared.swarm import look_at_node
+
+# Why the scheduler skips a node (manager/scheduler/filter.go of swarmkit). EXCLUDED: the node may not run the
+# task. TAKEN: another task on it is in the way. With any other reason the node lacks a resource.
+EXCLUDED = r"not available for new tasks|scheduling constraints not satisfied|unsupported platform"
+TAKEN = r"host-mode port already in use|max replicas per node limit exceed"
+
+
+def incomplete_services(swarm: Swarm) -> set[str]:
+    """Returns the names of the services that wait for a task to start."""
+    counts = {name: task_counts(swarm, service) for name, service in swarm.services.items()}
+    short = (name for name, (running, wanted) in counts.items() if running < wanted)
+    return {name for name in short if swarm.services[name].waiting_tasks}
+
+
+def are_starting(swarm: Swarm) -> bool:
+    """Returns whether a node is about to run a service's task for the first time."""
+    return any(
+        task.node_id and is_starting(swarm, service, task) and not service.exit_before(task)
+        for service in swarm.services.values()
+        for task in service.waiting_tasks
+    )
+
+
+def running_counts(swarm: Swarm, node_id: str) -> dict[str, int]:
+    """Returns the services that run a task on a node, and how many tasks each of them runs in all."""
+    here = (service for service in swarm.services.values() if service.runs_on(node_id))
+    return {service.name: task_counts(swarm, service)[0] for service in here}
+
+
+def global_services(swarm: Swarm, node_id: str) -> dict[str, bool]:
+    """Returns the names of the global services, each with whether it runs on this node."""
+    services = (service for service in swarm.services.values() if service.spec.mode is Mode.GLOBAL)
+    return {service.name: service.runs_on(node_id) for service in services}
+
+
+def engine_clients(swarm: Swarm) -> list[str]:
+    """Returns the services that mount the engine's socket, with their images."""
+    return sorted(
+        f"{name} ({service.spec.template.image.partition('@')[0]})"
+        for name, service in swarm.services.items()
+        if any(mount.source.endswith("/docker.sock") for mount in service.spec.template.mounts)
+    )
+
+
+def left_worse_off(
+    who: str, node_id: str, before: Mapping[str, int], seconds: int, comes_back: bool
+) -> list[str]:
+    """Waits for a drained node's tasks to run elsewhere. Describes the services that still run fewer tasks
+    than `before` when the time is over, or as soon as it is certain that one of them will not recover.
+    comes_back: whether the node comes back, and with it the tasks that fit only there."""
+    swarm, began = inspect_swarm(who), time.monotonic()
+    earlier = {task.id for service in swarm.services.values() for task in service.tasks if task.has_ended}
+
+    def reduced() -> list[Service]:
+        services = [swarm.services[name] for name in sorted(before.keys() & swarm.services.keys())]
+        counts = [(service, *task_counts(swarm, service)) for service in services if swarm.is_up(node_id)]
+        return [service for service, running, wanted in counts if running < min(before[service.name], wanted)]
+
+    def worse_off() -> list[Service]:
+        return [service for service in reduced() if not has_no_place(service, comes_back)]
+
+    def is_hopeless(service: Service) -> bool:
+        rejected = (task for task in service.tasks if task.id not in earlier and task.state is State.REJECTED)
+        is_stuck = {task.has_no_node for task in service.waiting_tasks} == {True}
+        is_late = time.monotonic() - began >= NO_NODE_SECONDS
+        return most_of_one_replica(rejected) >= MOST_REJECTIONS or (is_stuck and is_late)
+
+    def is_decided() -> bool:
+        nonlocal swarm
+        swarm = inspect_swarm(who)
+        return not worse_off() or any(map(is_hopeless, worse_off()))
+
+    wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
+    for service in reduced():
+        if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
+            say(
+                who,
+                f"warning: the drain has stopped {service.name}, and its restart policy does not start it"
+                f" again. To start it, run 'docker service update --force {service.name}' on a manager",
+            )
+    return [
+        "{} runs {} of {} tasks ({})".format(
+            service.name, *task_counts(swarm, service), why_not_running(service)
+        )
+        for service in worse_off()
+    ]
+
+
+def why_not_running(service: Service) -> str:
+    error = last_error(service)
+    if any(task.error == error and task.lacks_its_image for task in service.tasks):
+        return (
+            f"{error}; if the image is private, its registry login is missing or no longer valid: set a valid"
+            " login in the stack's `registries` or `dockerConfig`"
+        )
+    return error or "they have not started yet"
+
+
+def has_no_place(service: Service, comes_back: bool) -> bool:
+    """Returns whether no other node may run the tasks that a service waits for, or none will start."""
+    excused = f"{EXCLUDED}|{TAKEN}" if comes_back else EXCLUDED
+
+    def is_excused(error: str) -> bool:
+        _, found, text = error.partition("no suitable node")
+        reasons = filter(None, text.strip(" ()").split("; "))
+        return bool(found) and all(re.search(excused, reason) for reason in reasons)
+
+    if not service.waiting_tasks:
+        return bool(service.stopped_replicas) or service.spec.mode.is_global
+    return all(is_excused(task.error) for task in service.waiting_tasks)
+
+
+def runs_nothing(who: str, node_id: str) -> bool:
+    """Returns whether all tasks of a node have ended, or the node is down and cannot stop them."""
+    return not is_up(node_id) or all(
+        parse_task(task).has_ended for task in list_objects(who, "tasks", node=[node_id])
+    )
+
+
+def is_up(node_id: str) -> bool:
+    node = look_at_node(node_id)
+    return node is not None and is_ready(node)

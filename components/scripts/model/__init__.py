@@ -1,0 +1,7 @@
+"""Immutable values that describe a swarm, and the rules that all operations share. Nothing here does I/O.
+
+Is this data?               mounts.py, and records.py for the copies on a node
+Does it fit on that node?   constraints.py and capacity.py
+Is it healthy?              health.py
+May it be stopped?          health.py for a task, and quorum.py for a manager
+"""

@@ -1,0 +1,75 @@
+"""Decides whether tasks fit on a node beside those that it has, and chooses the node for new data."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
+from typing import Optional
+
+from model.service import Service
+from model.spec import RESOURCES, ServiceSpec
+from model.swarm import Node
+
+
+class Capacity:
+    """Tracks the reservations and host ports on each node, starting with the tasks of `services`."""
+
+    def __init__(self, services: Iterable[Service] = ()) -> None:
+        # By node ID: the services that are on the node, each with its number of replicas there.
+        self.specs: dict[str, list[ServiceSpec]] = defaultdict(list)
+        # By node ID: the number of volumes that were assigned, and that the node's labels do not have yet.
+        self.new_volumes: Counter[str] = Counter()
+        for service in services:
+            for task in service.tasks:
+                if task.is_live:
+                    self.add([service.spec.with_template(task.template).with_replicas(1)], task.node_id)
+
+    def add(self, specs: Iterable[ServiceSpec], node_id: str) -> None:
+        self.specs[node_id] += [spec for spec in specs if spec.replicas and spec.needs_room]
+
+    def shortage(self, specs: Sequence[ServiceSpec], node: Node) -> str:
+        """Returns why all replicas of these services do not fit on a node; empty if they do."""
+        present, specs = self.specs[node.id], [spec for spec in specs if spec.replicas and spec.needs_room]
+        ports = {port: spec.name for spec in present for port in spec.host_ports}
+        for spec in specs:
+            replicas = spec.replicas + sum(other.replicas for other in present if other.name == spec.name)
+            if 0 < spec.max_per_node < replicas:
+                return f"{spec.name} has more replicas than its `max_replicas_per_node`"
+            for port in spec.host_ports:
+                if port in ports or spec.replicas > 1:
+                    return (
+                        f"{spec.name} needs the port {port}, as {ports.get(port, 'its other replica')} does"
+                    )
+                ports[port] = spec.name
+        for resource, word in RESOURCES.items():
+            needed, used = reservations(specs, resource), reservations(present, resource)
+            if needed and 0 < node.resources.get(resource, 0) < sum((needed + used).values()):
+                limit = f"is left beside {', '.join(used)}" if used else f"{node.title} has"
+                return f"{', '.join(needed)} would reserve more {word} than {limit}"
+        return ""
+
+    def with_room(self, specs: Sequence[ServiceSpec], nodes: Iterable[Node]) -> list[Node]:
+        return [node for node in nodes if not self.shortage(specs, node)]
+
+    def node_for_data(self, specs: Sequence[ServiceSpec], nodes: Iterable[Node]) -> Optional[Node]:
+        """Chooses the node for new data that these services use."""
+
+        def drawbacks(node: Node) -> tuple[object, ...]:
+            return (
+                bool(Capacity().shortage(specs, node)),
+                not node.takes_tasks,
+                bool(self.shortage(specs, node)),
+                node.is_retiring,
+                not node.has_persistent_volumes,
+                node.is_manager,
+                len(node.records) + self.new_volumes[node.id],
+                node.title,
+            )
+
+        return min(nodes, key=drawbacks, default=None)
+
+
+def reservations(specs: Iterable[ServiceSpec], resource: str) -> Counter[str]:
+    """Returns how much of a resource each service reserves, without the services that reserve none."""
+    total: Counter[str] = Counter()
+    for spec in specs:
+        total[spec.name] += spec.replicas * spec.template.reserved(resource)
+    return +total

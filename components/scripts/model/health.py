@@ -1,0 +1,138 @@
+"""Decides whether a service is healthy, and whether its tasks may be stopped."""
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Sequence
+
+from model.service import Lifecycle, Service, State, Task
+from model.swarm import Swarm
+
+# How long a new task has to keep running, as for Docker's own command.
+STEADY_SECONDS = 5
+# A failure is certain if nodes have refused so many tasks of a replica, or if it has had no node for so long.
+MOST_REJECTIONS, NO_NODE_SECONDS = 3, 10
+# How long a task may pull its image, or wait for its health check, before it counts as missing.
+STARTING_SECONDS = 300
+# A deployment does not rely on a service for this long after one of its tasks has exited.
+RECOVERY_SECONDS = 60
+# Earlier failures are not reported.
+RECENT_SECONDS = 3600
+# The errors that a restart of the node leaves. A program can also fail with them.
+AS_IN_A_REBOOT = re.compile(r"non-zero exit \((137|143|255)\)$|No such container")
+
+
+def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
+    """Returns a service's numbers of running and desired tasks. For a one-off, completed tasks are subtracted
+    from the desired number."""
+    if service.spec.mode.is_job or service.spec.is_step:
+        active = len(swarm.active_tasks(service))
+        return active, active
+    running = len({task.replica for task in swarm.active_tasks(service) if task.is_running})
+    completed = sum(task.state is State.COMPLETE for task in service.stopped_replicas)
+    done = completed if service.lifecycle is Lifecycle.ONE_OFF else 0
+    return running, max(0, wanted_tasks(swarm, service) - done)
+
+
+def wanted_tasks(swarm: Swarm, service: Service) -> int:
+    """Returns the desired number of tasks. A global service needs a task on each active node that meets its
+    constraints. The result is at least 1 for a global server, and for a global service whose matching nodes
+    are all drained or down, so that a service that runs nowhere is reported."""
+    spec = service.spec
+    if not spec.mode.is_global or spec.is_parked:
+        return spec.replicas
+    on_live_nodes = sum(swarm.is_up(task.node_id) for task in service.replicas)
+    fitting = swarm.fitting(spec.template.constraints)
+    is_stranded = bool(fitting) and not any(node.takes_tasks for node in fitting)
+    if service.lifecycle is Lifecycle.ONE_OFF:
+        return on_live_nodes
+    return max(on_live_nodes, int(service.lifecycle is Lifecycle.SERVER or is_stranded))
+
+
+def lacks_tasks(swarm: Swarm, service: Service) -> bool:
+    """Returns whether a replica is neither running, nor starting normally, nor allowed to stay exited."""
+    running, wanted = task_counts(swarm, service)
+    served = {task.replica for task in swarm.active_tasks(service) if task.is_running}
+    starting = sum(
+        is_starting(swarm, service, task) for task in service.replicas if task.replica not in served
+    )
+    completed = sum(task.state is State.COMPLETE for task in service.stopped_replicas)
+    return running + starting + (completed if service.lifecycle is Lifecycle.UNDECIDED else 0) < wanted
+
+
+def is_starting(swarm: Swarm, service: Service, task: Task) -> bool:
+    """Returns whether a task is on its way to running, as in a release, after a reboot, or after a worker has
+    exited with status 0."""
+    if not task.is_wanted or task.is_running or task.has_no_node or is_failure(swarm, service, task):
+        return False
+    if task.node_id and not swarm.is_up(task.node_id):
+        return False
+    is_delayed = task.state is task.desired_state is State.READY
+    is_in_time = is_delayed or swarm.now - task.state_since < STARTING_SECONDS
+    return is_in_time and not follows_failure(swarm, service, task)
+
+
+def follows_failure(swarm: Swarm, service: Service, task: Task) -> bool:
+    last = service.exit_before(task)
+    return last is not None and is_failure(swarm, service, last)
+
+
+def is_failure(swarm: Swarm, service: Service, task: Task) -> bool:
+    """Returns whether a task has exited although it should not have, and not because its node restarted."""
+    if not (task.has_failed or (task.has_exited and service.spec.has_clients)):
+        return False
+    if task.has_failed and not AS_IN_A_REBOOT.search(task.error):
+        return True
+    # The swarm does not record restarts of a node. A task that has kept running shows that there was none.
+    if swarm.running_since(task.node_id) < task.state_since - STEADY_SECONDS:
+        return True
+    return sum(other.error == task.error for other in recent_exits(swarm, service, task.replica)) > 2
+
+
+def recent_exits(swarm: Swarm, service: Service, replica: str) -> list[Task]:
+    exited = (task for task in service.tasks if task.replica == replica and task.has_exited)
+    return [
+        task for task in exited if service.is_current(task) and swarm.now - task.state_since < RECENT_SECONDS
+    ]
+
+
+def crash_loop(swarm: Swarm, service: Service) -> Sequence[Task]:
+    """Returns the recent failures of a replica that keeps failing, oldest first. The failures are over once
+    the replica has lasted twice as long as its restarted tasks did."""
+    for task in service.live_tasks:
+        failures = [
+            old for old in recent_exits(swarm, service, task.replica) if is_failure(swarm, service, old)
+        ]
+        if len(failures) > 1:
+            longest = max(failure.state_since - failure.created_at for failure in failures[1:])
+            if swarm.now - failures[-1].state_since < 2 * longest:
+                return failures
+    return []
+
+
+def is_failing(swarm: Swarm, service: Service, lifecycle: Lifecycle) -> bool:
+    """Returns whether a deployment cannot expect an unchanged service to stay healthy. This is the case if it
+    lacks tasks of its current version, is in a crash loop, or has only just been restarted."""
+
+    def is_sound(task: Task) -> bool:
+        if service.is_serving(task, lifecycle):
+            is_young = task.is_running and swarm.now - task.created_at < RECOVERY_SECONDS
+            return not (is_young and service.exit_before(task))
+        is_first = bool(task.node_id) and service.is_current(task) and not service.exit_before(task)
+        return is_first and task.is_live and not task.has_no_node
+
+    return sum(map(is_sound, service.replicas)) < service.wanted or bool(crash_loop(swarm, service))
+
+
+def unfinished_tasks(swarm: Swarm, service: Service) -> Sequence[Task]:
+    """Returns the tasks that must not be stopped: those of a one-off, such as a migration, that has begun."""
+    if service.lifecycle is not Lifecycle.ONE_OFF:
+        return []
+    return [task for task in service.live_tasks if swarm.is_up(task.node_id)]
+
+
+def last_error(service: Service) -> str:
+    return next((task.error for task in reversed(service.tasks) if task.error), "")
+
+
+def most_of_one_replica(tasks: Iterable[Task]) -> int:
+    return max(Counter(task.replica for task in tasks).values(), default=0)

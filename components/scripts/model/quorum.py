@@ -1,0 +1,47 @@
+"""The managers' Raft group. The swarm can be changed only while more than half of its members are reachable.
+shared/quorum.sh applies the same rule on a host that restarts its own engine."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from model.swarm import Node
+
+REMOVE_VOTER = (
+    "Run `systemctl restart docker` on the leader (see `docker node ls`) while all other managers are"
+    " reachable. Its tasks restart, and with autolock it then needs `digitalocean-swarm unlock`"
+)
+
+
+@dataclass(frozen=True)
+class Quorum:
+    managers: Sequence[Node]
+    # The addresses of members that are not nodes. A manager that is removed right after its demotion can
+    # rejoin the group, and only a new leader removes it. It counts as unreachable, as its droplet is deleted.
+    removed: Sequence[str] = ()
+
+    @property
+    def voters(self) -> int:
+        return len(self.managers) + len(self.removed)
+
+    @property
+    def reachable(self) -> int:
+        return sum(node.reachability == "reachable" for node in self.managers)
+
+    @property
+    def may_fail(self) -> int:
+        """How many more managers can fail. Negative if the quorum is lost."""
+        return self.reachable - (self.voters // 2 + 1)
+
+    @property
+    def allows_restart(self) -> bool:
+        """Whether a manager may be restarted. One or two managers never have a quorum during a restart, so
+        there it is enough that all are reachable."""
+        return self.may_fail > 0 or self.reachable == self.voters
+
+    def allows_removal(self, node_id: str) -> bool:
+        rest = Quorum([node for node in self.managers if node.id != node_id], self.removed)
+        return rest.may_fail >= 0 or rest.reachable == rest.voters
+
+    @property
+    def removed_voters(self) -> list[str]:
+        return [f"a manager that was removed, at {at}, still counts for the quorum" for at in self.removed]

@@ -1,0 +1,115 @@
+"""Interprets the nodes' data labels: which data would be lost with a node, and where lost data may go."""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+from typing import Optional
+
+from model.capacity import Capacity
+from model.labels import HERE, MEMORY, MOVED, PINNED_LABEL, pin_to_mark, pin_to_node
+from model.mounts import is_path
+from model.service import Lifecycle, Service
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
+
+
+def is_disposable(swarm: Swarm, name: str) -> bool:
+    """Returns whether a label marks a volume or path as disposable, and no service stores data in it."""
+    return not swarm.writers(name) and any(name in user.spec.marked_disposable for user in swarm.users(name))
+
+
+def needs_no_record(swarm: Swarm, name: str) -> bool:
+    """Returns whether a volume or path is written only by global services, or through disposable mounts."""
+    return not swarm.writers(name) and any(name in user.spec.disposable for user in swarm.users(name))
+
+
+def at_stake(swarm: Swarm, node: Node) -> list[str]:
+    """Returns the volumes and paths that would be lost if a node's droplet were deleted."""
+
+    def counts(name: str) -> bool:
+        if node.records[name] == MOVED:
+            # The old copy is protected until a service is running with the new one.
+            running = [service.is_running for service in swarm.writers(name)]
+            return not swarm.holders(name) or (bool(running) and not any(running))
+        return node.mark(name) not in (None, MEMORY) and not is_disposable(swarm, name)
+
+    return [name for name in sorted(node.records) if counts(name) and not node.is_persistent(name)]
+
+
+def protected_data(swarm: Swarm, node: Node) -> list[str]:
+    """Returns the data that would be lost with a node, and that `deleteData` does not list."""
+    return [name for name in at_stake(swarm, node) if name not in swarm.may_be_deleted]
+
+
+def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
+    """Returns the names of the services that write, or have written, to this node's copy of `name`."""
+
+    def uses(service: Service) -> bool:
+        if service.spec.is_pinned:
+            return swarm.data_node(service) is node
+        return any(task.has_container and task.node_id == node.id for task in service.tasks)
+
+    return sorted(service.name for service in swarm.writers(name) if uses(service))
+
+
+def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
+    """Returns the services that are pinned to data that no node has, keyed by the data's name and the
+    required label value."""
+    found = defaultdict(list)
+    for service in swarm.services.values():
+        for name, mark in service.spec.pins.items():
+            if not swarm.holder(name, mark):
+                found[name, mark].append(service)
+    return dict(found)
+
+
+def unused_mark(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
+    """Returns a value for the label that records `name` on a node. No other node's label has that value, and
+    no service requires it, so a constraint on it matches only this node."""
+    taken = {"", *avoided, *(holder.mark(name) for holder in swarm.holders(name))}
+    taken |= {service.spec.pins.get(name) for service in swarm.users(name)}
+    return next((mark for mark in (HERE, node.name, node.hostname) if mark not in taken), node.id)
+
+
+def with_pins(spec: ServiceSpec, node: Node, marks: Mapping[str, str]) -> ServiceSpec:
+    """Returns a spec with constraints that pin it to these volumes and paths of a node. For a path on a block
+    volume, the constraint matches the node's name, because a replacement droplet starts without records."""
+    pins = []
+    for name, mark in marks.items():
+        if is_path(name) and node.is_persistent(name):
+            pins.append(pin_to_node(node.name))
+            spec = spec.with_labels({PINNED_LABEL: node.name})
+        else:
+            pins.append(pin_to_mark(name, mark))
+    return spec.with_constraints(list(dict.fromkeys([*spec.template.constraints, *pins]))) if pins else spec
+
+
+def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[Node]) -> Optional[Node]:
+    """Chooses the active node, among `nodes`, for the missing data of the `waiting` services. The node must
+    also suit the services that share other missing data with them, directly or through further services."""
+    missing, group = missing_data(swarm), list(waiting)
+    for service in group:
+        for pin in service.spec.pins.items():
+            group += [other for other in missing.get(pin, []) if other not in group]
+    constraints = {text for service in group for text in service.spec.template.constraints}
+    constraints -= {pin_to_mark(*pin) for pin in missing}
+    specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
+    capacity = expected_capacity(swarm, {service.name for service in group})
+    return capacity.node_for_data(
+        specs, (node for node in nodes if node.takes_tasks and node.meets(constraints))
+    )
+
+
+def expected_capacity(swarm: Swarm, without: Collection[str]) -> Capacity:
+    """Counts the tasks of all services but those in `without`, and the tasks that a pinned service lacks."""
+    services = [service for service in swarm.services.values() if service.name not in without]
+    capacity = Capacity(services)
+    for service in services:
+        spec = service.spec
+        if (
+            spec.is_pinned
+            and service.lifecycle is not Lifecycle.ONE_OFF
+            and (node := swarm.data_node(service))
+        ):
+            lacking = spec.replicas - sum(task.node_id == node.id for task in service.live_tasks)
+            capacity.add([spec.with_replicas(max(0, lacking))], node.id)
+    return capacity

@@ -1,0 +1,87 @@
+/** The README's first example: one droplet with a site and a database. */
+import * as assert from "node:assert/strict";
+
+import { type Example, withFirstExample } from "../first-example";
+import { failuresDuring, pageOf } from "../https";
+import { say } from "../make-world";
+import type { Scenario } from "../scenario";
+
+export const FIRST_EXAMPLE: readonly Scenario[] = [
+  {
+    name: "docs: the README's first example works as it is printed",
+    gate: true,
+    run: world =>
+      withFirstExample(world, async ({ reader, site }) => {
+        assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
+        assert.doesNotMatch(await reader.run("pulumi preview --expect-no-changes 2>&1"), /warning: services/);
+      }),
+  },
+  {
+    name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
+    alone: true,
+    run: world =>
+      withFirstExample(world, async example => {
+        await replacement(example);
+        await quietStatus(example);
+        await brokenStates(example);
+      }),
+  },
+];
+
+async function replacement({ reader, outside, site, swarm }: Example): Promise<void> {
+  const registry =
+    "/proc/$(docker inspect --format {{.State.Pid}} $(docker ps --quiet --filter ancestor=registry:3))/root";
+  const containers = () => swarm("ssh manager-0 docker ps --quiet --filter name=shop_");
+  const before = await containers();
+  await outside.run(`sed -i s/^me:/new:/ ${registry}/htpasswd`);
+  const refused = await failuresDuring(site, "a revoked login", async () => {
+    const log = await swarm("replace --yes manager", 2);
+    say(log.slice(log.lastIndexOf("error: the ")));
+    assert.match(log, /shop_web .* registry login is missing or no longer valid/);
+  });
+  assert.deepEqual([refused, await containers()], [[], before]);
+  await reader.run("pulumi config set --path 'stacks.shop.registries[0].username' new");
+  await outside.logIn("lab", "new");
+  assert.deepEqual(await failuresDuring(site, "the replacement", () => swarm("replace --yes manager")), []);
+}
+
+async function quietStatus({ world, reader, site, swarm, compose }: Example): Promise<void> {
+  const queue = `  queue: { image: "postgres:17", entrypoint: sleep 15, restart: always }\n`;
+  await reader.save("../shop/compose.yaml", `${compose.trimEnd()}\n${queue}`);
+  await reader.run("pulumi up --yes --skip-preview");
+  await swarm("status");
+  const manager = (await world.lab.droplets()).find(({ hostname }) => hostname.includes("manager"));
+  await world.lab.act(manager?.hostname ?? "", "power_cycle");
+  await world.eventually(60, "the site to go down", () => assert.rejects(pageOf(site)));
+  await world.eventually(180, "the site to come back", () => pageOf(site));
+  for (let i = 0; i < 20; i++) await swarm("status");
+}
+
+async function brokenStates({ world, swarm }: Example): Promise<void> {
+  const onHost = (script: string) => swarm(`ssh manager-0 '${script}'`);
+  const reports = async (...patterns: RegExp[]) => {
+    const check = async () => {
+      const printed = await swarm("status", 1);
+      for (const pattern of patterns) assert.match(printed, pattern);
+      return printed;
+    };
+    await world.eventually(240, "the findings", check);
+    for (let i = 0; i < 9; i++) await check();
+    say(await check());
+  };
+  const create = "docker service create --quiet --detach --no-resolve-image --entrypoint sh";
+  await onHost(`${create} --name leak --limit-memory 16m postgres:17 -c "sleep 20; exec tail /dev/zero"`);
+  await onHost(`${create} --name upload postgres:17 -c "sleep 20; exit 22"`);
+  await onHost("docker ps --quiet --filter name=shop_web | xargs -I ID docker exec ID touch /broken");
+  // The lab's droplets share the inodes of this machine, so the volumes get a file system of their own.
+  const volumes = "/var/lib/docker/volumes";
+  await onHost(`mount -t tmpfs -o nr_inodes=50 none ${volumes} && ! touch ${volumes}/{1..50}`);
+  await reports(
+    /https:\/\/shop.example.org responds with 500/,
+    /leak .* keeps failing .* ran out of memory on manager-0/,
+    /upload .* keeps failing .* exit \(22\)/,
+    /has used 100 % of its inodes/,
+  );
+  await onHost(`umount ${volumes} && docker service rm leak upload shop_web shop_db shop_queue`);
+  await reports(/One thing is wrong:\s+the stack shop is in Pulumi's state, but has no service/);
+}

@@ -1,0 +1,126 @@
+"""The checks of `status` report what is wrong, and nothing else."""
+
+import os
+import shutil
+from dataclasses import replace
+
+import pytest
+from cluster import Cluster, request, service
+
+from checks import backups
+from checks.swarm import check_swarm
+from model.quorum import Quorum
+from model.service import State
+from model.swarm import Network, Node
+from model.traefik import routes_of
+
+CRASH, KILL, REBOOT = (f"task: non-zero exit ({status})" for status in (1, 137, 255))
+PORTS = [{"target": 80, "published": 80, "protocol": "tcp", "mode": "ingress"}]
+
+
+def findings(cluster, removed=()):
+    return "\n".join(found.what for found in check_swarm(cluster.swarm, Quorum([], removed)))
+
+
+def with_history(exits, age, state=State.RUNNING, **keys):
+    """Returns a cluster whose service has exited. exits: each task's lifetime and error, oldest first."""
+    cluster = Cluster(1)
+    cluster.deploy(request({"app": service(**keys)}))
+    app, time = cluster.services["shop_app"], cluster.swarm.now - age
+    tasks = [replace(app.tasks[0], state=state, created_at=time, state_since=time)]
+    for seconds, error in reversed(exits):
+        ended = {"state": State.FAILED if error else State.COMPLETE, "desired_state": State.SHUTDOWN}
+        tasks.insert(0, replace(tasks[0], **ended, error=error, created_at=time - seconds, state_since=time))
+        time -= seconds
+    cluster.services["shop_app"] = replace(app, tasks=tasks)
+    return cluster
+
+
+@pytest.mark.parametrize("age", [0, 5, 39])
+@pytest.mark.parametrize("state", [State.RUNNING, State.STARTING])
+@pytest.mark.parametrize("exits", [[(40, CRASH)] * 2, [(40, KILL)] * 3, [(40, REBOOT)] * 4])
+def test_a_crash_loop_is_reported_at_any_moment(exits, state, age):
+    said = findings(with_history(exits, age, state))
+    assert "keeps failing" in said and said.endswith(exits[0][1])
+
+
+@pytest.mark.parametrize(
+    ("exits", "age", "state"),
+    [
+        pytest.param([], 20, State.STARTING, id="a release"),
+        pytest.param([(9000, REBOOT)], 3, State.STARTING, id="a reboot"),
+        pytest.param([(9000, REBOOT), (60, REBOOT)], 9, State.RUNNING, id="two reboots"),
+        pytest.param([(90, REBOOT), (6, CRASH), (6, CRASH)], 15, State.RUNNING, id="a late database"),
+        pytest.param([(20, "")] * 4, 1, State.READY, id="a queue worker between two runs"),
+        pytest.param([(40, CRASH)] * 4, 100, State.RUNNING, id="failures that are over"),
+    ],
+)
+def test_no_finding(exits, age, state):
+    assert findings(with_history(exits, age, state)) == ""
+
+
+def test_a_server_may_neither_keep_exiting_with_0_nor_start_forever():
+    assert "exits with status 0" in findings(with_history([(20, "")] * 4, 1, ports=PORTS))
+    assert "runs 0 of 1 tasks" in findings(with_history([], 400, State.STARTING))
+
+
+def test_the_failures_of_an_earlier_version_do_not_count():
+    cluster = with_history([(40, CRASH)] * 4, 5)
+    app = cluster.services["shop_app"]
+    cluster.services["shop_app"] = replace(app, spec=app.spec.forced())
+    assert findings(cluster) == ""
+
+
+@pytest.mark.parametrize(
+    ("damage", "text"),
+    [
+        (lambda c: c.record("n0", "shop_rows", "held:here"), "are stopped while it is copied"),
+        (lambda c: c.record("n0", "shop_rows", None), "shop_db waits for shop_rows"),
+        (lambda c: setattr(c, "may_be_deleted", {"shop_rows"}), "`deleteData` lets any edit delete it"),
+        (lambda c: c.services.pop("shop_web"), "the service shop_web of the stack shop is gone"),
+        (lambda c: c.change("n0", is_ready=False), "shop_db of the stack shop runs 0 of 1"),
+        (lambda c: c.change("n2", is_ready=False), "n2 is down"),
+        (lambda c: c.change("n2", reachability="unreachable"), "n2 is unreachable"),
+        (lambda c: c.networks.update(ingress=Network("ingress", subnets=["10.0.0.0/29"])), "is 100 % full"),
+    ],
+)
+def test_a_finding(damage, text):
+    cluster = Cluster()
+    cluster.deploy(request({"db": service("rows"), "web": service(ports=PORTS)}))
+    assert findings(cluster) == ""
+    damage(cluster)
+    assert text in findings(cluster)
+
+
+@pytest.mark.parametrize(
+    ("up", "down", "removed", "may_fail", "allows_restart"),
+    [(1, 0, 0, 0, True), (2, 1, 0, 0, False), (1, 2, 0, -1, False), (3, 0, 1, 0, False), (5, 0, 1, 1, True)],
+)
+def test_quorum(up, down, removed, may_fail, allows_restart):
+    managers = [Node("", "", "", reachability=state) for state in ["reachable"] * up + ["unreachable"] * down]
+    quorum = Quorum(managers, ["10.0.0.9:2377"] * removed)
+    assert (quorum.may_fail, quorum.allows_restart) == (may_fail, allows_restart)
+    assert findings(Cluster(), quorum.removed).count("still counts for the quorum") == removed
+
+
+@pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd-analyze")
+@pytest.mark.parametrize(("last", "changed"), [(10, 1), (1, 10), (0, 10)])
+def test_a_backup_is_overdue_after_two_missed_runs(tmp_path, monkeypatch, last, changed):
+    day, timer = 86400, tmp_path / "digitalocean-swarm-backup.timer"
+    monkeypatch.setattr(backups, "UNITS", tmp_path)
+    monkeypatch.setenv("TZ", "Europe/Berlin")
+    timer.write_text("[Timer]\nOnCalendar=*-*-* 01:00:00 UTC\n")
+    os.utime(timer, (0, changed * day))
+    assert [backups.is_overdue("backup", last * day, 11 * day + 3600 + late) for late in (0, 1)] == [
+        False,
+        True,
+    ]
+
+
+@pytest.mark.parametrize(
+    ("value", "allowed"), [("", 0), ("false", 0), ("https://A.org/api/, b.org", 1), ("True", 2)]
+)
+def test_a_label_allows_server_errors(value, allowed):
+    labels = {"digitalocean-swarm.routes": "a.org/api a.org", "digitalocean-swarm.allow-5xx": value}
+    spec = with_history([], 0).services["shop_app"].spec.with_labels(labels)
+    assert sum(route.allows_5xx for route in routes_of(spec)) == allowed
