@@ -26,7 +26,12 @@ export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
 export type { SwarmArgs, SwarmHosts, SwarmSsh } from "./swarm/args";
-export type { BackupOptions, RestoreOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
+export type {
+  BackupOptions,
+  RestoreOptions,
+  VolumeBackupOptions,
+  VolumeSnapshotOptions,
+} from "./swarm/backup/args";
 export type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 export { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./swarm/options";
 export { Swarm } from "./swarm/swarm";

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ControlEndpoint, FirewallOptions, VpcOptions } from "./network/args";
 import type { DaemonOptions, ManagerPoolOptions, SecurityUpdates, WorkerPoolOptions } from "./nodes/args";
 import type { SshOptions } from "./ssh/args";
-import type { BackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
+import type { BackupOptions, VolumeBackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import type { SwarmOptions, Timeouts } from "./swarm/options";
 
 /**
@@ -102,6 +102,8 @@ export interface SwarmClusterArgs {
   readonly swarm?: SwarmOptions;
   /** Backups of the swarm's state. @default none */
   readonly backup?: BackupOptions;
+  /** Backups of the data in volumes and host paths, on a schedule. @default none */
+  readonly volumeBackups?: VolumeBackupOptions;
   /** Snapshots of all `volumes` on a schedule. @default none */
   readonly volumeSnapshots?: VolumeSnapshotOptions;
   /**

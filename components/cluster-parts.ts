@@ -101,6 +101,7 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
         ...settings.snapshots,
         volumes: workers.flatMap(({ volumes }) => volumes),
       },
+      volumeBackups: settings.volumeBackups,
       deleteData: settings.args.deleteData,
       cluster: {
         found: gates.found,

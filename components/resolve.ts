@@ -13,6 +13,7 @@ import { checkSsh } from "./ssh/keys";
 import { resolveSsh } from "./ssh/resolve";
 import { type BackupSettings, resolveBackup } from "./swarm/backup/resolve";
 import { resolveSnapshots, type SnapshotSettings } from "./swarm/backup/snapshots";
+import { resolveVolumeBackups, type VolumeBackupSettings } from "./swarm/backup/volumes";
 import { resolveSwarm } from "./swarm/resolve";
 import type { CleanupSettings, RolloutSettings } from "./swarm/resolved";
 import { CLUSTER } from "./table";
@@ -34,6 +35,7 @@ export interface ClusterSettings extends Wanted {
   readonly imageCleanup: CleanupSettings;
   /** The settings for volume snapshots, or `undefined` if they are not configured. */
   readonly snapshots?: SnapshotSettings;
+  readonly volumeBackups?: VolumeBackupSettings;
   /** The software settings that are also rolled out to running nodes. */
   readonly rollout: RolloutSettings;
   /** Droplet tags in addition to the cluster's own tag. */
@@ -86,6 +88,8 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const { days } = args.imageCleanup ?? {};
   integer(days, [0, 3650], reader.at("imageCleanup.days"));
   const snapshots = args.volumeSnapshots && resolveSnapshots(reader, args.volumeSnapshots);
+  const volumeBackups =
+    args.volumeBackups && resolveVolumeBackups(reader, name, args.volumeBackups, args.backup);
   checkPrivatePools(reader, args);
   reader.errors.push(...deadAgent());
   reader.raise();
@@ -105,6 +109,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     software: Object.fromEntries(pools),
     imageCleanup: { days: days ?? 14, isDefault: days === undefined },
     snapshots,
+    volumeBackups,
     rollout: {
       pools: Object.fromEntries(differing),
       dockerVersion: software.dockerVersion,

@@ -4,6 +4,7 @@ import type { SwarmClusterArgs } from "./args";
 import { ClusterGates } from "./cluster-gates";
 import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Pools } from "./cluster-parts";
 import { warnOfUnknownKeys } from "./common/arguments";
+import { known } from "./common/run";
 import { STATE_FORMAT } from "./guards/state-format";
 import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
@@ -131,11 +132,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
 
   /** Builds `access`. It is secret as a whole, because Pulumi YAML loses a secret that is nested in a plain output. */
   private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
+    // A stack is deployed only once its backups are known to work. A preview may not know those Commands.
+    const waits = swarm.context.args.volumeBackups && !pulumi.runtime.isDryRun();
+    const backups = waits ? [known(swarm.scheduled.apply(all => pulumi.all(all.map(({ urn }) => urn))))] : [];
     return pulumi.secret({
       // Wait for the Commands' URNs rather than their results. URNs and the reserved IP are known in a preview, so
       // `host` stays known when nodes are added or removed, and the preview shows no change to a `SwarmStack`.
       host: pulumi
-        .all([...swarm.settled, swarm.recorded].map(({ urn }) => urn))
+        .all([[...swarm.settled, swarm.recorded].map(({ urn }) => urn), backups])
         .apply(() => pulumi.output(swarm.context.controlAddress)),
       port: this.sshPort,
       user: this.sshUser,

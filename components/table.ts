@@ -23,7 +23,7 @@ import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptio
 import { type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
 import { POOL, SOFTWARE, WORKERS } from "./nodes/table";
 import { SSH } from "./ssh/table";
-import type { VolumeSnapshotOptions } from "./swarm/backup/args";
+import type { VolumeBackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import { SWARM } from "./swarm/table";
 
 /** A CIDR range. A single address is normalized to a /32 or /128 range. */
@@ -73,6 +73,18 @@ export const CLUSTER = {
   swarm: SWARM.options,
   backup: SWARM.backup,
   deleteData: SWARM.deleteData,
+  volumeBackups: keys({
+    ...all(
+      required(string, "see docs/volume-backups.md"),
+      "endpoint",
+      "bucket",
+      "accessKeyId",
+      "secretAccessKey",
+      "password",
+    ),
+    ...all(string, "region", "prefix", "schedule", "takeOver"),
+    ...all(plain(number), "keepDays", "maxPauseSeconds"),
+  } satisfies Keys<VolumeBackupOptions>),
   volumeSnapshots: keys({
     token: required(string, "see docs/backups.md"),
     ...all(string, "schedule", "apiEndpoint"),

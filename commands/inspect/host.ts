@@ -45,6 +45,8 @@ export interface HostView {
    * boot ...". Empty if the host is fully provisioned.
    */
   readonly lacking: string;
+  /** Why the last backup of volumes has failed, if the host could not write that to the bucket. */
+  readonly backupError?: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
   readonly certificate?: { readonly from: Date; readonly to: Date };
 }
@@ -83,6 +85,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
     memory: share("memory"),
     tasks: tasksIn(fields.get("tasks") ?? ""),
     inventory: inventoryIn(printed),
+    backupError: (json(fields, "backup") as { unreported: string } | undefined)?.unreported,
     lacking: fields.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
   };

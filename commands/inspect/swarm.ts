@@ -66,7 +66,7 @@ export function querySwarm(
   const query = async (from: string): Promise<SwarmView> => {
     const session = { cluster, ssh, report: () => undefined };
     return {
-      ...(await Manager.with(session, { action: "status" }, manager => manager.answer<SwarmView>(), from)),
+      ...(await Manager.request<SwarmView>(session, { action: "status" }, from)),
       from,
     };
   };

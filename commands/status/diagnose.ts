@@ -170,7 +170,7 @@ function isLocked(host: Inspected<HostView>): boolean {
 
 function ofHost(
   about: string,
-  { disk, inodes, memory, certificate, lacking }: HostView,
+  { disk, inodes, memory, certificate, lacking, backupError }: HostView,
   now: Date,
 ): Finding[] {
   const findings: Finding[] = [];
@@ -179,6 +179,11 @@ function ofHost(
     note(
       `${about} ${lacking}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
+    );
+  if (backupError)
+    note(
+      `the last backup of the volumes on ${about} failed: ${backupError}`,
+      "`digitalocean-swarm volumes backup` tries again",
     );
   if (isShort(disk, MIN_FRACTION.disk))
     note(

@@ -5,9 +5,12 @@ import type { Cluster } from "../cluster";
 import { CommandFailed } from "../process";
 import { Ssh } from "../ssh";
 import { exportData, type ExportOptions, importData } from "./archive";
+import { backUp, backupsText, listBackups } from "./backups";
 import type { Session } from "./disk";
 import { listData, listText } from "./list";
 import { move } from "./move";
+import { removeData, type RemoveOptions } from "./remove";
+import { parseTime, restore, restoreMissing, type RestoreOptions } from "./restore";
 
 const NAME = [
   "<name>",
@@ -15,6 +18,11 @@ const NAME = [
   (name: string) => name.replace(/(?<=.)\/+$/, ""),
 ] as const;
 const FROM = ["--from <node>", "the node to read from, if several nodes have a copy"] as const;
+const YES = ["--yes", "do not ask for confirmation"] as const;
+const PREFIX = [
+  "--prefix <prefix>",
+  "read the backups of another cluster that has the same bucket and password",
+] as const;
 
 /** Runs `act` with SSH access to the cluster's hosts. Progress messages are printed to stderr. */
 export function inSession<T>(cluster: Cluster, act: (session: Session) => Promise<T>): Promise<T> {
@@ -28,7 +36,7 @@ export function addVolumes(program: Command, clusterOf: () => Promise<Cluster>):
   const volumes = program
     .command("volumes")
     .description(
-      "lists the volumes and paths of services with their nodes; subcommands move, export and import them",
+      "lists the volumes and paths of services with their nodes; subcommands move, copy, back up and restore them",
     )
     .enablePositionalOptions()
     .option("--json", "print JSON")
@@ -73,4 +81,52 @@ export function addVolumes(program: Command, clusterOf: () => Promise<Cluster>):
         throw new CommandFailed("this command reads a tar archive from stdin: add `<data.tar`");
       await inSession(await clusterOf(), session => importData(session, name, node, process.stdin));
     });
+  volumes
+    .command("remove")
+    .description("deletes a volume that no service uses")
+    .argument(...NAME)
+    .option(FROM[0], "the node to delete it from, if several nodes have a copy")
+    .option(...YES)
+    .action(async (name: string, options: RemoveOptions) =>
+      inSession(await clusterOf(), session => removeData(session, name, options)),
+    );
+  addBackups(volumes, clusterOf);
+}
+
+function addBackups(volumes: Command, clusterOf: () => Promise<Cluster>): void {
+  volumes
+    .command("backup")
+    .description("backs up all data now, to the bucket of `volumeBackups`")
+    .action(async () => inSession(await clusterOf(), backUp));
+  volumes
+    .command("backups")
+    .description("lists the backups with their times and sizes")
+    .argument("[name]", NAME[1], NAME[2])
+    .option(...PREFIX)
+    .option("--json", "print JSON")
+    .action(
+      async (
+        name: string | undefined,
+        { prefix, json }: { readonly prefix?: string; readonly json?: boolean },
+      ) => {
+        const list = await inSession(await clusterOf(), session => listBackups(session, name, prefix));
+        process.stdout.write(json ? `${JSON.stringify(list, null, 2)}\n` : backupsText(list));
+        if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
+      },
+    );
+  volumes
+    .command("restore")
+    .description("restores a volume or path from a backup, and keeps its present files under another name")
+    .argument("[name]", "a volume or a path; by default all data that no node has", NAME[2])
+    .argument("[node]", "the node to restore it on")
+    .option("--at <time>", "use the last backup until this day or time in UTC, such as 2026-12-24", parseTime)
+    .option("--as <name>", "restore into this volume or path instead", NAME[2])
+    .option(FROM[0], "the node whose backups to use, if several nodes had data of this name")
+    .option(...PREFIX)
+    .option(...YES)
+    .action(async (name: string | undefined, node: string | undefined, options: RestoreOptions) =>
+      inSession(await clusterOf(), session =>
+        name === undefined ? restoreMissing(session, options) : restore(session, name, node, options),
+      ),
+    );
 }

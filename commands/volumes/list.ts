@@ -23,7 +23,7 @@ export interface DataList extends Pick<DataView, "missed"> {
 
 /** Queries a manager for the volumes and paths that are recorded in node labels. */
 export function inspectData(session: Session): Promise<DataView> {
-  return Manager.with(session, { action: "look" }, manager => manager.answer<DataView>());
+  return Manager.request(session, { action: "look" });
 }
 
 /**
@@ -114,6 +114,7 @@ export function dataTable<Listed extends Copy>(
     measure(copy),
     copy.services.join(", "),
     copy.outlivesNode ? "yes" : "no",
+    backupText(copy),
     STATES[copy.state] || (copy.isPinned ? "" : "not pinned"),
   ]);
   const gone = missed.map(({ name, services }) => [
@@ -122,9 +123,18 @@ export function dataTable<Listed extends Copy>(
     "",
     services.join(", "),
     "",
+    "",
     "its node is gone",
   ]);
-  return table(["DATA", "NODE", head, "SERVICES", "SURVIVES NODE LOSS", "NOTE"], [...rows, ...gone]);
+  return table(
+    ["DATA", "NODE", head, "SERVICES", "SURVIVES NODE LOSS", "LAST BACKUP", "NOTE"],
+    [...rows, ...gone],
+  );
+}
+
+function backupText({ backup }: Copy): string {
+  if (!backup?.last) return backup?.state ?? "";
+  return backup.state === "good" ? backup.last : `${backup.last}, then ${backup.state}`;
 }
 
 /** Formats anonymous volumes as a table. The SIZE column is omitted if no volume has a size. */

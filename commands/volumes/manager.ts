@@ -27,7 +27,11 @@ const RESPONSE_SECONDS = 1800;
 
 /** A request to the script on the manager. */
 export type Request =
-  | { readonly action: "look" | "status" }
+  | { readonly action: "look" | "status" | "publish" | "backup" }
+  | { readonly action: "backups"; readonly name: string; readonly prefix: string }
+  | { readonly action: "fetch"; readonly backup: object; readonly name: string; readonly prefix: string }
+  | { readonly action: "swap"; readonly first: string; readonly second: string }
+  | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
   | { readonly action: "import"; readonly name: string; readonly to: string }
@@ -103,6 +107,11 @@ export class Manager {
     }
   }
 
+  /** Sends a request that has a single response. */
+  public static request<Answer>(session: Session, request: Request, host = CONTROL): Promise<Answer> {
+    return Manager.with(session, request, manager => manager.answer<Answer>(), host);
+  }
+
   /**
    * Sends `word`, if given, and returns the script's next response.
    * @throws CommandFailed with the script's error, if the script exits without responding.
@@ -112,7 +121,11 @@ export class Manager {
     const { value } = await this.bounded(this.lines.next());
     if (value !== undefined) {
       if (!value.startsWith("{")) return this.answer();
-      const answer = JSON.parse(value) as Answer & DiskRequest;
+      const answer = JSON.parse(value) as Answer & DiskRequest & { readonly progress?: string };
+      if (answer.progress !== undefined) {
+        this.session.report(answer.progress);
+        return this.answer();
+      }
       if (!answer.inspect) return answer;
       const { hostname, names, measure } = answer.inspect;
       this.say(JSON.stringify(await new Disk(this.session, hostname).inspect(names, measure)));

@@ -131,8 +131,6 @@ async function removeCopy(session: Session, name: string, disk: Disk): Promise<v
     );
     return;
   }
-  await Manager.with(session, { action: "forget", name, hostname: disk.hostname }, manager =>
-    manager.answer(),
-  );
+  await Manager.request(session, { action: "forget", name, hostname: disk.hostname });
   report(`removed the old copy on ${disk.name}`);
 }

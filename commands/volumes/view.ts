@@ -20,6 +20,11 @@ export interface Copy {
   readonly holdsNode: boolean;
   /** Whether `deleteData` lists this volume or path. */
   readonly mayBeDeleted: boolean;
+  /** Set with `volumeBackups`. `last` is the ISO time of the last good backup, or empty. */
+  readonly backup?: {
+    readonly state: "good" | "pending" | "failed" | "overdue" | "off" | "unknown";
+    readonly last: string;
+  };
   /**
    * Set if the volume's name is a template, such as `data-{{.Task.Slot}}`. Maps each service to a regular expression that
    * matches the names of its actual volumes.

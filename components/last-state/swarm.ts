@@ -19,8 +19,6 @@ export interface LastNode {
    * `swarm.reconcile`, separated by a space. `imageDays` is missing if an earlier release ran the Command.
    */
   readonly join?: { readonly identity?: string; readonly asked: string; readonly imageDays?: number };
-  /** The Command that most recently changed the node's `imageCleanup` setting, if it was changed after the node joined. */
-  readonly cleanup?: { readonly identity?: string; readonly imageDays?: number };
   /** The path on the node to which the scripts were uploaded. */
   readonly copiedTo?: string;
   /** The triggers of the node's last software update. */
@@ -61,7 +59,7 @@ export class LastSwarm {
   }
 
   public node(name: string): LastNode {
-    const [joined, cleaned] = [this.command(`${name}-join`), this.command(`${name}-image-cleanup`)];
+    const joined = this.command(`${name}-join`);
     const ranWith = ({ triggers = [], stdin }: Partial<CommandOutputs>) => ({
       identity: triggers[0],
       imageDays: valuesIn(stdin).image_days as number | undefined,
@@ -70,7 +68,6 @@ export class LastSwarm {
       // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
       // means generation 0 and an empty `reconcile`.
       join: joined && { ...ranWith(joined), asked: joined.triggers?.[1] ?? "0 " },
-      cleanup: cleaned && ranWith(cleaned),
       copiedTo: this.copies.get(`${this.stem}-${name}-scripts`)?.remotePath,
       updatedFor: this.triggersOf(`${name}-update`) ?? [],
     };

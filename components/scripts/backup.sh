@@ -3,7 +3,7 @@
 # In: WANTED (on or off, for backups), CHANGE (a new value reruns this script). If WANTED is on, also SCHEDULE (OnCalendar of systemd)
 #     and SETTINGS (the input of take-backup.py, as JSON; secret).
 #     For snapshots: SNAPSHOT_SCHEDULE and SNAPSHOTS (the input of take-snapshots.py, as JSON; secret).
-. shared/age.sh
+. shared/packages.sh
 . shared/units.sh
 
 main() {

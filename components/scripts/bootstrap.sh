@@ -12,7 +12,7 @@
 . shared/pool-overlap.sh
 . shared/expired.sh
 . shared/damaged.sh
-. shared/age.sh
+. shared/packages.sh
 
 # This file exists while `docker swarm init` runs, so that the next run can detect an interrupted initialisation.
 INITIALISING=${INITIALISING:-/var/lib/digitalocean-swarm/initialising}

@@ -8,6 +8,7 @@ import type { SshSettings } from "../ssh/resolve";
 import type { SwarmHosts } from "./args";
 import type { BackupSettings } from "./backup/resolve";
 import type { Snapshots } from "./backup/snapshots";
+import type { VolumeBackupSettings } from "./backup/volumes";
 import type { SwarmSettings } from "./resolve";
 
 /** Software settings whose changes are applied to running hosts, without replacing them. */
@@ -60,6 +61,7 @@ export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly rollout?: RolloutSettings;
   readonly backup?: BackupSettings;
   readonly snapshots?: Snapshots;
+  readonly volumeBackups?: VolumeBackupSettings;
   /** When hosts delete unused images. @default hosts keep all images */
   readonly imageCleanup?: CleanupSettings;
   readonly cluster?: ClusterFacts;

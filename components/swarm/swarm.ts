@@ -17,7 +17,7 @@ import { retireRotations } from "./released-states";
 import { resolveSwarm, resolveSwarmNodes } from "./resolve";
 import type { ResolvedSwarmArgs } from "./resolved";
 import { SWARM } from "./table";
-import { changeImageCleanup } from "./updates/image-cleanup";
+import { applySetting } from "./updates/node-settings";
 import { planUpdates } from "./updates/plan";
 import { rollOut } from "./updates/rollout";
 
@@ -67,6 +67,8 @@ export class Swarm extends pulumi.ComponentResource {
    * deployments depend on it.
    */
   public readonly recorded: pulumi.Resource;
+  /** The Commands that change the nodes' timers, such as those of `volumeBackups`. */
+  public readonly scheduled: pulumi.Output<pulumi.Resource[]>;
   /** Creates Commands that run on the swarm's hosts. */
   public readonly context: SwarmContext;
   /**
@@ -93,7 +95,7 @@ export class Swarm extends pulumi.ComponentResource {
     const resolved = "settings" in args ? args : resolveArgs(name, args, ignored);
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
     warnOfUnknownKeys(ignored, this);
-    const { software, cleanups, copyOf } = planUpdates(name, resolved, this);
+    const { software, timers, copyOf } = planUpdates(name, resolved, this);
     const context = new SwarmContext(name, resolved, this, copyOf);
     const api = new DockerApi(
       `${name}-docker-api`,
@@ -112,7 +114,9 @@ export class Swarm extends pulumi.ComponentResource {
     // joined and have their roles and labels.
     const change = recordSettings(`${name}-managers`, settingsOfManagers(resolved), this);
     const served = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
-    const cleaned = changeImageCleanup(context, members, cleanups);
+    this.scheduled = pulumi
+      .all(timers.map(timer => applySetting(context, members, timer)))
+      .apply(all => all.flat());
     backUp(context, clusterId, change, this.settled);
     if (software)
       rollOut(context, {
@@ -120,7 +124,7 @@ export class Swarm extends pulumi.ComponentResource {
         change: software,
         parallel: resolved.rollout?.parallel,
         clusterId,
-        after: cleaned.apply(made => [...served, ...made, recorded]),
+        after: this.scheduled.apply(made => [...served, ...made, recorded]),
         unlockKey: this.unlockKey,
       });
 

@@ -11,6 +11,7 @@ import { RunFailed } from "../drivers";
 import { measureMove } from "./application/move";
 import { measureRelease } from "./application/release";
 import { withSite } from "./application/site";
+import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
 import { measureHash } from "./hash";
@@ -37,6 +38,7 @@ const BENCHMARKS = {
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
+  backup: () => measureBackup([200, 2000]),
   compose: () => measureCompose(SCRATCH),
   hash: () => measureHash(SCRATCH),
 };
@@ -60,6 +62,7 @@ program
       "busy: operating a cluster with many stacks",
       "plan: planning the deployment of many services",
       "move: moving a volume from one node to another",
+      "backup: backing up and restoring a volume",
       "compose: reading large compose files",
       "hash: hashing a large build context",
     ].join("\n"),

@@ -6,6 +6,7 @@ import { labAuthority, provideProxy, PROXY, type Site } from "./https";
 import { awaitingOnStock, provide } from "./images/images";
 import { Outside } from "./outside";
 import { Reader, readmeBlock } from "./reader";
+import type { Storage } from "./storage";
 import type { World } from "./world";
 
 /** An application whose page lists the files of its image. Requests through the proxy get a 500 while /broken exists. */
@@ -36,6 +37,7 @@ export interface Example {
 export async function withFirstExample(
   world: World,
   act: (example: Example) => Promise<void>,
+  storage?: Storage,
 ): Promise<void> {
   await world.destroy();
   await provideProxy(world);
@@ -54,7 +56,8 @@ export async function withFirstExample(
       await reader.save("../shop/Dockerfile", DOCKERFILE);
       await reader.save("../shop/page.sh", PAGE);
       await reader.configure("dockerMirror", world.lab.dockerMirror, "prod");
-      await reader.configure("cloudInit", awaitingOnStock(...PROXY, "postgres:17") + outside.trust, "prod");
+      const script = awaitingOnStock(...PROXY, "postgres:17") + outside.trust;
+      await reader.configure("cloudInit", storage?.cloudInit(script) ?? script, "prod");
       await reader.paste(readmeBlock("pulumi login"));
       await reader.paste(readmeBlock("stack init prod"));
       const address = await reader.run("pulumi stack output ingressAddress");

@@ -21,7 +21,10 @@ export class Ledger {
   private next = 0;
   private poller?: Poller;
 
-  public constructor(private readonly world: World) {}
+  public constructor(
+    private readonly world: World,
+    private readonly service = "_postgres",
+  ) {}
 
   /** Creates the table, and begins to write. */
   public async open(everyMs = 700): Promise<void> {
@@ -29,7 +32,7 @@ export class Ledger {
       this.ask("CREATE TABLE IF NOT EXISTS rows (id int)").then(),
     );
     this.poller = poll(everyMs, async () => {
-      for (const container of await containersOf(this.world, "_postgres")) {
+      for (const container of await containersOf(this.world, this.service)) {
         const id = this.next++;
         const { stdout, stderr } = await this.run(container, `INSERT INTO rows VALUES (${id})`);
         if (stdout.includes("INSERT 0 1")) this.acknowledged.push(id);
@@ -68,7 +71,7 @@ export class Ledger {
   }
 
   private async ask(sql: string): Promise<string> {
-    const [container, ...others] = await containersOf(this.world, "_postgres");
+    const [container, ...others] = await containersOf(this.world, this.service);
     assert.ok(container && others.length === 0, "the database has no container, or several");
     const { code, stdout, stderr } = await this.run(container, sql);
     assert.equal(code, 0, stderr);

@@ -108,7 +108,7 @@ export class Reader {
   }
 
   /** Adds a setting that only the lab needs to the clone's configuration. */
-  public configure(key: string, value: string, stack = "dev"): Promise<void> {
+  public configure(key: string, value: unknown, stack = "dev"): Promise<void> {
     const line = `  digitalocean-swarm:${key}: ${JSON.stringify(value)}\n`;
     return appendFile(path.join(this.clone, `Pulumi.${stack}.yaml`), line);
   }

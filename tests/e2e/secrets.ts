@@ -26,13 +26,17 @@ const USER_DATA = "find /var/lib/cloud /run/cloud-init -type f -exec cat {} + 2>
  *
  * @param logs - The texts that the user was shown, each under a name for the findings.
  */
-export async function findSecrets(world: World, logs: Readonly<Record<string, string>>): Promise<Finding[]> {
+export async function findSecrets(
+  world: World,
+  logs: Readonly<Record<string, string>>,
+  more: Readonly<Record<string, string>> = {},
+): Promise<Finding[]> {
   const hostKeys: Record<string, string> = {};
   for (const node of world.nodes)
     hostKeys[`${node.name}'s host key`] = needle(
       (await world.inside(node, "cat /etc/ssh/ssh_host_ed25519_key")).stdout,
     );
-  const secrets = { ...outputSecrets(world), ...hostKeys };
+  const secrets = { ...outputSecrets(world), ...hostKeys, ...more };
   const found = [
     ...Object.entries(logs).flatMap(([place, text]) => search(secrets, place, text)),
     ...search(secrets, "the stored state", await world.driver.storedState()),

@@ -11,6 +11,7 @@ import execa from "execa";
 import { messageOf } from "../../lab/engine/errors";
 import { labHome } from "../../lab/engine/paths";
 import { ensurePrerequisites } from "../../lab/engine/prerequisites";
+import { versions } from "./prepared-droplet";
 import { Skipped } from "./scenario";
 import type { World } from "./world";
 
@@ -50,6 +51,8 @@ async function install(): Promise<void> {
 
 /** A storage with an S3 API over TLS, which droplets reach at the lab's gateway. Its bucket is like one with object lock. */
 export class Storage {
+  /** Makes the storage refuse uploads, or respond to nothing. */
+  public fault?: "read-only" | "hangs";
   private rclone?: ChildProcess;
   private front?: Server;
 
@@ -91,6 +94,21 @@ export class Storage {
       );
     const certificate = await readFile(path.join(directory, "cert.pem"), "utf8");
     return new Storage(directory, host, certificate, await ageKey());
+  }
+
+  /** Calls `act` while an empty storage runs. */
+  public static async with<T>(world: World, act: (storage: Storage) => Promise<T>): Promise<T> {
+    // Nodes get age and restic from the lab's cache of Debian's packages.
+    await versions(world);
+    const storage = await Storage.ready(world);
+    await storage.start();
+    return act(storage).finally(() => storage.stop());
+  }
+
+  /** The program's argument `volumeBackups`. */
+  public get forVolumes() {
+    const { endpoint, bucket, prefix } = this.options;
+    return { endpoint, bucket, prefix, ...KEY, password: "the 'password' of $restic \\ ü" };
   }
 
   /** Returns the cloud-config that makes nodes trust the storage's certificate. */
@@ -137,6 +155,11 @@ export class Storage {
   /** Forwards a request to rclone, but refuses an upload without a checksum: object lock requires one, and rclone lacks that. */
   private pass(request: IncomingMessage, response: ServerResponse): void {
     const { method, url, headers } = request;
+    if (this.fault === "hangs") return;
+    if (this.fault === "read-only" && method !== "GET" && method !== "HEAD") {
+      response.writeHead(403).end("<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>");
+      return;
+    }
     if (method === "PUT" && headers["content-md5"] === undefined) {
       response.writeHead(400).end("<Error><Message>Content-MD5 is missing</Message></Error>");
       return;

@@ -7,12 +7,12 @@ from dataclasses import replace
 import pytest
 from cluster import Cluster, request, service
 
-from checks import backups
 from checks.swarm import check_swarm
 from model.quorum import Quorum
 from model.service import State
 from model.swarm import Network, Node
 from model.traefik import routes_of
+from shared import timers
 
 CRASH, KILL, REBOOT = (f"task: non-zero exit ({status})" for status in (1, 137, 255))
 PORTS = [{"target": 80, "published": 80, "protocol": "tcp", "mode": "ingress"}]
@@ -107,11 +107,11 @@ def test_quorum(up, down, removed, may_fail, allows_restart):
 @pytest.mark.parametrize(("last", "changed"), [(10, 1), (1, 10), (0, 10)])
 def test_a_backup_is_overdue_after_two_missed_runs(tmp_path, monkeypatch, last, changed):
     day, timer = 86400, tmp_path / "digitalocean-swarm-backup.timer"
-    monkeypatch.setattr(backups, "UNITS", tmp_path)
+    monkeypatch.setattr(timers, "UNITS", tmp_path)
     monkeypatch.setenv("TZ", "Europe/Berlin")
     timer.write_text("[Timer]\nOnCalendar=*-*-* 01:00:00 UTC\n")
     os.utime(timer, (0, changed * day))
-    assert [backups.is_overdue("backup", last * day, 11 * day + 3600 + late) for late in (0, 1)] == [
+    assert [timers.is_overdue("backup", last * day, 11 * day + 3600 + late) for late in (0, 1)] == [
         False,
         True,
     ]

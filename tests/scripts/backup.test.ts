@@ -65,7 +65,7 @@ describe("a host without age", () => {
     const { code, stderr } = await run(here);
     expect({ code, stderr }).toEqual({
       code: 0,
-      stderr: "manager-0: installing age, the encryption tool for backups\nmanager-0: takes backups: daily\n",
+      stderr: "manager-0: installing age, which encrypts backups\nmanager-0: takes backups: daily\n",
     });
     expect(
       here

@@ -125,7 +125,7 @@ test.each([
 test.each<[string, Record<string, NodeState>, string, object, number]>([
   [
     "a new revision",
-    { "web-0-r2": { CreatedAt: "2027" } },
+    { "web-0-r2": { CreatedAt: "2027-01-01T00:00:00Z" } },
     "node.labels.digitalocean-swarm.node==web-0",
     {},
     1,

@@ -27,7 +27,25 @@ const identity = (title: string, text: string): Case => [
   "does not contain an age secret key, which is a line like `AGE-SECRET-KEY-1...`",
 ];
 
+const { endpoint, bucket, accessKeyId, secretAccessKey } = BACKUP;
+const VOLUMES = { endpoint, bucket, accessKeyId, secretAccessKey, password: "a password" };
+
 export const BACKUP_CASES: Record<string, Case[]> = {
+  volumeBackups: [
+    [
+      "the bucket of `backup`",
+      { backup: BACKUP, volumeBackups: VOLUMES },
+      "volumeBackups.bucket",
+      /expiry rule/,
+    ],
+    [
+      "two lines",
+      { volumeBackups: { ...VOLUMES, password: "a\nb" } },
+      "volumeBackups.password",
+      /^must be one line/,
+    ],
+    ["no retention", { volumeBackups: { ...VOLUMES, keepDays: 0 } }, "volumeBackups.keepDays", /3650/],
+  ],
   backup: [
     one(
       "a storage without TLS",

@@ -62,6 +62,7 @@ tell_host() {
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   tell tasks "$([ -z "$1" ] || listeners 2>/dev/null)"
   [ -z "$1" ] || volume_inventory
+  [ ! -e /etc/digitalocean-swarm/volume-backups.json ] || tell backup "$(cat /var/lib/digitalocean-swarm/volume-backups.json 2>/dev/null)"
   tell lacking "$(what_is_lacking)"
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }

@@ -1,16 +1,22 @@
-"""Checks that the swarm's backups and the snapshots of block volumes are taken on schedule."""
+"""Checks that all kinds of backups are taken on schedule."""
 
-import os
 import re
-import subprocess
-from collections.abc import Iterator
-from pathlib import Path
+import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from itertools import takewhile
 
+from backups.bucket import Bucket
+from backups.settings import BackupError, load_settings
 from checks.violation import Rule, Violation
 from client.parse import parse_time
+from model.backups import OFF, Target, backup_targets
 from model.swarm import Swarm
+from shared.timers import is_overdue, timer_of
 
-UNITS = Path(os.environ.get("UNITS", "/etc/systemd/system"))
+# `status` must not wait long for a bucket that hangs.
+BUCKET_SECONDS = 4
 MISSED = {
     "backup": "the last two scheduled backups were missed",
     "snapshots": "the last two scheduled runs did not take a snapshot of each volume",
@@ -20,23 +26,59 @@ MISSED = {
 def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
     for kind, missed in MISSED.items():
         times = (node.labels.get(f"digitalocean-swarm.{kind}", "") for node in swarm.nodes)
-        last = max((time for time in times if re.fullmatch(r"[-\d]{10}T[:.\d]{8,}Z", time)), default="")
+        last = max((text for text in times if re.fullmatch(r"[-\d]{10}T[:.\d]{8,}Z", text)), default="")
         if is_overdue(kind, parse_time(last) if last else 0, swarm.now):
             state = f"the last success was at {last}" if last else "no success is recorded"
             todo = f"`journalctl -u digitalocean-swarm-{kind}` on the managers shows the reason"
             yield Violation(Rule.BACKUP, "swarm", f"{missed}: {state}", todo)
 
 
-def is_overdue(kind: str, last: float, now: float) -> bool:
-    """Returns whether this host's timer has been due twice since the last success, and since its schedule
-    was set."""
-    timer = UNITS / f"digitalocean-swarm-{kind}.timer"
-    if not timer.exists():
-        return False
-    schedule = re.findall(r"^OnCalendar=(.*)", timer.read_text(), re.MULTILINE)[0]
-    since = int(max(last, timer.stat().st_mtime))
-    command = ["systemd-analyze", "calendar", f"--base-time=@{since}", "--iterations=2", schedule]
-    printed = subprocess.run(command, capture_output=True, text=True, timeout=30, check=True).stdout
-    # Each run is printed in UTC, whatever the host's time zone is. Lines with "form:" repeat the schedule.
-    runs = re.findall(r"^(?!.*form:).* ([-\d]+) ([:\d]+) UTC$", printed, re.MULTILINE)
-    return len(runs) > 1 and now > parse_time("T".join(runs[1]))
+@dataclass(frozen=True)
+class BackupState:
+    target: Target
+    # `good`, `pending` until the first backup, `failed`, `overdue`, `off`, or `unknown`.
+    state: str
+    # The ISO time of the last good backup, if there is one.
+    last: str = ""
+    error: str = ""
+
+
+def volume_backups(swarm: Swarm) -> list[BackupState]:
+    """Compares the swarm's data with the results in the bucket, so data that no node backs up is noticed."""
+    if not timer_of("volume-backups").exists():
+        return []
+    every = list(backup_targets(swarm))
+    targets = [target for target in every if target.mode != OFF]
+    states = [BackupState(target, OFF) for target in every if target.mode == OFF]
+    try:
+        bucket = Bucket(load_settings().storage, BUCKET_SECONDS)
+        plan = bucket.read("plan")
+        with ThreadPoolExecutor(8) as pool:
+            results = list(pool.map(bucket.read, (f"results/{target.key}" for target in targets)))
+    except BackupError as failure:
+        return states + [BackupState(target, "unknown", error=str(failure)) for target in targets]
+    times = [
+        max(result.get("time", 0), plan.get("since", {}).get(target.key, plan.get("time", 0)))
+        for target, result in zip(targets, results)
+    ]
+    overdue = set(takewhile(lambda since: is_overdue("volume-backups", since, swarm.now), sorted(set(times))))
+    for target, result, since in zip(targets, results, times):
+        error, good = result.get("error", ""), result.get("good")
+        state = "failed" if error else "overdue" if since in overdue else "good" if good else "pending"
+        last = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(good)) if good else ""
+        states.append(BackupState(target, state, last, error))
+    return states
+
+
+def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
+    todo = "`digitalocean-swarm volumes backup` takes a backup now, and shows any error"
+    for error in {found.error for found in states if found.state == "unknown"}:
+        yield Violation(Rule.BACKUP, "bucket", f"the backups of volumes cannot be checked: {error}", todo)
+    for found in states:
+        if found.state in ("failed", "overdue"):
+            what = f"the backup of {found.target.name} on {found.target.hostname}"
+            problem = (
+                f"failed: {found.error}" if found.error else "is overdue: two scheduled runs were missed"
+            )
+            last = f"Its last good backup is from {found.last}" if found.last else "It has no good backup"
+            yield Violation(Rule.BACKUP, found.target.name, f"{what} {problem}", f"{last}. {todo}")

@@ -3,9 +3,9 @@ are in this file."""
 
 import ipaddress
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from checks.backups import overdue_backups
+from checks.backups import BackupState, failed_volume_backups, overdue_backups
 from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
 from model.health import task_counts
@@ -18,11 +18,12 @@ from model.swarm import Swarm, titles
 MOST_ADDRESSES = 0.8
 
 
-def check_swarm(swarm: Swarm, quorum: Quorum) -> list[Violation]:
+def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = ()) -> list[Violation]:
     return [
         *unavailable_nodes(swarm),
         *(Violation(Rule.QUORUM, "swarm", what, REMOVE_VOTER) for what in quorum.removed_voters),
         *overdue_backups(swarm),
+        *failed_volume_backups(backups),
         *ingress_addresses(swarm),
         *lost_data(swarm),
         *data_in_use(swarm),
@@ -80,8 +81,8 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
             f"If a copy on {titles(swarm.holders(name))} is the correct data, select it by its node:"
             f" `digitalocean-swarm volumes move {word} NODE`"
             if swarm.holders(name)
-            else f"Restore it with `digitalocean-swarm volumes import {word}`, or add it to `deleteData`"
-            " to start with an empty volume"
+            else f"Run `digitalocean-swarm volumes restore` or `digitalocean-swarm volumes import {word}`, or"
+            " add it to `deleteData` to start with an empty volume"
         )
         names = ", ".join(service.name for service in waiting)
         yield Violation(Rule.DATA, name, f"{names} waits for {name}, whose node is gone", todo)

@@ -33,9 +33,11 @@ from deploy.plan.routes import ingress_of
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
 from deploy.verify.proxy import Proxy
+from model.labels import MEMORY
 from model.swarm import Swarm
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged
+from shared.timers import timer_of
 
 
 def main() -> None:
@@ -122,9 +124,24 @@ class Preparation:
         save_records(inventory, plan.records)
 
 
+def without_backup(plan: Plan) -> list[str]:
+    """Returns the new data that neither backups nor snapshots cover."""
+    if timer_of("volume-backups").exists():
+        return []
+    new = (record for record in plan.records if record.is_new and record.mark not in (None, MEMORY))
+    has_snapshots = timer_of("snapshots").exists()
+    return sorted(
+        {record.name for record in new if not (has_snapshots and record.node.is_persistent(record.name))}
+    )
+
+
 def show(request: Request, console: Console, facts: Facts, plan: Plan) -> None:
     for line in summarize(plan):
         console.say(f"plan: {line}")
+    if names := without_backup(plan):
+        console.say(
+            f"plan: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/volume-backups.md"
+        )
     for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):
         console.say(
             f"no registry has returned {tag}; only nodes that have this image can run it"

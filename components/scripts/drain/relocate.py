@@ -104,6 +104,7 @@ def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], s
             move.observe(current[move.service.name])
         return all(move.is_done or move.has_failed for move in moves)
 
+    seconds += int(max(service.spec.template.first_check_seconds for service in services))
     wait_until(who, seconds, f"{names} to run on other nodes", is_decided)
     failed = [move for move in moves if not move.is_done and (move.has_failed or not move.moved)]
     for move in failed:

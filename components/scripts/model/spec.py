@@ -80,6 +80,7 @@ class Mount:
     is_read_only: bool
     # The local volume or host path. None if the mount stores no data on the node.
     name: Optional[str]
+    labels: Mapping[str, str]
     is_disposable: bool
     # Whether the mount is a named tmpfs volume.
     is_in_memory: bool
@@ -397,6 +398,7 @@ def parse_mount(mount: Json) -> Mount:
         subpath=options.get("Subpath") or "",
         is_read_only=bool(mount.get("ReadOnly")),
         name=name_on_node(mount) or None,
+        labels=declaration.labels,
         is_disposable=is_cache(mount),
         is_in_memory=is_in_memory(mount),
         declaration=declaration if STACK_LABEL in declaration.labels else None,

@@ -46,8 +46,25 @@ def sign(storage: Storage, method: str, url: str, digest: str, moment: str) -> d
     return headers
 
 
+class StorageError(Exception):
+    """The storage refused (status: the HTTP status), or did not answer (status: 0)."""
+
+    def __init__(self, status: int, message: str):
+        super().__init__(message)
+        self.status = status
+
+
 def ask_storage(
     who: str, storage: Storage, method: str, key: str, body: Optional[IO[bytes]] = None, **query: str
+) -> http.client.HTTPResponse:
+    try:
+        return request_storage(storage, method, key, body, STORAGE_SECONDS, **query)
+    except StorageError as error:
+        fail(who, str(error))
+
+
+def request_storage(
+    storage: Storage, method: str, key: str, body: Optional[IO[bytes]], seconds: float, **query: str
 ) -> http.client.HTTPResponse:
     """Sends a request, and returns the answer if it is a success. key: empty for the bucket itself."""
     path = urllib.parse.quote(f"/{storage.bucket}/{key}".rstrip("/"), safe="/~")
@@ -71,8 +88,9 @@ def ask_storage(
     where = urllib.parse.urlsplit(url)
     # Only tests use a storage without TLS.
     connect = http.client.HTTPSConnection if where.scheme == "https" else http.client.HTTPConnection
+    status = 0
     try:
-        connection = connect(where.netloc, timeout=STORAGE_SECONDS)
+        connection = connect(where.netloc, timeout=seconds)
         try:
             connection.request(method, f"{path}?{where.query}", body, headers)
         except BrokenPipeError:
@@ -81,11 +99,14 @@ def ask_storage(
         answer = connection.getresponse()
         if answer.status == 200:
             return answer
+        status = answer.status
         said = re.search("<Message>([^<]+)", answer.read().decode(errors="replace"))
         reason = f"{answer.status} {said.group(1) if said else answer.reason}"
     except (OSError, http.client.HTTPException) as error:
         reason = str(error)
-    fail(who, f"the storage at {storage.endpoint} refused {method} {path}, or did not answer: {reason}")
+    raise StorageError(
+        status, f"the storage at {storage.endpoint} refused {method} {path}, or did not answer: {reason}"
+    )
 
 
 def put_backup(who: str, storage: Storage, key: str, file: str) -> None:

@@ -1,7 +1,9 @@
 """Reports where data is, and how many tasks each service runs. Changes nothing."""
 
 import posixpath
+from collections.abc import Sequence
 
+from checks.backups import BackupState, volume_backups
 from data.inventory import take_inventory
 from model import records
 from model.health import task_counts
@@ -15,12 +17,17 @@ from volumes.dialog import COMMAND, reply
 
 
 def look() -> None:
-    reply(describe_data(take_inventory(COMMAND).swarm))
+    swarm = take_inventory(COMMAND).swarm
+    reply(describe_data(swarm, volume_backups(swarm)))
 
 
-def describe_data(swarm: Swarm) -> Json:
+def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
+    states = {
+        (found.target.hostname, found.target.name): {"backup": {"state": found.state, "last": found.last}}
+        for found in backups
+    }
     copies = [
-        describe_copy(swarm, node, name)
+        describe_copy(swarm, node, name) | states.get((node.hostname, name), {})
         for node in swarm.nodes
         for name in node.records
         if node.mark(name) != MEMORY and not records.is_disposable(swarm, name)

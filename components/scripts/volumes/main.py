@@ -5,12 +5,15 @@ import json
 import sys
 from collections.abc import Callable
 
+from backups.settings import BackupError
 from shared.engine import EngineError, Json
 from shared.progress import fail
+from volumes import backups
 from volumes.archive import export, receive
 from volumes.dialog import COMMAND, Refusal
 from volumes.look import look
 from volumes.move import forget, move
+from volumes.remove import remove
 from volumes.status import status
 
 ACTIONS: dict[str, Callable[..., None]] = {
@@ -20,6 +23,12 @@ ACTIONS: dict[str, Callable[..., None]] = {
     "export": export,
     "import": receive,
     "forget": forget,
+    "remove": remove,
+    "publish": backups.publish,
+    "backup": backups.back_up,
+    "backups": backups.list_backups,
+    "fetch": backups.fetch,
+    "swap": backups.swap,
 }
 
 
@@ -27,5 +36,5 @@ def main() -> None:
     request: Json = json.loads(sys.stdin.readline())
     try:
         ACTIONS[request.pop("action")](**request)
-    except (EngineError, Refusal) as error:
+    except (BackupError, EngineError, Refusal) as error:
         fail(COMMAND, str(error))

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from checks.backups import volume_backups
 from checks.swarm import check_swarm
 from client.inspect import inspect_networks, inspect_quorum, list_objects
 from client.parse import parse_swarm
@@ -25,13 +26,14 @@ def status() -> None:
     swarm = replace(parse_swarm(settings, nodes, services, tasks), networks=inspect_networks(COMMAND))
     swarm = Inventory(COMMAND, swarm).record_services().swarm
     quorum = inspect_quorum(swarm.nodes)
+    backups = volume_backups(swarm)
     reply(
         {
             "clusterId": settings["ID"],
             "nodes": nodes,
             "services": services,
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
-            "data": describe_data(swarm),
+            "data": describe_data(swarm, backups),
             "routes": [
                 route.as_json
                 for service in swarm.services.values()
@@ -47,7 +49,7 @@ def status() -> None:
                     "containers": found.containers,
                     "nodeId": found.node_id,
                 }
-                for found in check_swarm(swarm, quorum)
+                for found in check_swarm(swarm, quorum, backups)
             ],
         }
     )

@@ -74,3 +74,33 @@ export interface VolumeSnapshotOptions {
   /** The URL of DigitalOcean's API. The managers send the token to this URL. @default "https://api.digitalocean.com" */
   readonly apiEndpoint?: pulumi.Input<string>;
 }
+
+/**
+ * Scheduled backups of all volumes and host paths that count as data, taken with restic on every node. Their writers are
+ * paused for a local copy, which is then uploaded. The backups stay in the bucket if you remove this argument or the cluster.
+ * @change applied
+ */
+export interface VolumeBackupOptions {
+  /** URL of the storage's S3 API: https, without a path, e.g. `https://fra1.digitaloceanspaces.com`. */
+  readonly endpoint: pulumi.Input<string>;
+  /** Name of the storage's region, which is part of the signature of each request. @default "us-east-1" */
+  readonly region?: pulumi.Input<string>;
+  /** Name of a private bucket, which must exist already. It must not expire objects, and must not be the bucket of `backup`. */
+  readonly bucket: pulumi.Input<string>;
+  /** Prefix of the backups' keys in the bucket. Each cluster needs its own. @default "PROJECT/STACK/NAME" */
+  readonly prefix?: pulumi.Input<string>;
+  /** The ID of an access key that may list, read, write and delete the bucket's objects. */
+  readonly accessKeyId: pulumi.Input<string>;
+  /** Secret key that belongs to `accessKeyId`. Secret. Root on every node can read it. */
+  readonly secretAccessKey: pulumi.Input<string>;
+  /** The password that encrypts the backups. Secret. Store it outside the cluster too. A new password needs a new `prefix`. */
+  readonly password: pulumi.Input<string>;
+  /** When to take backups, in systemd's `OnCalendar` format and according to the nodes' clocks. @default "daily" */
+  readonly schedule?: pulumi.Input<string>;
+  /** For how many days backups are kept, 1 to 3650. The last three backups with files are always kept. @default 14 */
+  readonly keepDays?: number;
+  /** The longest pause of a volume's writers, 1 to 3600 seconds. A backup that needs longer fails. @default 30 */
+  readonly maxPauseSeconds?: number;
+  /** The ID of another cluster whose backups under `prefix` this cluster continues. The error of `pulumi up` names it. @default none */
+  readonly takeOver?: pulumi.Input<string>;
+}

@@ -4,6 +4,7 @@ import type { Reader, Report } from "../../common/reader";
 import type { Inputs } from "../commands/script";
 import type { BackupOptions } from "./args";
 import { isRecipient } from "./recipient";
+import { KEY, like, resolveStorage, stringsOf } from "./storage";
 
 /** The validated backup settings, with their defaults filled in. */
 export interface BackupSettings {
@@ -14,9 +15,6 @@ export interface BackupSettings {
   /** The backup that a new first manager restores, as input for `restore-backup.py`. Secret. */
   readonly restore?: pulumi.Output<Pick<Inputs["restore-backup"], "STORAGE" | "IDENTITY" | "BACKUP">>;
 }
-
-/** Matches S3 object keys that need no quoting or escaping. */
-const KEY = /^[\w.-]+(\/[\w.-]+)*$/;
 
 /**
  * Checks the options of the backups and adds their defaults.
@@ -35,39 +33,10 @@ export function resolveBackup(
       "backup",
       "cannot be combined with `swarm.autolock`: Docker cannot restore a locked swarm (https://github.com/moby/moby/issues/36852). Remove one of the two",
     );
-  const read = (
-    key: string,
-    value: pulumi.Input<string | undefined>,
-    check: (text: string, report: Report) => void,
-  ) =>
-    reader.read(`backup.${key}`, value, (text = "", report) => {
-      check(text, report);
-      return text;
-    });
+  const read = stringsOf(reader, "backup");
   const { restore } = backup;
-  const own = `${pulumi.getProject()}/${pulumi.getStack()}/${name}`;
-  const words = pulumi.all({
-    endpoint: read("endpoint", backup.endpoint, like(/^https:\/\/([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?$/i, URL)),
-    region: read("region", backup.region ?? "us-east-1", like(/^[\w-]+$/, "a region's name")),
-    bucket: read("bucket", backup.bucket, like(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "a bucket's name")),
-    prefix: read(
-      "prefix",
-      backup.prefix ?? own,
-      like(KEY, 'a path made of letters, digits, ".", "_", "-" and "/"'),
-    ),
-    access_key_id: read("accessKeyId", backup.accessKeyId, needed),
-    secret_access_key: read("secretAccessKey", backup.secretAccessKey, needed),
-  });
-  const storage = pulumi.secret(words.apply(known => JSON.stringify(known)));
-  const wanted = {
-    schedule: read(
-      "schedule",
-      backup.schedule ?? "daily",
-      like(/^[\w*:,./~+ -]+$/, "a schedule in systemd's `OnCalendar` format"),
-    ),
-    recipient: read("recipient", backup.recipient, checkRecipient),
-    storage,
-  };
+  const { storage, schedule } = resolveStorage(read, name, backup);
+  const wanted = { storage, schedule, recipient: read("recipient", backup.recipient, checkRecipient) };
   if (!restore) return wanted;
   return {
     ...wanted,
@@ -81,22 +50,6 @@ export function resolveBackup(
       ])
       .apply(([STORAGE, IDENTITY, BACKUP]) => ({ STORAGE, IDENTITY, BACKUP })),
   };
-}
-
-const URL = "the https URL of an S3 API, without a path";
-
-function like(pattern: RegExp, what: string) {
-  return (text: string, report: Report): void => {
-    if (!pattern.test(text)) report(`"${text}" is not ${what}`);
-  };
-}
-
-/**
- * Reports a validation error if the string is empty or contains spaces. The message does not quote the string, which
- * may be secret.
- */
-function needed(text: string, report: Report): void {
-  if (!/^\S+$/.test(text)) report("is empty, or contains spaces");
 }
 
 function checkRecipient(text: string, report: Report): void {

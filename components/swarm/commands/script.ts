@@ -161,6 +161,17 @@ export interface Inputs {
         readonly SETTINGS: string;
       }
   );
+  readonly "volume-backups": { readonly SCHEDULE: string; readonly SETTINGS: string };
+  /** Secret. */
+  readonly "take-volume-backups": {
+    readonly STORAGE: string;
+    readonly PASSWORD: string;
+    readonly KEEP_DAYS: number;
+    readonly MAX_PAUSE_SECONDS: number;
+    readonly OWNER: string;
+    readonly GENERATION: number;
+    readonly TAKE_OVER: string;
+  };
   readonly "take-snapshots": {
     readonly CLUSTER: string;
     readonly ENDPOINT: string;
@@ -232,6 +243,8 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   unlock: "bash",
   "docker-api": "bash",
   backup: "bash",
+  "volume-backups": "bash",
+  "take-volume-backups": "python3",
   "take-backup": "python3",
   "restore-backup": "python3",
 };

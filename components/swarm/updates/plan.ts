@@ -6,15 +6,15 @@ import type { SwarmNode } from "../../nodes/node";
 import type { Copies, CopyOf } from "../commands/context";
 import { COPY, PLACE } from "../commands/script-copy";
 import type { ResolvedSwarmArgs } from "../resolved";
-import { cleanupOf, type NeededCleanup } from "./image-cleanup";
+import { type PlannedSetting, planSetting } from "./node-settings";
 import { changeOf, type SoftwareChange } from "./software";
+import { timersOf } from "./timers";
 
 /** The changes that this `pulumi up` makes to running hosts. */
 export interface UpdatePlan {
   /** The software change, if the program requests one. */
   readonly software?: SoftwareChange;
-  /** The Command for `imageCleanup` that each node needs. */
-  readonly cleanups: ReadonlyMap<SwarmNode, NeededCleanup>;
+  readonly timers: readonly PlannedSetting[];
   /**
    * Uploads the scripts to a node if it needs them. Managers get every new version of the scripts. Workers get a new
    * version only when a script has to run on them, so that an unreachable worker does not block an update.
@@ -26,7 +26,7 @@ export interface UpdatePlan {
 export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): UpdatePlan {
   const last = lastSwarm(stem);
   const software = changeOf(stem, args, last, parent);
-  const cleanups = new Map(args.nodes.map(node => [node, cleanupOf(node, args, last, parent)]));
+  const timers = timersOf(stem, args, parent).map(timer => planSetting(timer, args, last, parent));
   const asked = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const home = args.ssh.user === "root" ? [] : [args.ssh.user];
@@ -39,18 +39,18 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
   ): Promise<Copies | pulumi.Resource[]> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
     if (!join || copiedTo === COPY) return copy();
-    const cleanup = await cleanups.get(node);
+    const needed = await Promise.all(timers.map(async ({ steps }) => steps.get(node)));
     return pulumi
-      .all([node.identity, change, isApplied, cleanup])
-      .apply(([identity, update, hasChange, cleaning]) => {
+      .all([node.identity, change, isApplied, needed])
+      .apply(([identity, update, hasChange, steps]) => {
         const isJoined = join.identity === identity && join.asked === asked;
         const isUpdated = hasChange || update.every(changeId => updatedFor.includes(changeId));
-        return isJoined && isUpdated && !cleaning?.runs ? [] : copy();
+        return isJoined && isUpdated && !steps.some(step => step?.runs) ? [] : copy();
       });
   };
   const copyOf: CopyOf = (node, copy) =>
     node.role === "manager"
       ? pulumi.output([copy([node.identity, asked, PLACE, ...home])])
       : pulumi.output(ofWorker(node, () => [copy([node.identity, asked, ...change, ...home])]));
-  return { software, cleanups, copyOf };
+  return { software, timers, copyOf };
 }

@@ -51,6 +51,10 @@ const IMAGES = {
     entrypoint: "/entrypoint.sh",
     command: "postgres",
   },
+  databases: {
+    packages: ["mariadb-server-core", "mariadb-client-core", "sqlite3"],
+    entrypoint: "/usr/bin/env",
+  },
   nginx: { packages: ["nginx"], files: "nginx", entrypoint: "/usr/sbin/nginx" },
   shop: { packages: ["python3", "python3-psycopg2"], files: "shop", entrypoint: "/shop.py" },
   registry: { packages: ["docker-registry"], files: "registry", entrypoint: "/entrypoint.sh" },

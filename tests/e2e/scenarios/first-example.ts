@@ -1,20 +1,36 @@
 /** The README's first example: one droplet with a site and a database. */
 import * as assert from "node:assert/strict";
+import { access } from "node:fs/promises";
 
+import { quote } from "../../../components/swarm/commands/script";
+import type { World } from "../world";
 import { type Example, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
+import { Ledger } from "../ledger";
 import { say } from "../make-world";
 import type { Scenario } from "../scenario";
+import { Storage } from "../storage";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
-    name: "docs: the README's first example works as it is printed",
+    name: "docs: the README's first example works as it is printed, and its backup survives the droplet and the Pulumi stack",
     gate: true,
     run: world =>
-      withFirstExample(world, async ({ reader, site }) => {
-        assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
-        assert.doesNotMatch(await reader.run("pulumi preview --expect-no-changes 2>&1"), /warning: services/);
-      }),
+      Storage.with(world, storage =>
+        withFirstExample(
+          world,
+          async example => {
+            const { reader, site } = example;
+            assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
+            assert.doesNotMatch(
+              await reader.run("pulumi preview --expect-no-changes 2>&1"),
+              /warning: services/,
+            );
+            await drill(example, storage);
+          },
+          storage,
+        ),
+      ),
   },
   {
     name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
@@ -27,6 +43,57 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
       }),
   },
 ];
+
+/** Follows docs/volume-backups.md, while a client writes rows. */
+async function drill({ world, reader, site, swarm }: Example, storage: Storage): Promise<void> {
+  const up = (flags = "") => reader.run(`pulumi up --yes --skip-preview ${flags} 2>&1`);
+  const set = (values: Readonly<Record<string, string>>) =>
+    reader.run(
+      `pulumi config set-all --path ${Object.entries(values)
+        .map(pair => `--plaintext ${quote(pair.join("="))}`)
+        .join(" ")}`,
+    );
+  const ledger = new Ledger(world, "shop_db");
+  await ledger.open(2000);
+  const rows = await ledger.check();
+  const containers = () => swarm("ssh manager-0 docker ps --quiet");
+  const before = await containers();
+  const settings = Object.entries({ ...storage.forVolumes, schedule: "minutely" });
+  await set(Object.fromEntries(settings.map(([key, value]) => [`volumeBackups.${key}`, value])));
+  await up();
+  await world.eventually(240, "a scheduled backup", () => access(storage.file("results")));
+  assert.match(await swarm("status"), /shop_data .* \d{4}-\S+Z\n/);
+  assert.equal(await containers(), before);
+
+  await world.lab.deleteDroplet(await managerOf(world));
+  await set({ "swarm.generation": "1" });
+  await assert.rejects(up("--refresh"), /waits for shop_data/);
+  ledger.rewind(rows);
+  say(await swarm("volumes restore"));
+  await up();
+  await ledger.check();
+  await pageOf(site);
+
+  await reader.run(
+    "rm Pulumi.dev.yaml && pulumi stack init dev --copy-config-from prod && pulumi destroy --stack prod --yes --skip-preview",
+  );
+  ledger.rewind(rows);
+  await set({ "volumeBackups.prefix": "second", "swarm.generation": "0" });
+  await reader.run("cp Pulumi.dev.yaml complete.yaml && pulumi config rm stacks");
+  await up();
+  await swarm(`volumes restore --prefix ${storage.forVolumes.prefix}`);
+  await reader.run("mv complete.yaml Pulumi.dev.yaml");
+  await up();
+  await ledger.check();
+  await ledger.close();
+}
+
+async function managerOf(world: World): Promise<string> {
+  return (
+    (await world.lab.droplets()).find(({ hostname }) => hostname.includes("manager"))?.hostname ??
+    assert.fail()
+  );
+}
 
 async function replacement({ reader, outside, site, swarm }: Example): Promise<void> {
   const registry =
@@ -50,8 +117,7 @@ async function quietStatus({ world, reader, site, swarm, compose }: Example): Pr
   await reader.save("../shop/compose.yaml", `${compose.trimEnd()}\n${queue}`);
   await reader.run("pulumi up --yes --skip-preview");
   await swarm("status");
-  const manager = (await world.lab.droplets()).find(({ hostname }) => hostname.includes("manager"));
-  await world.lab.act(manager?.hostname ?? "", "power_cycle");
+  await world.lab.act(await managerOf(world), "power_cycle");
   await world.eventually(60, "the site to go down", () => assert.rejects(pageOf(site)));
   await world.eventually(180, "the site to come back", () => pageOf(site));
   for (let i = 0; i < 20; i++) await swarm("status");

@@ -9,7 +9,6 @@ import { type Config, damage, engineSays, nextGeneration, powerOff, powerOn } fr
 import { must } from "../faults/fault";
 import { awaiting, provide } from "../images/images";
 import { Ledger } from "../ledger";
-import { versions } from "../prepared-droplet";
 import { needsCommit, type Scenario } from "../scenario";
 import { Storage } from "../storage";
 import { lose } from "../swarm";
@@ -220,11 +219,8 @@ const DAMAGED: Scenario = {
 
 const RESTORED: Scenario = {
   name: "recovery: the swarm of the only droplet is restored from a backup, and its database waits",
-  async run(world) {
-    await versions(world);
-    const storage = await Storage.ready(world);
-    await storage.start();
-    try {
+  run: world =>
+    Storage.with(world, async storage => {
       const backup = { ...storage.options, schedule: "yearly" };
       const config = { ...ONE, backup, cloudInit: storage.cloudInit(ONE.cloudInit) };
       const [ledger, old] = await begin(world, config);
@@ -243,10 +239,7 @@ const RESTORED: Scenario = {
       assert.equal(await world.onControl("docker volume ls --quiet"), "");
       await command(world, "volumes import store_data", 0, { input });
       await ledger.check();
-    } finally {
-      await storage.stop();
-    }
-  },
+    }),
 };
 
 /** Each of them needs a cluster of its own. */

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
+from model.backups import BACKUP_LABEL, MODES, PAUSE
 from model.mounts import DISPOSABLE_LABEL
 from model.service import Lifecycle
 from model.spec import RESOURCES, Mode, Port, ServiceSpec, VolumeDeclaration
@@ -59,6 +60,13 @@ def invalid(request: Request, draft: Draft) -> Iterator[str]:
     in_mesh = any(port.get("mode") != "host" for port in service.get("ports", []))
     if in_mesh and deploy.get("endpoint_mode") == "dnsrr":
         yield ".deploy.endpoint_mode: `dnsrr` has no ports in the routing mesh; give its ports `mode: host`"
+    labelled = [
+        draft.spec.labels,
+        service.get("labels", {}),
+        *(mount.labels for mount in draft.spec.template.mounts),
+    ]
+    if any(labels.get(BACKUP_LABEL, PAUSE).strip().lower() not in MODES for labels in labelled):
+        yield f": the label {BACKUP_LABEL} of the service or of its volume must be `pause`, `live` or `off`"
     for key in ("update_config", "rollback_config"):
         if key in deploy and draft.spec.mode.is_job:
             yield f".deploy.{key}: a job has no updates; remove it"
@@ -173,5 +181,5 @@ def redeclared_volumes(
 def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Notice]:
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}
-        if changed - {STACK_LABEL, DISPOSABLE_LABEL}:
+        if changed - {STACK_LABEL, DISPOSABLE_LABEL, BACKUP_LABEL}:
             yield Notice(f"nodes that have the volume {name} keep the labels that it was created with")

@@ -42,7 +42,8 @@ def recovery_refusals(swarm: Swarm, lost: dict[str, Draft], placement: Placement
         by_hand = f"If a node has it, run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME'. "
         yield (
             f"services.{draft.key}: waits for {name}, which it had before the swarm was recovered, and which"
-            " no node has now. Import it, then run `pulumi up` again:\n"
+            " no node has now. Restore its backup or import it, then run `pulumi up` again:\n"
+            f"      digitalocean-swarm volumes restore {shlex.quote(name)}{target}\n"
             f"      digitalocean-swarm volumes import {shlex.quote(name)}{target} <data.tar\n"
             "    If its old droplet still exists, power that on, and export the data first:\n"
             f"      digitalocean-swarm volumes export --stop --from DROPLET {shlex.quote(name)} >data.tar\n"

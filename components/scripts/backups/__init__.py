@@ -1,0 +1,13 @@
+"""Backs up each node's data with restic, and restores it.
+
+Only managers know which data a node has, and workers cannot ask them. So the nodes share these objects in the
+bucket, below the cluster's prefix:
+
+owner.json         the cluster that may write here
+probe/             an empty repository, whose key proves the password
+plan.json          the data of each node, which the managers publish at each scheduled time
+data/KEY/          a restic repository for each volume or path, so that nodes do not compete for locks
+results/KEY.json   the outcome of its last backup, for `status`
+
+KEY is made of the value and the name of the data's node label, so the history follows a volume that is moved.
+"""

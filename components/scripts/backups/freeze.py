@@ -1,0 +1,128 @@
+"""Makes a consistent local copy of data, by pausing its writers. The copy is what a crash would leave."""
+
+import os
+import shutil
+import subprocess
+import time
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from backups.journal import Journal
+from backups.settings import BackupError
+from backups.sources import Container, Source, disk_usage, writers_of
+from model.backups import BACKUP_LABEL
+from shared.engine import EngineError, ask
+
+MIB = 2**20
+# The copy must leave this much of the disk to the applications.
+SPARE_BYTES = 256 * MIB
+INSTEAD = (
+    f"If files are only added to it, give it the label `{BACKUP_LABEL}: live`. For a large database, set that"
+    " label to `off`, and back up a dump"
+)
+
+
+def frozen_copy(journal: Journal, group: Sequence[Source], limit: int) -> tuple[list[Path], float]:
+    """Returns the copies, and the length of the pause in seconds. `release` deletes the copies."""
+    names, root = [source.name for source in group], Path(ask("GET", "/info")["DockerRootDir"])
+    needed, free = (
+        sum(disk_usage(source.path) for source in group) + SPARE_BYTES,
+        shutil.disk_usage(root).free,
+    )
+    if needed > free:
+        raise BackupError(
+            f"its local copy needs {needed // MIB} MiB, and {root} has {free // MIB} MiB free, so nothing was"
+            f" paused. Make room there. {INSTEAD}"
+        )
+    journal.staging = str(root / "volume-backups")
+    journal.announce(f"measuring {', '.join(names)}")
+    copies = [Path(journal.staging, str(i), source.path.name) for i, source in enumerate(group)]
+    too_slow = f"a copy takes more than {limit} s. Raise `volumeBackups.maxPauseSeconds`. {INSTEAD}"
+    # A trial without a pause predicts the time, and fills the page cache. The first may find the cache cold.
+    if not any(trial(journal, group, copies, limit) for _ in range(2)):
+        raise BackupError(f"nothing was paused, because {too_slow}")
+    writers = writers_of(names)
+    journal.paused = [writer.id for writer in writers if writer.status == "running"]
+    journal.announce(f"copying {', '.join(names)}")
+    began = time.monotonic()
+    try:
+        for container in journal.paused:
+            ask("POST", f"/containers/{container}/pause")
+        error = copy(group, copies, began + limit)
+        require_no_writes(
+            names, {replace(writer, status="paused") if writer.has_process else writer for writer in writers}
+        )
+    except subprocess.TimeoutExpired as timeout:
+        raise BackupError(f"the pause was ended, because {too_slow}") from timeout
+    finally:
+        resume(journal)
+    if error:
+        raise BackupError(f"its local copy failed: {error}")
+    return copies, time.monotonic() - began
+
+
+def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int) -> bool:
+    try:
+        copy(group, copies, time.monotonic() + limit)
+    except subprocess.TimeoutExpired:
+        return False
+    finally:
+        delete_copies(journal)
+    return True
+
+
+def copy(group: Sequence[Source], copies: Sequence[Path], deadline: float) -> str:
+    """Returns the first error, if any. Raises TimeoutExpired at the deadline, even if the disk hangs."""
+    errors = []
+    for source, target in zip(group, copies):
+        target.parent.mkdir(0o700, parents=True)
+        command = ["cp", "--archive", "--reflink=auto", str(source.path), str(target)]
+        process = subprocess.Popen(command, stderr=subprocess.PIPE, text=True, errors="replace")
+        try:
+            printed = process.communicate(timeout=deadline - time.monotonic())[1]
+        finally:
+            process.kill()
+        if process.returncode:
+            errors.append(printed.partition("\n")[0] or f"cp exited with {process.returncode}")
+    return next(iter(errors), "")
+
+
+def require_no_writes(names: Sequence[str], before: Collection[Container]) -> None:
+    """Fails if a writer has run since `before`. Docker resumes a paused container to stop it."""
+    now = writers_of(names)
+    changed = [writer for writer in now if writer not in before]
+    changed += [writer for writer in before if writer.has_process and writer not in now]
+    if changed:
+        raise BackupError(
+            f"{changed[0].name} was started or stopped during the copy, so the copy was discarded. Run"
+            " `digitalocean-swarm volumes backup`"
+        )
+
+
+def resume(journal: Journal) -> None:
+    errors = {}
+    for container in journal.paused:
+        try:
+            ask("POST", f"/containers/{container}/unpause")
+        except EngineError as error:
+            errors[container] = error
+    # The engine also refuses for a container that has been stopped or removed.
+    paused = ask("GET", "/containers/json", filters='{"status":["paused"]}') if errors else []
+    journal.paused = [found["Id"] for found in paused if found["Id"] in errors]
+    for container in journal.paused:
+        raise BackupError(
+            f"a container is still paused ({errors[container]}). Run `docker unpause {container}`"
+        )
+
+
+def delete_copies(journal: Journal) -> None:
+    if os.path.exists(journal.staging):
+        shutil.rmtree(journal.staging)
+
+
+def release(journal: Journal) -> None:
+    try:
+        resume(journal)
+    finally:
+        delete_copies(journal)

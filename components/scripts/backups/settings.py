@@ -1,0 +1,41 @@
+"""The cluster's `volumeBackups`, as volume-backups.sh stores them on each node."""
+
+import json
+import os
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from shared.storage import Storage
+
+FILE = Path(os.environ.get("TIMER_INPUTS", "/etc/digitalocean-swarm")) / "volume-backups.json"
+
+
+class BackupError(Exception):
+    """A backup or a restore has failed. The message says why, and what to do."""
+
+
+@dataclass(frozen=True)
+class Settings:
+    storage: Storage
+    password: str
+    keep_days: int
+    max_pause_seconds: int
+    # Identifies the cluster. Unlike the swarm's ID, it survives a recovery.
+    owner: str
+    generation: int
+    # The owner whose history this cluster may continue.
+    take_over: str
+
+    def with_prefix(self, prefix: str) -> "Settings":
+        return replace(self, storage=self.storage._replace(prefix=prefix.strip("/"))) if prefix else self
+
+
+def parse_settings(text: str) -> Settings:
+    values = json.loads(text)
+    return Settings(**{**values, "storage": Storage(**json.loads(values["storage"]))})
+
+
+def load_settings() -> Settings:
+    if not FILE.exists():
+        raise BackupError("this node has no bucket for backups: set `volumeBackups`, and run `pulumi up`")
+    return parse_settings(FILE.read_text(encoding="utf-8"))

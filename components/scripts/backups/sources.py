@@ -1,0 +1,128 @@
+"""Finds a node's data on its disk, and the containers that write to it."""
+
+import os
+import re
+import subprocess
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from urllib.parse import quote
+
+from backups.settings import BackupError
+from model.backups import PAUSE, Target, backup_key
+from model.mounts import is_path, name_on_node, own_path
+from shared.engine import EngineError, ask
+
+NOT_FOUND = 404
+MEASURE_SECONDS = 3600
+
+
+@dataclass(frozen=True, eq=False)
+class Source:
+    target: Target
+    # The target's name, or the name of one of its volumes if that is a template.
+    name: str
+    path: Path
+
+    @property
+    def folder(self) -> str:
+        return f"data/{backup_key(self.name, self.target.mark)}"
+
+
+@dataclass(frozen=True)
+class Container:
+    id: str
+    name: str
+    status: str
+    started_at: str
+    written: frozenset[str]
+
+    @property
+    def has_process(self) -> bool:
+        return self.status in ("running", "paused", "restarting")
+
+    def writes(self, name: str) -> bool:
+        """Also true for a folder above or below a host path."""
+        return any(f"{own}/".startswith(f"{name}/") or name.startswith(f"{own}/") for own in self.written)
+
+
+def containers() -> Iterator[Container]:
+    for listed in ask("GET", "/containers/json", all="1"):
+        if not any(mount["RW"] for mount in listed["Mounts"]):
+            continue
+        try:
+            found = ask("GET", f"/containers/{listed['Id']}/json")
+        except EngineError as error:
+            if error.status == NOT_FOUND:
+                continue
+            raise
+        names = [mount.get("Name") or own_path(mount["Source"]) for mount in found["Mounts"] if mount["RW"]]
+        # A volume can be a bind mount of a host path.
+        names += [
+            name_on_node(mount)
+            for mount in found["HostConfig"].get("Mounts") or []
+            if not mount.get("ReadOnly")
+        ]
+        state = found["State"]
+        yield Container(
+            found["Id"],
+            found["Name"][1:],
+            state["Status"],
+            state["StartedAt"],
+            frozenset(filter(None, names)),
+        )
+
+
+def writers_of(names: Sequence[str]) -> set[Container]:
+    """Returns the containers that write to this data, or have done so."""
+    return {found for found in containers() if found.status != "created" and any(map(found.writes, names))}
+
+
+def path_of(name: str) -> Path:
+    if is_path(name):
+        return Path(name).resolve()
+    volume = ask("GET", f"/volumes/{quote(name, safe='')}")
+    has_device = volume["Driver"] != "local" or (volume.get("Options") or {}).get("device")
+    if has_device and not os.path.ismount(volume["Mountpoint"]):
+        raise BackupError(f"{name} has a device, which is not mounted while no container uses it")
+    return Path(volume["Mountpoint"])
+
+
+def sources_of(target: Target) -> list[Source]:
+    """Returns nothing for data that does not exist on the disk."""
+    if is_path(target.name):
+        names = [target.name] if os.path.exists(target.name) else []
+    else:
+        volumes = sorted(volume["Name"] for volume in ask("GET", "/volumes")["Volumes"] or [])
+        names = [
+            name
+            for name in volumes
+            if name == target.name or any(re.match(pattern, name) for pattern in target.patterns)
+        ]
+    return [Source(target, name, path_of(name)) for name in names]
+
+
+def groups_of(sources: Sequence[Source], running: Sequence[Container]) -> list[list[Source]]:
+    """Groups the data that must be copied in one pause, because it has a writer in common."""
+    groups = [[source] for source in sources]
+    for container in running:
+        joined = [
+            group
+            for group in groups
+            if any(source.target.mode == PAUSE and container.writes(source.name) for source in group)
+        ]
+        if joined:
+            groups = [group for group in groups if group not in joined] + [sum(joined, [])]
+    return groups
+
+
+def disk_usage(path: Path) -> int:
+    """The exit status of du is ignored, because it fails if a file is deleted meanwhile."""
+    command = ["du", "--summarize", "--block-size=1", str(path)]
+    return int(
+        (subprocess.run(command, capture_output=True, timeout=MEASURE_SECONDS).stdout or b"0").split()[0]
+    )
+
+
+def has_files(path: Path) -> bool:
+    return path.is_file() or any(files for _, _, files in os.walk(path))

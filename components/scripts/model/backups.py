@@ -1,0 +1,58 @@
+"""Decides which data is backed up, and how."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from model.labels import MEMORY, PREFIX, key_of, name_in
+from model.records import is_disposable
+from model.swarm import Swarm
+from model.volume_templates import is_template, patterns_of
+
+# A label for a volume, or for a service and all data that it writes.
+BACKUP_LABEL = "digitalocean-swarm.backup"
+# Its values, the safest first.
+MODES = PAUSE, LIVE, OFF = ("pause", "live", "off")
+
+
+@dataclass(frozen=True)
+class Target:
+    """A node's copy of a volume or path."""
+
+    name: str
+    mark: str
+    hostname: str
+    mode: str
+    # If the name is a template: regular expressions for the names of its volumes.
+    patterns: Sequence[str] = ()
+
+    @property
+    def key(self) -> str:
+        return backup_key(self.name, self.mark)
+
+
+def backup_key(name: str, mark: str) -> str:
+    return f"{mark.replace('.', '-')}.{key_of(name).removeprefix(PREFIX)}"
+
+
+def name_in_key(key: str) -> str:
+    return name_in(PREFIX + key.partition(".")[2]) or ""
+
+
+def backup_targets(swarm: Swarm) -> Iterator[Target]:
+    for node in swarm.nodes:
+        for name in sorted(node.records):
+            if (mark := node.mark(name)) and mark != MEMORY and not is_disposable(swarm, name):
+                patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
+                yield Target(name, mark, node.hostname, mode_of(swarm, name), patterns)
+
+
+def mode_of(swarm: Swarm, name: str) -> str:
+    """A volume's label overrides those of its writers. If they disagree, the safest mode applies."""
+    specs = [service.spec for service in swarm.writers(name)]
+    mounts = (mount for spec in specs for mount in spec.template.mounts if mount.name == name)
+    values = [mount.labels[BACKUP_LABEL] for mount in mounts if BACKUP_LABEL in mount.labels] or [
+        spec.label(BACKUP_LABEL) or (spec.template.container.get("Labels") or {}).get(BACKUP_LABEL, "")
+        for spec in specs
+    ]
+    words = (value.strip().lower() for value in values)
+    return min((word if word in MODES else PAUSE for word in words), key=MODES.index, default=PAUSE)

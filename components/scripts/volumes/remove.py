@@ -1,0 +1,28 @@
+"""The manager's part of `volumes remove`."""
+
+from data.inventory import take_inventory
+from model.swarm import titles
+from shared.swarm import membership_lock
+from volumes.dialog import COMMAND, Refusal, expect, reply
+from volumes.records import LISTED, find_node
+
+
+def remove(name: str, source: str) -> None:
+    """Checks that no service uses a copy, and removes its record once the CLI has deleted it."""
+    with membership_lock(COMMAND):
+        inventory = take_inventory(COMMAND)
+        swarm = inventory.swarm
+        nodes = [node for node in swarm.nodes if name in node.records and source in ("", node.hostname)]
+        if not nodes:
+            raise Refusal(f"{name} is not known on {source or 'any node'}; {LISTED}")
+        if len(nodes) > 1:
+            raise Refusal(f"there is a {name} on {titles(nodes)}; choose a node with --from")
+        node = find_node(swarm, nodes[0].hostname)
+        for user in swarm.users(name) if node.mark(name) else []:
+            if user.spec.pins.get(name) in (None, node.mark(name)):
+                raise Refusal(
+                    f"{user.name} uses {name}: remove it from the compose file, and run `pulumi up`"
+                )
+        reply({"from": node.hostname})
+        expect("done")
+        inventory.set_records(node, {name: None}).save()

@@ -1,0 +1,72 @@
+/** Validates the settings that `backup` and `volumeBackups` have in common. */
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Reader, Report } from "../../common/reader";
+import type { BackupOptions } from "./args";
+
+type StorageOptions = Omit<BackupOptions, "recipient" | "restore">;
+
+/** Matches S3 object keys that need no quoting or escaping. */
+export const KEY = /^[\w.-]+(\/[\w.-]+)*$/;
+
+/** Returns a function that validates a string below the argument `path`. */
+export const stringsOf =
+  (reader: Reader, path: string) =>
+  (
+    key: string,
+    value: pulumi.Input<string | undefined>,
+    check: (text: string, report: Report) => void,
+  ): pulumi.Input<string> =>
+    reader.read(`${path}.${key}`, value, (text = "", report) => {
+      check(text, report);
+      return text;
+    });
+
+/**
+ * Returns the schedule, and the bucket as secret JSON for `storage.py`.
+ * @param name - The cluster's name.
+ */
+export function resolveStorage(
+  read: ReturnType<typeof stringsOf>,
+  name: string,
+  backup: StorageOptions,
+): { storage: pulumi.Output<string>; schedule: pulumi.Input<string> } {
+  const own = `${pulumi.getProject()}/${pulumi.getStack()}/${name}`;
+  const words = pulumi.all({
+    endpoint: read("endpoint", backup.endpoint, like(/^https:\/\/([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?$/i, URL)),
+    region: read("region", backup.region ?? "us-east-1", like(/^[\w-]+$/, "a region's name")),
+    bucket: read("bucket", backup.bucket, like(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "a bucket's name")),
+    prefix: read(
+      "prefix",
+      backup.prefix ?? own,
+      like(KEY, 'a path made of letters, digits, ".", "_", "-" and "/"'),
+    ),
+    access_key_id: read("accessKeyId", backup.accessKeyId, needed),
+    secret_access_key: read("secretAccessKey", backup.secretAccessKey, needed),
+  });
+  const storage = pulumi.secret(words.apply(known => JSON.stringify(known)));
+  return {
+    storage,
+    schedule: read(
+      "schedule",
+      backup.schedule ?? "daily",
+      like(/^[\w*:,./~+ -]+$/, "a schedule in systemd's `OnCalendar` format"),
+    ),
+  };
+}
+
+const URL = "the https URL of an S3 API, without a path";
+
+export function like(pattern: RegExp, what: string) {
+  return (text: string, report: Report): void => {
+    if (!pattern.test(text)) report(`"${text}" is not ${what}`);
+  };
+}
+
+/**
+ * Reports a validation error if the string is empty or contains spaces. The message does not quote the string, which
+ * may be secret.
+ */
+function needed(text: string, report: Report): void {
+  if (!/^\S+$/.test(text)) report("is empty, or contains spaces");
+}

@@ -1,0 +1,66 @@
+/** Validates `volumeBackups`, and describes it for the nodes. scripts/backups takes the backups. */
+import { createHash } from "node:crypto";
+
+import * as pulumi from "@pulumi/pulumi";
+
+import { integer, map, type Reader } from "../../common/reader";
+import { input, type Inputs } from "../commands/script";
+import type { BackupOptions, VolumeBackupOptions } from "./args";
+import { resolveStorage, stringsOf } from "./storage";
+
+/** The validated settings, with their defaults filled in. Secret. */
+export type VolumeBackupSettings = pulumi.Output<
+  Omit<Inputs["take-volume-backups"], "OWNER" | "GENERATION"> & { readonly SCHEDULE: string }
+>;
+
+/** @param name - The cluster's name. */
+export function resolveVolumeBackups(
+  reader: Reader,
+  name: string,
+  options: VolumeBackupOptions,
+  ofSwarm?: BackupOptions,
+): VolumeBackupSettings {
+  const read = stringsOf(reader, "volumeBackups");
+  const { keepDays = 14, maxPauseSeconds = 30, takeOver = "" } = options;
+  integer(keepDays, [1, 3650], reader.at("volumeBackups.keepDays"));
+  integer(maxPauseSeconds, [1, 3600], reader.at("volumeBackups.maxPauseSeconds"));
+  // Endpoints are not compared, because one storage can have several.
+  const bucket = map(ofSwarm?.bucket ?? "", other =>
+    read("bucket", options.bucket, (text, report) => {
+      if (other && text === other)
+        report(
+          "is also the bucket of `backup`, whose expiry rule would corrupt restic's files. Use a bucket with another name",
+        );
+    }),
+  ) as pulumi.Input<string>;
+  const { storage, schedule } = resolveStorage(read, name, { ...options, bucket });
+  const password = read("password", options.password, (text, report) => {
+    if (!/^\S(.*\S)?$/.test(text)) report("must be one line, without spaces at its ends");
+  });
+  return pulumi.secret({
+    SCHEDULE: schedule,
+    STORAGE: storage,
+    PASSWORD: password,
+    KEEP_DAYS: keepDays,
+    MAX_PAUSE_SECONDS: maxPauseSeconds,
+    TAKE_OVER: takeOver,
+  });
+}
+
+/**
+ * Returns the input of `volume-backups.sh`.
+ * @param id - A random ID that the cluster keeps for as long as it has backups.
+ */
+export function volumeBackupInput(
+  settings: VolumeBackupSettings,
+  id: pulumi.Output<string>,
+  GENERATION: number,
+): pulumi.Output<string> {
+  return pulumi.all([settings, id]).apply(([{ SCHEDULE, ...values }, known]) => {
+    const OWNER = `cluster-${createHash("sha256").update(known).digest("hex").slice(0, 12)}`;
+    return input({
+      SCHEDULE,
+      SETTINGS: input({ ...values, OWNER, GENERATION }),
+    } satisfies Inputs["volume-backups"]);
+  });
+}

@@ -1,0 +1,108 @@
+/** Applies settings that every node has. A node gets a Command for a setting only once it has needed a change. */
+import * as pulumi from "@pulumi/pulumi";
+
+import type { LastNode, LastSwarm } from "../../last-state/swarm";
+import { loginAddress, type SwarmNode } from "../../nodes/node";
+import { isPortOpen } from "../../ssh/silence";
+import type { SwarmContext } from "../commands/context";
+import type { ScriptName } from "../commands/script";
+import type { Member } from "../membership/join";
+import type { ResolvedSwarmArgs } from "../resolved";
+
+export interface NodeSetting {
+  /** The argument's name, for messages. */
+  readonly argument: string;
+  readonly script: ScriptName;
+  readonly stdin: pulumi.Input<string>;
+  /** Changes whenever the script must run again. It is stored in the state, so it must reveal no secret. */
+  readonly version: pulumi.Input<string>;
+  /** Returns the version that a node got when it joined. `join` is missing for a node that joins in this `pulumi up`. */
+  readonly initial: (join: LastNode["join"]) => string;
+  /** Returns why a node is left as it is, if it is. */
+  readonly exemption?: (join: LastNode["join"]) => string | undefined;
+}
+
+/** Describes the Command that applies a setting on one node. */
+interface Step {
+  readonly version: string;
+  /** Whether the Command runs in this `pulumi up`. If not, it only stays in the state to record the node's version. */
+  readonly runs: boolean;
+}
+
+/** Most nodes need no Command. They get a plain `undefined` instead of an Output, because Outputs slow down a large cluster. */
+type NeededStep = Promise<pulumi.Output<Step | undefined> | undefined>;
+
+export interface PlannedSetting extends NodeSetting {
+  readonly steps: ReadonlyMap<SwarmNode, NeededStep>;
+}
+
+/** Decides which nodes need a Command. An unreachable node causes a warning, and is updated by a later `pulumi up`. */
+export function planSetting(
+  setting: NodeSetting,
+  { nodes, ssh }: ResolvedSwarmArgs,
+  last: Promise<LastSwarm>,
+  parent: pulumi.Resource,
+): PlannedSetting {
+  const stepOf = async (node: SwarmNode): NeededStep => {
+    const { join } = (await last).node(node.name);
+    const [appliedTo, applied] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
+    if (applied === undefined && setting.version === setting.initial(join)) return undefined;
+    return pulumi
+      .all([node.identity, node.host, setting.version])
+      .apply(async ([identity, host, version]) => {
+        const joined = identity === join?.identity ? join : undefined;
+        const kept =
+          identity === appliedTo && applied !== undefined ? { version: applied, runs: false } : undefined;
+        if (version === (kept?.version ?? setting.initial(joined))) return kept;
+        // Behind a bastion, the program cannot check whether a node is down.
+        const isDown =
+          joined &&
+          !ssh.proxy &&
+          !pulumi.runtime.isDryRun() &&
+          !(await isPortOpen(loginAddress(host), ssh.port));
+        const exemption = kept ? undefined : setting.exemption?.(joined);
+        const warning = isDown
+          ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to it`
+          : exemption;
+        if (warning === undefined) return { version, runs: true };
+        void pulumi.log.warn(`${node.name} ${warning}`, parent);
+        return kept;
+      });
+  };
+  return { ...setting, steps: new Map(nodes.map(node => [node, stepOf(node)])) };
+}
+
+/** Creates a setting's Commands. The first manager's runs first, so that a bad setting fails once, and changes no node. */
+export function applySetting(
+  context: SwarmContext,
+  members: readonly Member[],
+  { script, stdin, steps }: PlannedSetting,
+): pulumi.Output<pulumi.Resource[]> {
+  const commandsOf = (some: readonly Member[], after: pulumi.Input<unknown>) => {
+    const made = some.map(async ({ node, joined }) => {
+      const create = ({ version }: Step) =>
+        context.run(
+          {
+            name: `${node.name}-${script}`,
+            script,
+            about: node.name,
+            on: node,
+            // Wait for the join Command, because it may write the same files.
+            stdin: pulumi.all([stdin, joined.urn, after]).apply(([text]) => text),
+            seconds: 1200,
+            triggers: [node.identity, version],
+          },
+          { ignoreChanges: ["connection", "create", "stdin"] },
+        );
+      return (await steps.get(node))?.apply(step => (step ? [create(step)] : [])) ?? [];
+    });
+    return pulumi.output(Promise.all(made)).apply(all => all.flat());
+  };
+  const isFirst = ({ node }: Member) => node === context.firstManager;
+  const first = commandsOf(members.filter(isFirst), undefined);
+  const others = commandsOf(
+    members.filter(member => !isFirst(member)),
+    first.apply(([command]) => command?.urn),
+  );
+  return pulumi.all([first, others]).apply(all => all.flat());
+}

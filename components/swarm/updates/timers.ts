@@ -1,0 +1,65 @@
+/** Describes the arguments that become timers on the nodes. */
+import { createHmac } from "node:crypto";
+
+import * as pulumi from "@pulumi/pulumi";
+
+import { volumeBackupInput } from "../backup/volumes";
+import { recordSettings } from "../commands/context";
+import { input, type Inputs } from "../commands/script";
+import { SCRIPTS_VERSION } from "../commands/script-archive";
+import type { ResolvedSwarmArgs } from "../resolved";
+import type { NodeSetting } from "./node-settings";
+
+const OFF = "off";
+
+export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): NodeSetting[] {
+  const { volumeBackups, settings } = args;
+  return [
+    ...imageCleanupOf(args),
+    {
+      argument: "volumeBackups",
+      script: "volume-backups",
+      stdin: volumeBackups
+        ? volumeBackupInput(
+            volumeBackups,
+            recordSettings(`${stem}-volume-backups`, [], parent),
+            settings.generation,
+          )
+        : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]),
+      version: volumeBackups ? versionOf(args, volumeBackups) : OFF,
+      initial: () => OFF,
+    },
+  ];
+}
+
+/** Returns a hash of secret values, keyed with the SSH key. It also changes with the scripts, and when the nodes rejoin. */
+function versionOf(
+  { ssh, settings }: ResolvedSwarmArgs,
+  values: pulumi.Input<unknown>,
+): pulumi.Output<string> {
+  const text = pulumi.jsonStringify([values, SCRIPTS_VERSION, settings.generation, settings.reconcile]);
+  return pulumi.unsecret(
+    pulumi
+      .all([ssh.privateKey, text])
+      .apply(([key, known]) => createHmac("sha256", key).update(known).digest("hex").slice(0, 12)),
+  );
+}
+
+function imageCleanupOf({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSetting[] {
+  if (!imageCleanup) return [];
+  const { days, isDefault } = imageCleanup;
+  return [
+    {
+      argument: "imageCleanup",
+      script: "image-cleanup",
+      stdin: input({ IMAGE_DAYS: days } satisfies Inputs["image-cleanup"]),
+      version: String(days),
+      initial: join => String(join ? (join.imageDays ?? 0) : days),
+      // Behind a bastion, the Command would fail on a node that is down. Merely upgrading this package must not cause that.
+      exemption: join =>
+        ssh.proxy && isDefault && join?.imageDays === undefined
+          ? "was created by an older version of this package, and keeps all images until you set `imageCleanup.days`"
+          : undefined,
+    },
+  ];
+}
