@@ -84,20 +84,32 @@ export class SwarmStack extends pulumi.ComponentResource {
         openPorts: cluster?.openPorts,
         ...otherClusters.get(args.cluster),
       };
-      return servicesOf(context, deploy(context, planOf(context), removal(context)));
+      const plan = planOf(context);
+      return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
     this.registerOutputs({ services: this.services });
   }
 }
 
 /** Returns the services of a deployment, once their URLs have been checked. */
-function servicesOf(context: StackContext, command: remote.Command): pulumi.Output<ServiceOutput[]> {
+function servicesOf(
+  context: StackContext,
+  plan: Plans.Plan,
+  command: remote.Command,
+): pulumi.Output<ServiceOutput[]> {
   const printed = pulumi.all([resultOf(command, "list of services"), command.stdout]);
   return pulumi.unsecret(printed).apply(async ([answer, stdout]) => {
     // States written by older versions of this package have no `urls`.
     const listed = JSON.parse(answer) as Omit<ServiceOutput, "urls">[];
     const services = listed.map(service => ({ urls: [], ...service }));
     const isNew = !isDeepStrictEqual((await context.history).deployedFor, await known(command.triggers));
+    const releases = isNew ? [] : Object.entries((await known(plan.real.release)) ?? {});
+    const unchecked = releases.filter(([, { always_pull }]) => always_pull).map(([key]) => `services.${key}`);
+    if (unchecked.length > 0)
+      void pulumi.log.warn(
+        `${unchecked.join(", ")}: the stack is unchanged, so its images were not checked, despite \`pull_policy: always\`. To deploy a tag that was pushed again, change the stack's \`redeploy\``,
+        context.parent,
+      );
     await checkUrls(context, { services, stdout, isNew });
     return services;
   });

@@ -63,9 +63,9 @@ export class DirectStack {
   }
 
   /** Asserts that a deployment is refused for a reason and changes nothing. Returns its log. */
-  public async refuses(file: File, reason: RegExp): Promise<string> {
+  public async refuses(file: File, reason: RegExp, args?: object): Promise<string> {
     const before = await this.state();
-    const log = await this.run(1, file);
+    const log = await this.run(1, file, args);
     assert.match(log, /nothing was changed/);
     assert.match(log, reason);
     assert.equal(await this.state(), before);

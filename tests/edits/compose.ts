@@ -39,9 +39,9 @@ function volume({ source, name, external }: NamedMount): object {
 }
 
 function service(namespace: Namespace, workload: Workload): object {
-  const { stack, key, mounts, fault, port } = workload;
+  const { stack, key, mounts, fault, port, format, slow } = workload;
   return {
-    image: fault === "image" ? "lab/workload:missing" : "lab/workload:1",
+    image: fault === "image" ? "lab/workload:missing" : `lab/workload:${format ? `format-${format}` : 1}`,
     command: command(key === ONE_OFF ? "one-off" : "server"),
     environment: {
       NAMESPACE: namespace.name,
@@ -49,6 +49,8 @@ function service(namespace: Namespace, workload: Workload): object {
       VERSION: workload.version,
       TASK: "{{.Task.ID}}",
       MOUNTS: mounts.map(mount => `${mount.target}:${mount.name}:${mode(mount)}`).join(" "),
+      FORMAT: format ?? 0,
+      DURATION: slow ? 12 : 0,
       FAULT: fault ?? "none",
     },
     volumes: [
@@ -72,7 +74,10 @@ function deploy(namespace: Namespace, workload: Workload): object {
     replicas,
     endpoint_mode: workload.port === "ingress" ? "vip" : "dnsrr",
     resources: workload.reserves && { reservations: { memory: "8m" } },
-    labels: unmount ? { [UNMOUNT_LABEL]: unmount } : undefined,
+    labels: {
+      ...(unmount && { [UNMOUNT_LABEL]: unmount }),
+      ...(workload.slow && { "digitalocean-swarm.lifecycle": "one-off" }),
+    },
     // A task that exits keeps the default of 5 s: on a busy machine its exit may be noticed after more than a second.
     update_config: fault || key === ONE_OFF ? undefined : { monitor: "1s", parallelism: 0 },
     placement: {

@@ -4,6 +4,7 @@ import {
   type Files,
   fitsOn,
   type Mount,
+  NEWEST_FORMAT,
   ONE_OFF,
   type Service,
   type ServiceKey,
@@ -23,6 +24,8 @@ export interface Edit {
   readonly stack: StackKey;
   /** The stack's file after the edit. */
   readonly file: StackFile;
+  /** The file to deploy if the edit fails. @default the one before the edit */
+  readonly afterFailure?: StackFile;
 }
 
 export interface Situation {
@@ -221,6 +224,32 @@ function secondStack({ files: { a, b } }: Situation): Edit[] {
 
 const SERVERS = SERVICES.filter(key => key !== ONE_OFF);
 
+const slowRuns: Changes = service => {
+  const slow = { enabled: true, slow: true, restart: "no", release: service.release + 1 } as const;
+  return [
+    ["run slowly", slow],
+    ["fail late", { ...slow, fault: "late" }],
+  ];
+};
+
+const upgrades: Changes = ({ format = 0, mounts, preStart, replicas: count }) =>
+  format < NEWEST_FORMAT && count === 1 && !preStart && mounts.some(({ readOnly }) => !readOnly)
+    ? [["upgrade its files while cron crashes", { format: format + 1 }]]
+    : [];
+
+function failingUpgrades(situation: Situation): Edit[] {
+  return ofServices(
+    ["db", "web", "mailer"],
+    upgrades,
+  )(situation)
+    .filter(({ file: { services } }) => services.cron.enabled && services.cron.replicas > 0)
+    .map(edit => ({
+      ...edit,
+      file: withService(edit.file, "cron", { fault: "crash" }),
+      afterFailure: edit.file,
+    }));
+}
+
 export const KINDS: readonly Kind[] = [
   { name: "replicas", weight: 8, edits: ofServices(SERVERS, replicas) },
   { name: "scale up", weight: 4, edits: ofServices(SERVERS, scaleUp) },
@@ -250,6 +279,8 @@ export const KINDS: readonly Kind[] = [
   { name: "reservation", weight: 6, edits: ofServices(SERVERS, reservations) },
   { name: "new service that needs room", weight: 6, edits: ofServices(SERVERS, newServices, true) },
   { name: "broken release", weight: 4, edits: ofServices(SERVERS, brokenReleases) },
+  { name: "slow one-off", weight: 6, edits: ofServices([ONE_OFF], slowRuns, true) },
+  { name: "upgrade in a broken release", weight: 5, edits: failingUpgrades },
   { name: "second stack", weight: 2, edits: secondStack },
 ];
 

@@ -29,8 +29,10 @@ export interface Mount {
   readonly readOnly: boolean;
 }
 
-/** How a release is broken: no node has its image, its command exits with 1 or with 0, or its `pre_start` step fails. */
-export type Fault = "image" | "crash" | "exit" | "step";
+/** How a release is broken: no node has its image, its command exits with 1 or with 0, its `pre_start` step fails, or a slow one-off does. */
+export type Fault = "image" | "crash" | "exit" | "step" | "late";
+
+export const NEWEST_FORMAT = 4;
 
 export interface Service {
   /** Otherwise it is in a profile that is off. */
@@ -47,6 +49,10 @@ export interface Service {
   readonly port?: "ingress" | "host";
   /** Whether it reserves memory. */
   readonly reserves?: boolean;
+  /** Whether it is a declared one-off that runs for longer than a server needs to count as healthy. */
+  readonly slow?: boolean;
+  /** The version of an image that upgrades its files, and refuses those of a later version. */
+  readonly format?: number;
   readonly restart?: "always" | "unless-stopped" | "on-failure" | "no";
   readonly fault?: Fault;
 }

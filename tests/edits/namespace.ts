@@ -89,8 +89,8 @@ export const isPath = (name: string): boolean => name.startsWith("/");
 
 /** Returns whether a service's containers are the same in both definitions. Their number and their nodes may differ. */
 export function hasSameContainers(before: Workload, after: Workload): boolean {
-  const text = ({ version, mounts, healthcheck, port, restart, reserves }: Workload) =>
-    JSON.stringify([version, mounts, healthcheck, port, restart, reserves]);
+  const text = ({ version, mounts, healthcheck, port, restart, reserves, slow, format }: Workload) =>
+    JSON.stringify([version, mounts, healthcheck, port, restart, reserves, slow, format]);
   return text(before) === text(after);
 }
 

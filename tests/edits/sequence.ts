@@ -1,6 +1,7 @@
 /** One sequence of steps in a namespace of its own: deploys each edit, follows the advice of refusals, and asks the oracle. */
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { poll } from "../e2e/poller";
 import { remedyFor } from "./advice";
 import { composeFile } from "./compose";
 import type { Edit, Situation } from "./edits";
@@ -12,6 +13,7 @@ import { Violation } from "./oracle/violation";
 import { type Outcome, readOutcome, type Reason } from "./outcome";
 import { HAND_MARKER, type Swarm, TIMEOUT_SECONDS } from "./swarm";
 
+const VISIT_MS = 1500;
 const POLL_MS = 1000;
 /** How often one edit may be refused. Each remedy can bring another conflict to light. */
 const MOST_REFUSALS = 8;
@@ -54,7 +56,7 @@ export class Sequence {
   }
 
   /** Deploys an edit until it is green or taken back. Returns what happened, such as `refused, mark uploads external, green`. */
-  public async apply({ stack, file: edited }: Edit): Promise<string> {
+  public async apply({ stack, file: edited, afterFailure }: Edit): Promise<string> {
     this.transcript = "";
     const events: string[] = [];
     const followed = new Set<string>();
@@ -75,7 +77,7 @@ export class Sequence {
         events.push(text);
       });
     }
-    await this.takeBack(stack);
+    await this.takeBack(stack, events.join() === "failed" ? afterFailure : undefined);
     return [...events, "taken back"].join(", ");
   }
 
@@ -118,8 +120,7 @@ export class Sequence {
     return file;
   }
 
-  private async takeBack(stack: StackKey): Promise<void> {
-    const file = this.oracle.deployed[stack];
+  private async takeBack(stack: StackKey, file = this.oracle.deployed[stack]): Promise<void> {
     if (!file) return;
     const { status } = await this.deploy(stack, file);
     if (status !== "green")
@@ -128,16 +129,25 @@ export class Sequence {
 
   private async deploy(stack: StackKey, file: StackFile): Promise<Outcome> {
     const before = await this.observe();
-    const result = await this.swarm.deploy(
-      this.namespace.stack(stack),
-      composeFile(this.namespace, stack, file),
-    );
+    const visits: Observation[] = [];
+    const visitor = poll(VISIT_MS, async () => void visits.push(await this.observe()));
+    const result = await this.swarm
+      .deploy(this.namespace.stack(stack), composeFile(this.namespace, stack, file))
+      .finally(() => visitor.stop());
     this.transcript += `$ deploy-stack.py ${this.namespace.stack(stack)}\n${result.stderr}exit status ${result.code}\n`;
     const outcome = readOutcome(result);
     // A green deployment has promised that its servers run already.
     const after = outcome.status === "failed" ? await this.settle() : await this.observeReported();
     const files = { ...this.oracle.deployed, [stack]: file };
-    this.oracle.checkDeployment({ stack, files, outcome, before, after, reports: this.unchecked.splice(0) });
+    this.oracle.checkDeployment({
+      stack,
+      files,
+      outcome,
+      before,
+      visits,
+      after,
+      reports: this.unchecked.splice(0),
+    });
     return outcome;
   }
 

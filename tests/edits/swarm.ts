@@ -8,7 +8,7 @@ import { withCleanup } from "../../lab/with-lab";
 import { cli } from "../e2e/commands";
 import { say } from "../e2e/make-world";
 import type { OutputNode, World } from "../e2e/world";
-import { FULL_NODE, SERVICES, STACKS } from "./model";
+import { FULL_NODE, NEWEST_FORMAT, SERVICES, STACKS } from "./model";
 import { Namespace, PATHS, PREFIX } from "./namespace";
 import { hex, type Observation, type Report, type View } from "./observation";
 import type { NodeStep } from "./plan";
@@ -66,6 +66,8 @@ export class Swarm {
         probes.set(name, await Probe.start(name, { ...world.target(publicAddress), hostKey: undefined }));
       const swarm = new Swarm(world, program, probes);
       await swarm.control.must(`base64 -d >${SCRIPTS}`, program.scripts.toString("base64"));
+      for (const probe of probes.values())
+        await probe.must(`seq ${NEWEST_FORMAT} | xargs -I N docker tag lab/workload:1 lab/workload:format-N`);
       const memory = await swarm.probe(FULL_NODE).must("docker info --format '{{.MemTotal}}'");
       await swarm.occupy("memory", `--reserve-memory ${memory}b`);
       return await withCleanup(
@@ -87,7 +89,7 @@ export class Swarm {
       await this.control.must(`mkdir -p ${folder} && tar -xmf ${SCRIPTS} -C ${folder}`);
     const ports = STACKS.flatMap(stack => SERVICES.map(key => namespace.port(stack, key, "host")));
     await this.occupy(
-      `ports-${this.namespaces}`,
+      `ports-${namespace.name}`,
       ports.map(port => `--publish mode=host,target=${port},published=${port}`).join(" "),
     );
     return namespace;

@@ -23,7 +23,9 @@ def test_the_mode_of_a_volume(volume, writers, mode):
     cluster = Cluster()
     services = {f"s{i}": service("rows", deploy=labelled(word)) for i, word in enumerate(writers)}
     cluster.deploy(request(services, volumes={"rows": labelled(volume)}))
-    assert [(name_in_key(found.key), found.mode) for found in backup_targets(cluster.swarm)] == [("shop_rows", mode)]
+    assert [(name_in_key(found.key), found.mode) for found in backup_targets(cluster.swarm)] == [
+        ("shop_rows", mode)
+    ]
 
 
 def test_a_mistyped_mode_is_refused():
@@ -33,7 +35,9 @@ def test_a_mistyped_mode_is_refused():
 def test_data_with_a_writer_in_common_is_copied_in_one_pause():
     modes = {"a": "pause", "b": "pause", "/c": "pause", "d": "live", "/cc": "pause"}
     sources = [Source(Target(name, "here", "n0", mode), name, None) for name, mode in modes.items()]
-    running = [Container("", "", "running", "", frozenset(names)) for names in (["a", "b", "d"], ["b", "/c/x"])]
+    running = [
+        Container("", "", "running", "", frozenset(names)) for names in (["a", "b", "d"], ["b", "/c/x"])
+    ]
     groups = [sorted(source.name for source in group) for group in groups_of(sources, running)]
     assert sorted(groups) == [["/c", "a", "b"], ["/cc"], ["d"]]
 

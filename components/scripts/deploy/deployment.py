@@ -11,7 +11,8 @@ from data.inventory import take_inventory
 from deploy.apply import report
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure
-from deploy.apply.journal import UNFINISHED, UNPROVEN
+from deploy.apply.interruptions import hold_routes, interrupted, pull_images
+from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
 from deploy.apply.records import forget_unused_records, pin_running_services
@@ -20,6 +21,7 @@ from deploy.apply.stages import Stages
 from deploy.model.facts import Facts
 from deploy.plan.networks import unused_networks
 from deploy.plan.operations import Plan
+from deploy.plan.routes import ingress_of
 from deploy.verify.routes import RouteCheck
 from model.health import is_failing
 from model.service import Lifecycle
@@ -56,9 +58,11 @@ class Deployment:
         script exits with an error."""
         failures: Sequence[Failure] = []
         try:
-            failures = self.apply()
+            errors = self.prepare()
+            failures = [] if errors else self.apply()
             errors = (
-                report.explain(self.console, self.monitor, failures, self.request.seconds)
+                errors
+                or report.explain(self.console, self.monitor, failures, self.request.seconds)
                 or self.route_check.errors(self.monitor, self.hand_over_if_asked)
                 or self.verify(self.pin_new_tasks())
             )
@@ -68,6 +72,9 @@ class Deployment:
             self.give_up(failures, errors)
         UNPROVEN.replace([])
         UNFINISHED.replace([])
+        FAILED_ONE_OFFS.replace([])
+        for line in report.undecided(self.monitor):
+            self.console.say(f"note: {line}")
         self.stages.label_servers()
         self.clean_up(self.plan.removals, kept=())
         self.route_check.await_certificates()
@@ -75,6 +82,15 @@ class Deployment:
 
     def hand_over_if_asked(self) -> None:
         self.lock.hand_over_if_asked(self.fallback)
+
+    def prepare(self) -> list[str]:
+        changes = interrupted(self.plan, self.monitor.services)
+        if ingress_of(self.swarm):
+            hold_routes(self.client, [old for old, _ in changes])
+        specs = [new.spec for old, new in changes if old.template.image != new.spec.template.image]
+        # An image without a digest is in no registry.
+        specs = [spec for spec in specs if "@" in spec.template.image]
+        return pull_images(self.client, self.monitor, specs, self.hand_over_if_asked)
 
     def apply(self) -> Sequence[Failure]:
         self.client.remove_networks(self.plan.networks_to_remove)
@@ -91,7 +107,11 @@ class Deployment:
         inventory = take_inventory(self.client.who, self.request.name)
         pin_running_services(inventory, self.request.name)
         services = inventory.swarm.services
-        kept = {name: services[name] for name in services if name not in self.plan.removals}
+        kept = {
+            name: services[name]
+            for name in services
+            if name not in self.plan.removals and not services[name].spec.is_helper
+        }
         return replace(inventory.swarm, services=kept)
 
     def verify(self, swarm: Swarm) -> list[str]:
@@ -143,6 +163,8 @@ class Deployment:
         running = running_one_offs(self.client, self.monitor, self.plan)
         protected = frozenset(name for names in running.values() for name in names)
         UNFINISHED.replace({*running, *(self.facts.unfinished - self.monitor.watched.keys())})
+        planned = self.plan.services.values()
+        FAILED_ONE_OFFS.add(service.name for service in planned if service.lifecycle is Lifecycle.ONE_OFF)
         lines = [*errors, *map(report.left_running, sorted(running))]
         lines += (
             self.roll_back(failures, protected) if self.request.rollback else ["Nothing was rolled back."]

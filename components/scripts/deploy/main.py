@@ -6,6 +6,7 @@ stacks that the same `pulumi up` removes.
 
 import json
 import sys
+from collections.abc import Mapping
 from dataclasses import replace
 
 from client.inspect import list_of_stack
@@ -13,19 +14,20 @@ from client.parse import parse_services
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
-from deploy.apply.journal import UNFINISHED, UNPROVEN
+from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.records import pin_running_services, save_records
 from deploy.apply.recovery import find_templated, track_mounts
 from deploy.apply.report import routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
-from deploy.inspect.images import look_up_tags, read_image_volumes
+from deploy.inspect.images import look_up_tags, read_images
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
-from deploy.model.facts import Facts
+from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.external import volumes_to_search
+from deploy.plan.first_check import with_early_checks
 from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Plan
 from deploy.plan.planner import plan_deployment
@@ -53,7 +55,10 @@ def main() -> None:
         lock = DeploymentLock(console, request.owner, 2 * request.seconds)
         client = StackClient(request, console)
         swarm, facts, plan = Preparation(client, lock).run()
-        show(request, console, facts, plan)
+        specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
+        images = read_images((spec.template.image for spec in specs), request.registries)
+        show(console, facts, plan, images)
+        plan = with_early_checks(plan, swarm, images)
         services = Deployment(client, lock, swarm, facts, plan).run()
         if (ingress := ingress_of(swarm)) and any(service["urls"] for service in services):
             print(json.dumps(routes_output(Proxy(console, ingress).address, plan.routes)))
@@ -103,6 +108,7 @@ class Preparation:
             UNFINISHED.read(),
             *claims_of_others(),
             before_recovery=self.before_recovery,
+            failed_one_offs=FAILED_ONE_OFFS.read(),
         )
         fallback = list((self.lock.inherited or {}).values())
         plan = plan_deployment(request, swarm, facts, fallback)
@@ -135,12 +141,12 @@ def without_backup(plan: Plan) -> list[str]:
     )
 
 
-def show(request: Request, console: Console, facts: Facts, plan: Plan) -> None:
+def show(console: Console, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]) -> None:
     for line in summarize(plan):
         console.say(f"plan: {line}")
     if names := without_backup(plan):
         console.say(
-            f"plan: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/volume-backups.md"
+            f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/volume-backups.md"
         )
     for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):
         console.say(
@@ -150,10 +156,9 @@ def show(request: Request, console: Console, facts: Facts, plan: Plan) -> None:
     for warning in plan.warnings:
         console.warn(warning.text)
     specs = specs_to_check(plan)
-    images = read_image_volumes((spec.template.image for spec in specs), request.registries)
-    for image, volumes in sorted(images.items()):
-        if volumes.error:
-            console.warn(f"could not check whether {image} has a VOLUME that is not mounted: {volumes.error}")
+    for image in sorted({spec.template.image for spec in specs}):
+        if error := images[image].error:
+            console.warn(f"could not check whether {image} has a VOLUME that is not mounted: {error}")
     for spec in specs:
         for warning in image_volume_warnings(spec, images[spec.template.image].paths):
             console.warn(warning.text)

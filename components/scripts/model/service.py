@@ -1,5 +1,6 @@
 """A service that exists in the swarm, with its tasks."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
@@ -130,7 +131,9 @@ class Task:
 
     @property
     def lacks_its_image(self) -> bool:
-        return "No such image" in self.error
+        # Since Docker 29.7, the task has the error of the pull instead.
+        pattern = "No such image|pull access denied|unauthorized|denied:|failed to resolve reference"
+        return self.state is State.REJECTED and bool(re.search(pattern, self.error))
 
     @property
     def lacks_a_path(self) -> bool:

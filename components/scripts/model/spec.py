@@ -114,6 +114,10 @@ class TaskTemplate:
         return str(self.container.get("Image", ""))
 
     @property
+    def command(self) -> Sequence[str]:
+        return [*(self.container.get("Command") or []), *(self.container.get("Args") or [])]
+
+    @property
     def environment(self) -> Sequence[str]:
         return list(self.container.get("Env") or [])
 
@@ -204,6 +208,11 @@ class ServiceSpec:
     @property
     def is_step(self) -> bool:
         return STEP_LABEL in self.labels
+
+    @property
+    def is_helper(self) -> bool:
+        """Whether the service is a temporary one that a deployment needs for itself."""
+        return self.labels.get(STEP_LABEL) == ""
 
     @cached_property
     def template(self) -> TaskTemplate:
@@ -378,6 +387,16 @@ class ServiceSpec:
             for entry in self.template.body.get("Networks") or []
         ]
         return self.with_template(self.template.changed(Networks=attachments)) if aliases else self
+
+    def with_names_of(self, other: "ServiceSpec") -> "ServiceSpec":
+        """Returns the spec with another service's name and aliases, on the networks that both have."""
+        entries = other.template.body.get("Networks") or []
+        names = {entry["Target"]: [other.name, *entry.get("Aliases", [])] for entry in entries}
+        attachments = [
+            {**entry, "Aliases": [*entry.get("Aliases", []), *names.get(entry["Target"], [])]}
+            for entry in self.template.body.get("Networks") or []
+        ]
+        return self.with_template(self.template.changed(Networks=attachments))
 
     def without_ports(self, names: frozenset[str]) -> "ServiceSpec":
         endpoint = self.body.get("EndpointSpec") or {}

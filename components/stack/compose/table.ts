@@ -98,7 +98,7 @@ const securityOption: Shape<string> = (value, at, complain) => {
   return undefined;
 };
 const mount = keys({
-  type: oneOf("volume", "bind", "tmpfs", "image"),
+  type: oneOf("volume", "bind", "tmpfs"),
   ...all(string, "source", "target"),
   read_only: boolean,
   consistency: dropped,

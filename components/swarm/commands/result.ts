@@ -42,7 +42,7 @@ export function resultIn(stdout: string, what: ResultKind, command: string): str
 }
 
 /**
- * Repeats the `plan:` and `warning:` lines of a Command's script as Pulumi log messages. Otherwise they would be lost,
+ * Repeats the `plan:`, `note:` and `warning:` lines of a Command's script as Pulumi log messages. Otherwise they would be lost,
  * because in a terminal each line of a script's progress overwrites the previous one.
  *
  * @param last - The Command's triggers in the last state. If they are unchanged, the script did not run and nothing is
@@ -53,7 +53,7 @@ export function relayWarnings(command: remote.Command, last: Promise<readonly st
   const stderrOutput: pulumi.Output<string | undefined> = command.stderr;
   pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {
     if (isDeepStrictEqual(await last, triggers)) return;
-    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: (plan: .+)$/gm))
+    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: ((?:plan|note): .+)$/gm))
       void pulumi.log.info(text, command);
     for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: warning: (.+)$/gm))
       void pulumi.log.warn(text, command);

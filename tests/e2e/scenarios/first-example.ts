@@ -4,6 +4,7 @@ import { access } from "node:fs/promises";
 
 import { quote } from "../../../components/swarm/commands/script";
 import type { World } from "../world";
+import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { Ledger } from "../ledger";
@@ -95,10 +96,10 @@ async function managerOf(world: World): Promise<string> {
   );
 }
 
-async function replacement({ reader, outside, site, swarm }: Example): Promise<void> {
+async function replacement({ world, reader, outside, site, swarm }: Example): Promise<void> {
   const registry =
     "/proc/$(docker inspect --format {{.State.Pid}} $(docker ps --quiet --filter ancestor=registry:3))/root";
-  const containers = () => swarm("ssh manager-0 docker ps --quiet --filter name=shop_");
+  const containers = () => containersOf(world, "shop_(web|db)");
   const before = await containers();
   await outside.run(`sed -i s/^me:/new:/ ${registry}/htpasswd`);
   const refused = await failuresDuring(site, "a revoked login", async () => {

@@ -47,6 +47,7 @@ import { RECONCILE } from "./reconcile";
 import { RECOVERY } from "./recovery";
 import { RELEASE_FAILURES } from "./release-failures";
 import { RELEASE_ORDER } from "./release-order";
+import { RELEASE_VISITORS } from "./release-visitors";
 import { RELEASES } from "./releases";
 import { ROLLOUTS } from "./rollouts";
 import { ROOM_AND_DRAINS } from "./room-and-drains";
@@ -104,7 +105,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   WORSE_OFF,
   FAULTS,
   STACKS,
-  ...inParts(RELEASES, 1),
+  ...inParts([RELEASE_VISITORS, ...RELEASES], 1),
   STACK_CHANGES,
   SPECS,
   LOCAL_PATHS,

@@ -91,8 +91,6 @@ async function stopsFailedJob(stack: DirectStack): Promise<void> {
 
 async function endsAtCertainFailure(stack: DirectStack): Promise<void> {
   const ports = [{ target: 80, published: 80, mode: "host" }];
-  // The service is not global: beside other deployments, the swarm may stop a global service's old tasks
-  // despite `start-first`, which frees the port.
   const own = { ports, deploy: { replicas: 3, update_config: { order: "start-first" } } };
   const taken = /_proxy finds no node: .*host-mode port already in use/;
   await stack.deploy({ services: { proxy: version(1, own) } });
@@ -105,7 +103,7 @@ async function endsAtCertainFailure(stack: DirectStack): Promise<void> {
     await other.fails({ services: { proxy: sleeper({ ports, deploy: { mode: "global" } }) } }),
     taken,
   );
-  assert.match(await stack.fails({ services: { proxy: version(2, own) } }), taken);
+  await stack.refuses({ services: { proxy: version(2, own) } }, /update_config.order: is `start-first`/);
 }
 
 async function ignoresEarlierFailure(stack: DirectStack): Promise<void> {

@@ -8,6 +8,14 @@ marker=$(printf %.8s "$TASK")
 # Like most servers, it exits with 0 when it is asked to stop.
 trap 'exit 0' TERM
 
+for mount in $MOUNTS; do
+  case $role:$mount in server:*:rw) ;; *) continue ;; esac
+  for file in "${mount%%:*}/.$SERVICE-format-"*; do
+    [ ! -e "$file" ] || [ "${file##*-}" -le "$FORMAT" ] || exit 1
+  done
+  : >"${mount%%:*}/.$SERVICE-format-$FORMAT"
+done
+
 # The nodes of a lab share one kernel, so their uptimes can be compared.
 read -r began _ </proc/uptime
 views=
@@ -25,6 +33,7 @@ echo "$NAMESPACE $SERVICE $VERSION $role $marker $began $ended$views" 1<>/edits/
 
 case $role:$FAULT in
 server:crash | step:step) exit 1 ;;
+one-off:*) sleep "$DURATION" && [ "$FAULT" != late ] ;;
 server:exit) exit 0 ;;
 server:*)
   sleep 1000000 &

@@ -12,6 +12,7 @@ import { type Attempt, checkAccepted, checkNothingChanged, checkReasons, checkRe
 import { Runs } from "./runs";
 import { Servers } from "./servers";
 import { Violation } from "./violation";
+import { checkVisits } from "./visitor";
 
 export interface Deployment {
   readonly stack: StackKey;
@@ -19,6 +20,7 @@ export interface Deployment {
   readonly files: Files;
   readonly outcome: Outcome;
   readonly before: Observation;
+  readonly visits?: readonly Observation[];
   readonly after: Observation;
   /** The reports of the tasks that have started since the last check. */
   readonly reports: readonly Report[];
@@ -53,6 +55,7 @@ export class Oracle {
       checkReasons(attempt, outcome.reasons);
     }
     if (outcome.status === "green") checkAccepted(attempt, after);
+    checkVisits(attempt.before, wanted, [before, ...(deployment.visits ?? [])]);
     this.markers.allowWarned(
       wanted.filter(workload => workload.stack === stack),
       outcome.warnings,
@@ -106,6 +109,9 @@ export class Oracle {
         `${broken.id} has the fault "${broken.fault}"`,
         broken.id,
       );
+    for (const { id, swarmName } of own.filter(({ slow }) => slow))
+      if (after.desired.some(task => task.swarmName === swarmName && task.state === "running"))
+        throw new Violation("one-off is not awaited", `${id} is still running`, id);
     this.servers.check(
       own,
       after,

@@ -10,6 +10,9 @@ export class Runs {
   /** The services that have changed since they last had tasks. */
   private readonly changedWhileStopped = new Set<string>();
 
+  /** The one-offs that a rollback has removed, so that the next deployment runs them again. */
+  private readonly removed = new Set<string>();
+
   /**
    * Checks the reports of one deployment or node step.
    *
@@ -24,8 +27,11 @@ export class Runs {
   ): void {
     for (const workload of wanted) {
       const own = reports.filter(({ service }) => service === workload.id).sort((x, y) => x.began - y.began);
-      if (workload.key === ONE_OFF) checkOneOff(workload, own, before, isGreen);
-      else this.checkSteps(workload, own, before, isGreen);
+      if (workload.key === ONE_OFF) {
+        checkOneOff(workload, own, this.removed.has(workload.id) ? [] : before, isGreen);
+        if (own.length > 0 && workload.fault) this.removed.add(workload.id);
+        else if (own.length > 0) this.removed.delete(workload.id);
+      } else this.checkSteps(workload, own, before, isGreen);
     }
   }
 

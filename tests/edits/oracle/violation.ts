@@ -7,6 +7,8 @@ export type ViolationKind =
   | "two stacks own a volume"
   | "record without a volume"
   | "server does not run"
+  | "site is down"
+  | "one-off is not awaited"
   | "broken release is green"
   | "pre_start is skipped"
   | "pre_start runs again"

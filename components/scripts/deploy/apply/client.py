@@ -8,7 +8,7 @@ from typing import Optional
 from client.inspect import list_of_stack
 from client.update import update_service
 from deploy.console import Console
-from deploy.inspect.logins import auth_header
+from deploy.model.logins import auth_header
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Action, Content, ServicePlan
 from model.service import Task
@@ -70,7 +70,8 @@ class StackClient:
         retry(self.who, attempt)
 
     def remove(self, name: str) -> None:
-        self.console.say(f"removes {name}")
+        if name.startswith(f"{self.request.name}_"):
+            self.console.say(f"removes {name}")
         self.call("DELETE", f"/services/{name}")
 
     def create_contents(

@@ -16,6 +16,10 @@ MOST_EXITS = 5
 # A service without a health check counts as healthy once it runs, but its program is assumed to need this
 # many more seconds to start.
 WARM_UP_SECONDS = 15
+# How long a service that seems to be needed may take instead, also while a site is down for it.
+DEPENDENCY_SECONDS = 45
+# How long a site may be down for any other service. Its image or its configs may name that service.
+OUTAGE_SECONDS = 8
 
 
 class Reason(Enum):
@@ -92,17 +96,37 @@ class FailureDetector:
         watched = self.monitor.watched
         starting = {name for name in pending if not watched[name].exits}
         for name in (name for name in pending if watched[name].exits):
-            if name in early or starting:
+            if self.is_down_too_long(name):
+                self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
+            elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
             blame = Blame.DOUBTFUL if self.is_another_restarting(name, pending) else Blame.OWN
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
 
+    def is_down_too_long(self, name: str) -> bool:
+        """Returns whether a site's further exits count as its own failures, whatever else is starting."""
+        watched = self.monitor.watched[name]
+        if name not in self.monitor.sites or watched.spec.starts_first:
+            return False
+        times = [task.state_since for task in watched.exits.values()]
+        if watched.plan.has_changing_dependency:
+            return max(times) - min(times) >= DEPENDENCY_SECONDS
+        # After the swarm's own rollback, another attempt would be a second outage.
+        is_rolled_back = watched.spec.update_config.get("FailureAction") == "rollback"
+        return watched.plan.action.changes_tasks and (
+            is_rolled_back or max(times) - min(times) >= OUTAGE_SECONDS
+        )
+
     def is_another_restarting(self, name: str, pending: Collection[str]) -> bool:
+        seconds = (
+            DEPENDENCY_SECONDS if self.monitor.watched[name].plan.has_changing_dependency else WARM_UP_SECONDS
+        )
+
         def may_not_serve(other: str) -> bool:
             watched = self.monitor.watched[other]
             since = watched.healthy_since
-            is_cold = since is not None and time.monotonic() - since < WARM_UP_SECONDS
+            is_cold = since is not None and time.monotonic() - since < seconds
             is_unchecked = not watched.spec.template.has_health_check
             return other in pending or (
                 is_cold and is_unchecked and self.monitor.health(other) is Health.HEALTHY

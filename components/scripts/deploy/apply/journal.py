@@ -28,3 +28,4 @@ class NameList:
 
 UNPROVEN = NameList(Path("unproven"))
 UNFINISHED = NameList(Path("unfinished"))
+FAILED_ONE_OFFS = NameList(Path("failed-one-offs"))

@@ -24,7 +24,7 @@ class Health(Enum):
     # Some replicas of the service's new version are not running yet.
     STARTING = auto()
     # All replicas are running, so dependent services may start. But the replicas have not run long enough to
-    # count as healthy, or old tasks are still stopping.
+    # count as healthy, or old tasks are still stopping. A one-off stays in this state until it exits.
     STARTED = auto()
     HEALTHY = auto()
     # All replicas have exited with status 0, which is expected of this service.
@@ -73,6 +73,8 @@ class Monitor:
         # Pairs of a node ID and a volume or path that a container has mounted on that node.
         self.mounted: set[tuple[str, str]] = set()
         self.swarm, self.orphans = poll_stack(who, stack)
+        # The services that visitors could reach at the start.
+        self.sites = {name for name, own in self.services.items() if own.spec.has_clients and own.is_running}
         self.earlier_exits = {task.id for task in self.tasks() if task.has_exited}
         for service in self.services.values():
             if not is_failing(self.swarm, service, service.lifecycle):
@@ -146,6 +148,8 @@ class Monitor:
             return Health.STARTED
         if service.has_completed:
             return Health.COMPLETED
+        if lifecycle is Lifecycle.ONE_OFF and service.wanted:
+            return Health.STARTED
         steady = sum(self.is_steady(service, task, lifecycle) for task in service.replicas)
         return Health.HEALTHY if service.update.is_over and steady >= service.wanted else Health.STARTED
 

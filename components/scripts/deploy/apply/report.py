@@ -7,9 +7,12 @@ from deploy.apply.client import LOG_LINES, log_tail
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
-from deploy.inspect.health import health_check_of
+from deploy.inspect.health import health_check_of, pull_error
+from deploy.plan.operations import Action
 from model.service import Lifecycle, Service, State, Task, UpdateState
+from model.spec import Restart
 from model.traefik import Route, urls_of
+from shared.service_labels import LIFECYCLE_LABEL
 
 LONGEST_LINE = 500
 REASONS = {
@@ -30,6 +33,12 @@ STATES = {
     State.RUNNING: "it has not run for long enough",
     State.COMPLETE: "its command exits with status 0; if it is a one-off, give it `restart: on-failure`",
 }
+AFTER_EXIT = {
+    Restart.ANY: "it runs again, even after status 0",
+    Restart.ON_FAILURE: "it runs again only after a failure, which does not fail this deployment",
+    Restart.NONE: "it stays stopped, and a failure does not fail this deployment",
+}
+PRIVATE = "If the image is private, give the stack a login in `registries` or `dockerConfig`."
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
@@ -49,12 +58,45 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         if task and task.is_unhealthy:
             lines += describe_health_check(console, monitor, task)
         if task and task.lacks_its_image:
+            lines.append(f"  {explain_pull(monitor, task)}")
+        if task and task.has_no_node and "insufficient resources" in task.error:
             lines.append(
-                "  If the image is private, give the stack a login in `registries` or `dockerConfig`."
+                "  Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
+                " taken its room, let them depend on it."
             )
         log = quoted(console, log_tail(task) if task else [])
         lines += ["  Its log ends with:", *log] if log and task and task.is_unhealthy else log
     return lines
+
+
+def explain_pull(monitor: Monitor, task: Task) -> str:
+    if cause := pull_error(task):
+        login = "" if "@" in task.template.image and "auth" not in cause else f" {PRIVATE}"
+        return f"The pull failed: {cause}.{login}"
+    node = monitor.swarm.node(task.node_id)
+    if "@" not in task.template.image or not node:
+        return PRIVATE
+    name = node.name or node.hostname
+    return (
+        f"{name} could not pull the image, for example because its disk is full or the login in `registries`"
+        f" has expired. This shows the cause: digitalocean-swarm ssh {name} journalctl -u docker -g pulling"
+    )
+
+
+def undecided(monitor: Monitor) -> Iterator[str]:
+    """Says what happens when a new service exits that is not known to be a server or a one-off."""
+    specs = [
+        watched.spec
+        for name, watched in sorted(monitor.watched.items())
+        if watched.plan.action is Action.CREATE and watched.lifecycle is Lifecycle.UNDECIDED
+        if monitor.is_active(name) and not watched.spec.mode.is_global
+    ]
+    for restart, outcome in AFTER_EXIT.items():
+        if names := " or ".join(spec.name for spec in specs if spec.template.restart is restart):
+            yield (
+                f"if {names} exits, {outcome}. Give a server `restart: always`, and a one-off"
+                f" `{LIFECYCLE_LABEL}: one-off` in its `deploy.labels`"
+            )
 
 
 def quoted(console: Console, lines: Sequence[str]) -> list[str]:
@@ -106,7 +148,8 @@ def reason_of_service(monitor: Monitor, name: str) -> str:
 def left_running(name: str) -> str:
     return (
         f"{name} is still running, and is left alone with its dependencies. The next `pulumi up` waits for"
-        f" it and uses its result. To stop it instead, run 'docker service rm {name}' on a manager."
+        f" it and uses its result. To stop it instead, run 'docker service rm {name}' on a manager. If it"
+        " is meant to keep running, give it `restart: always`."
     )
 
 

@@ -1,13 +1,16 @@
-"""Restores the previous specs of the services after a failed deployment. There are three exceptions:
+"""Restores the previous specs of the services after a failed deployment. There are four exceptions:
 
 - A one-off is never run again. If it has failed it is removed, so that the swarm does not retry it.
 - A one-off that is still running is left alone, and so are the services that it depends on.
 - A database whose new image has started is not downgraded, unless it is the service that failed.
+- A service with data gets its new version back if the old one no longer starts.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import Optional
 
+from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure, FailureDetector
 from deploy.apply.handover import release_for
@@ -59,39 +62,47 @@ class Rollback:
     protected: frozenset[str]
     before_poll: Callable[[], None]
 
+    # By the name of a service whose new image has started on existing data: the spec that had that data.
+    predecessors: dict[str, ServiceSpec] = field(default_factory=dict)
+    kept: set[str] = field(default_factory=set)
+    lines: list[str] = field(default_factory=list)
+
     def run(self) -> Outcome:
-        services = self.failed.services
+        services = {name: own for name, own in self.failed.services.items() if not own.spec.is_helper}
         one_offs = {name for name in services if self.is_one_off(name)} - self.protected
         stopped = {name for name in one_offs if self.has_failed(name)}
-        upgraded = {name: services[name].spec for name in sorted(services) if self.has_upgraded_data(name)}
-        databases = {name for name in upgraded if not self.has_failed_itself(name)} - self.protected
-        kept = frozenset(self.protected | databases)
-        removed = stopped | (services.keys() - self.fallback.keys() - kept)
-        restored = {
-            name: spec for name, spec in self.fallback.items() if name in services.keys() - one_offs - kept
+        self.predecessors = {
+            name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
         }
-        lines = [line for name in sorted(one_offs) for line in self.runs_of(name, name in removed)]
-        lines += [
+        sound = {name for name in self.predecessors if not self.has_failed_itself(name)}
+        databases = {name for name in sound if self.plan.services[name].is_database} - self.protected
+        self.kept = {*self.protected, *databases}
+        renamed = {old.name for name, old in self.predecessors.items() if name in self.kept} - self.kept
+        removed = stopped | (services.keys() - self.fallback.keys() - self.kept)
+        restorable = services.keys() - one_offs - self.kept - renamed
+        restored = {name: spec for name, spec in self.fallback.items() if name in restorable}
+        self.lines += [line for name in sorted(one_offs) for line in self.runs_of(name, name in removed)]
+        self.lines += [
             f"{name} keeps its new version. Its new image has started, and the old one may not be able to"
             " read its data any more."
             for name in sorted(databases)
         ]
         try:
-            errors = self.restore(restored, stopped, removed, upgraded)
+            errors = self.restore(restored, stopped, removed, sound)
         except EngineError as error:
             errors = [str(error)]
-        if errors:
-            return Outcome(False, [*lines, "The rollback failed, too.", *errors], kept)
-        return Outcome(True, [*lines, f"The {'rest of the ' if kept else ''}stack was rolled back."], kept)
+        end = (
+            ["The rollback failed, too.", *errors]
+            if errors
+            else [f"The {'rest of the ' if self.kept else ''}stack was rolled back."]
+        )
+        return Outcome(not errors, [*self.lines, *end], frozenset(self.kept))
 
     def restore(
-        self,
-        restored: Mapping[str, ServiceSpec],
-        stopped: set[str],
-        removed: set[str],
-        upgraded: Mapping[str, ServiceSpec],
+        self, restored: Mapping[str, ServiceSpec], stopped: set[str], removed: set[str], sound: set[str]
     ) -> list[str]:
-        """Performs the rollback, and returns errors for the restored services that do not become healthy."""
+        """Performs the rollback, and returns errors for the services that do not become healthy. sound: the
+        services with a predecessor whose new version has not failed."""
         client, services = self.client, self.failed.services
         changed = {name: spec for name, spec in sorted(restored.items()) if self.is_changed(spec)}
         if changed or removed:
@@ -100,26 +111,57 @@ class Rollback:
         for name in sorted(stopped):
             client.remove(name)
         self.failed.poll()
-        staying = {name: service.spec for name, service in services.items() if name not in removed}
-        seconds = client.request.seconds + self.plan.extra_seconds
-        release_for(client, self.failed, list(changed.values()), {**staying, **restored}, seconds)
-        for name in sorted(removed - stopped):
+        final = {**{name: own.spec for name, own in services.items() if name not in removed}, **restored}
+        release_for(client, self.failed, list(changed.values()), final, self.seconds)
+        # A service that has taken over data stays, without tasks, until its predecessor is healthy.
+        for name in sorted(removed - stopped - self.predecessors.keys()):
             client.remove(name)
         monitor = Monitor(client.who, client.request.name)
         for spec in changed.values():
             client.restore(spec)
         monitor.watch(self.as_plan(spec, services[name].spec) for name, spec in restored.items())
-        failures = self.until_healthy(monitor, seconds)
-        errors = explain(client.console, monitor, failures, client.request.seconds)
-        for name in (name for name in upgraded if failures and name in changed and name in monitor.services):
-            if monitor.unexpected_exits(name) or any(failure.service == name for failure in failures):
-                release_for(client, monitor, [upgraded[name]], {**staying, **restored}, seconds)
-                client.restore(upgraded[name])
-                errors.append(
-                    f"{name} has its new version again. The old one fails too, and may not be able to read"
-                    " data that the new one has changed."
+        for name in sorted((self.kept & self.predecessors.keys()) - self.protected - self.fallback.keys()):
+            self.go_forward(monitor, services[name].spec, final)
+        errors: list[str] = []
+        while not errors and (failures := self.until_healthy(monitor, self.seconds)):
+            failing = {failure.service for failure in failures}
+            failing |= {
+                name
+                for name in monitor.watched.keys() & monitor.services.keys()
+                if monitor.unexpected_exits(name)
+            }
+            stuck = {name for name, old in self.predecessors.items() if old.name in failing} - self.kept
+            if not stuck or not stuck <= sound:
+                errors = explain(client.console, monitor, failures, client.request.seconds)
+            for name in sorted(stuck):
+                self.go_forward(monitor, services[name].spec, final)
+                (errors or self.lines).append(
+                    f"{name} has its new version again. The old one fails{' too' * (name not in sound)}, and"
+                    " may not be able to read data that the new one has changed."
                 )
+        for name in sorted((removed & self.predecessors.keys()) - self.kept):
+            client.remove(name)
         return errors
+
+    @property
+    def seconds(self) -> float:
+        return self.client.request.seconds + self.plan.extra_seconds
+
+    def go_forward(self, monitor: Monitor, spec: ServiceSpec, final: Mapping[str, ServiceSpec]) -> None:
+        """Gives a service its new version in place of its predecessor. If it was renamed, it also gets the
+        old names, which the restored services use."""
+        old = self.predecessors[spec.name]
+        others = {name: own for name, own in final.items() if name != old.name}
+        release_for(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
+        if old.name == spec.name:
+            self.client.restore(spec)
+        else:
+            if old.name in monitor.services:
+                self.client.remove(old.name)
+            monitor.watched.pop(old.name, None)
+            update_service(self.client.who, spec.name, lambda _: spec.with_names_of(old))
+        self.kept.add(spec.name)
+        monitor.watch([self.as_plan(spec, old)])
 
     def is_changed(self, spec: ServiceSpec) -> bool:
         """Returns whether a service needs an update to get `spec` back. While a task is waiting for a node, a
@@ -135,9 +177,13 @@ class Rollback:
             failed.replicas,
             failed.ports,
         )
-        return ServicePlan(spec, Action.KEEP if is_same else Action.RESTART, Service("", spec).lifecycle)
+        is_server = Service("", spec).lifecycle is Lifecycle.SERVER
+        lifecycle = Lifecycle.SERVER if is_server else Lifecycle.UNDECIDED
+        return ServicePlan(spec, Action.KEEP if is_same else Action.RESTART, lifecycle)
 
     def until_healthy(self, monitor: Monitor, seconds: float) -> list[Failure]:
+        # There is no earlier version to return to, so nothing is gained by giving up on a site early.
+        monitor.sites.clear()
         detector = FailureDetector(monitor, seconds)
         awaited = sorted(monitor.watched.keys() - self.were_failing)
         while pending := [name for name in awaited if not monitor.health(name).is_final]:
@@ -169,21 +215,20 @@ class Rollback:
             outcome = "is removed" if is_removed and self.has_failed(name) else "is not run again"
             yield f"{name} has run {times}, and {outcome}. A rollback does not undo what it did."
 
-    def has_upgraded_data(self, name: str) -> bool:
-        """Returns whether a database has already started with a different image than the image that the
-        rollback would restore."""
-        service, planned, old = (
-            self.failed.services[name],
-            self.plan.services.get(name),
-            self.fallback.get(name),
+    def predecessor(self, name: str) -> Optional[ServiceSpec]:
+        """Returns the spec that had a service's data, if the service has started on it with another image."""
+        service, watched = self.failed.services[name], self.failed.watched.get(name)
+        tasks = (*service.tasks, *(watched.exits.values() if watched else ()))
+        if name not in self.plan.services or not any(
+            task.has_container and service.is_current(task) for task in tasks
+        ):
+            return None
+        names = [name] if name in self.fallback else self.plan.removals
+        earlier = (
+            self.fallback[own] for own in names if own in self.fallback and own in self.failed.services
         )
-        if not planned or not planned.is_database or not old:
-            return False
-        exits = self.failed.watched[name].exits.values() if name in self.failed.watched else []
-        started = (
-            task for task in (*service.tasks, *exits) if task.has_container and service.is_current(task)
-        )
-        return old.template.image != service.spec.template.image and any(started)
+        writers = (old for old in earlier if old.data & service.spec.data)
+        return next((old for old in writers if old.template.image != service.spec.template.image), None)
 
     def has_failed_itself(self, name: str) -> bool:
         is_named = any(failure.service == name for failure in self.failures)

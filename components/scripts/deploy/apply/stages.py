@@ -139,8 +139,8 @@ class Stages:
             self.client.console.say(f"deploys {', '.join(service.name for service in changing)}")
         sent: list[ServicePlan] = []
         try:
-            for service in sorted(stage, key=competes_for_room):
-                if competes_for_room(service):
+            for service in sorted(stage, key=self.choice_of_nodes):
+                if self.choice_of_nodes(service) > 1:
                     self.await_scheduler(sent)
                 if not service.is_skipped:
                     self.client.deploy(service)
@@ -148,11 +148,17 @@ class Stages:
         finally:
             self.monitor.watch(sent)
 
+    def choice_of_nodes(self, service: ServicePlan) -> int:
+        """Returns among how many nodes the scheduler chooses for a service; 0 if that does not matter."""
+        spec = service.spec
+        if not spec.needs_room or spec.mode.is_global or not service.action.changes_tasks:
+            return 0
+        return len(self.monitor.swarm.fitting(spec.template.constraints))
+
     def await_scheduler(self, sent: Sequence[ServicePlan]) -> None:
-        """Lets new pinned services take the room that the plan has found for them, before a service that
-        could run elsewhere takes it."""
+        """Lets new services with few possible nodes take their room, before one with more takes it."""
         specs = (service.spec for service in sent if service.action is Action.CREATE)
-        names = [spec.name for spec in specs if spec.is_pinned and spec.needs_room and spec.replicas]
+        names = [spec.name for spec in specs if spec.needs_room and spec.replicas]
 
         def are_scheduled() -> bool:
             services = poll_stack(self.client.who, self.monitor.stack)[0].services
@@ -232,9 +238,8 @@ def check_and_resume(
     failures = detector.failures(pending, early)
     for name in [] if failures else pending:
         if detector.may_resume(name, pending, early):
+            client.console.say(
+                f"resumes the update of {name}, whose task exited while another service started"
+            )
             update_service(client.who, name, lambda _: detector.monitor.watched[name].spec)
     return failures
-
-
-def competes_for_room(service: ServicePlan) -> bool:
-    return service.spec.needs_room and not service.spec.is_pinned

@@ -1,6 +1,8 @@
-"""Reads the command and the latest output of a task's health check."""
+"""Reads what only its node knows of a failed task: its health check's output, or a pull's error."""
 
+import re
 import shlex
+import subprocess
 from dataclasses import dataclass
 from typing import Optional
 
@@ -34,3 +36,19 @@ def health_check_of(task: Task) -> HealthCheck:
 def command_of(config: Json) -> str:
     kind, *words = (config.get("Healthcheck") or {}).get("Test") or [""]
     return " ".join(words) if kind == "CMD-SHELL" else shlex.join(words)
+
+
+def pull_error(task: Task) -> str:
+    """Returns why a task's image was not pulled, if this manager's engine has logged that."""
+    command = [
+        "timeout",
+        "10",
+        "journalctl",
+        "--unit=docker",
+        f"--since=@{int(task.created_at)}",
+        "-o",
+        "cat",
+    ]
+    log = subprocess.run(command, capture_output=True, text=True, errors="replace").stdout
+    found = re.search(rf'pulling image failed" error="(.+)" .*task\.id={task.id}', log)
+    return found[1] if found else ""

@@ -1,25 +1,16 @@
-"""Resolves image tags to digests, and reads the VOLUME paths of images."""
+"""Resolves image tags to digests, and reads the configs of images."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from urllib.parse import quote
 
-from deploy.inspect.logins import auth_header, credentials_for
 from deploy.inspect.registry import RegistryError, read_image_config
-from deploy.model.facts import Lookup
+from deploy.model.facts import ImageConfig, Lookup
+from deploy.model.logins import auth_header, credentials_for
 from deploy.model.request import Login
 from shared.engine import EngineError, ask
 
 AT_A_TIME = 8
-
-
-@dataclass(frozen=True)
-class ImageVolumes:
-    """The paths of an image's VOLUME instructions, or the reason why they are not known."""
-
-    paths: Sequence[str] = ()
-    error: str = ""
 
 
 def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[str, Lookup]:
@@ -36,21 +27,26 @@ def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[st
         return dict(pool.map(look_up, tags))
 
 
-def read_image_volumes(images: Iterable[str], registries: Sequence[Login]) -> Mapping[str, ImageVolumes]:
+def read_images(images: Iterable[str], registries: Sequence[Login]) -> Mapping[str, ImageConfig]:
     with ThreadPoolExecutor(AT_A_TIME) as pool:
-        return dict(pool.map(lambda image: (image, volumes_of(image, registries)), set(images)))
+        return dict(pool.map(lambda image: (image, config_of(image, registries)), set(images)))
 
 
-def volumes_of(image: str, registries: Sequence[Login]) -> ImageVolumes:
-    """Returns the VOLUME paths of an image, from the manager's local copy if there is one, and otherwise from
+def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
+    """Returns the config of an image, from the manager's local copy if there is one, and otherwise from
     the registry."""
     try:
         config = ask("GET", f"/images/{quote(image, safe='/:@')}/json").get("Config")
     except EngineError as local:
         if "@" not in image:
-            return ImageVolumes(error=f"no registry has the image, and the manager's engine reports: {local}")
+            return ImageConfig(error=f"no registry has the image, and the manager's engine reports: {local}")
         try:
             config = read_image_config(image, credentials_for(image, registries))
         except (RegistryError, EngineError) as remote:
-            return ImageVolumes(error=str(remote))
-    return ImageVolumes(sorted((config or {}).get("Volumes") or {}))
+            return ImageConfig(error=str(remote))
+    check = (config or {}).get("Healthcheck") or {}
+    return ImageConfig(
+        sorted((config or {}).get("Volumes") or {}),
+        has_health_check=(check.get("Test") or ["NONE"]) != ["NONE"],
+        durations={key: value for key, value in check.items() if isinstance(value, int)},
+    )

@@ -15,7 +15,7 @@ from urllib.error import HTTPError
 from urllib.parse import urlencode
 from urllib.request import Request, urlopen
 
-from deploy.inspect.logins import DOCKER_HUB, registry_of, server_key
+from deploy.model.logins import DOCKER_HUB, registry_of, server_key
 from shared.engine import Json, ask
 
 REQUEST_SECONDS = 10
@@ -118,7 +118,10 @@ class Repository:
         return f"Bearer {token.get('token') or token['access_token']}"
 
     def fetch(self, url: str, authorization: str) -> Json:
-        request = Request(url, headers={"Accept": ", ".join(MANIFEST_TYPES)})
+        # Cloudflare, which is in front of Docker Hub, refuses Python's default user agent.
+        request = Request(
+            url, headers={"User-Agent": "digitalocean-swarm", "Accept": ", ".join(MANIFEST_TYPES)}
+        )
         if authorization:
             # Do not send the Authorization header after a redirect. Registries redirect blob requests to a
             # storage service, which must not receive the credentials.

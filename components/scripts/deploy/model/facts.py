@@ -15,6 +15,17 @@ class Lookup:
 
 
 @dataclass(frozen=True)
+class ImageConfig:
+    """The paths of an image's VOLUME instructions and its HEALTHCHECK, or why they are not known."""
+
+    paths: Sequence[str] = ()
+    error: str = ""
+    has_health_check: bool = False
+    # The health check's durations in nanoseconds, such as `Interval`.
+    durations: Mapping[str, int] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
 class VolumeSearch:
     """The result of searching the nodes for an external volume that is not recorded in any node label. The
     sets contain node IDs."""
@@ -43,3 +54,5 @@ class Facts:
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)
     # The volumes and paths that the stack mounted before the swarm was last recovered.
     before_recovery: frozenset[str] = frozenset()
+    # The one-offs of failed deployments. A rollback may have removed them, and with them their label.
+    failed_one_offs: frozenset[str] = frozenset()

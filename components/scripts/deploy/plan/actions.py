@@ -3,6 +3,7 @@ known."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from enum import Enum, auto
 from typing import Optional
 
@@ -59,6 +60,7 @@ def plan_service(
         action,
         lifecycle,
         needs,
+        is_new_version=not draft.is_unchanged,
         is_forced=is_retried or unscheduled is Unscheduled.REPLACE,
         is_skipped=action is Action.ADOPT or unscheduled is Unscheduled.SKIP_UPDATE,
         runs_once=bool(request.release_of(draft.key).get("once")),
@@ -149,3 +151,26 @@ def needed_by_others(drafts: Sequence[Draft], needs: Mapping[str, Needs]) -> fro
 def hosts_in(spec: ServiceSpec) -> Iterator[str]:
     for variable in spec.template.environment:
         yield from ("".join(groups) for groups in HOST.findall(variable))
+
+
+def with_changing_dependencies(stack: str, services: Mapping[str, ServicePlan]) -> Mapping[str, ServicePlan]:
+    """A service seems to need those that it names in `depends_on`, its command or its environment, and also
+    the stack's migrations and databases."""
+    changing = [service for service in services.values() if service.action.changes_tasks]
+
+    def needs_one(service: ServicePlan) -> bool:
+        template = service.spec.template
+        words = re.findall(r"[\w-]+", " ".join([*template.command, *template.environment]))
+        named = {*service.needs, *words, *(f"{stack}_{word}" for word in words)}
+        return any(
+            other.name in named
+            or other.lifecycle is Lifecycle.ONE_OFF
+            or other.spec.data - service.spec.mounted
+            for other in changing
+            if other is not service and not other.spec.is_step
+        )
+
+    return {
+        **services,
+        **{own.name: replace(own, has_changing_dependency=True) for own in changing if needs_one(own)},
+    }

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.drafts import Draft
+from deploy.plan.first_check import START_INTERVAL_VERSION
 from deploy.plan.operations import Notice
 from model.backups import BACKUP_LABEL, MODES, PAUSE
 from model.mounts import DISPOSABLE_LABEL
@@ -15,7 +16,7 @@ from shared.service_labels import OWNER_LABEL, STACK_LABEL
 
 # The Docker versions that introduced these spec fields. Older engines silently ignore the fields: for
 # example, they mount the whole volume instead of a subpath.
-SUBPATH_VERSION, TMPFS_OPTIONS_VERSION, START_INTERVAL_VERSION, NO_NEW_PRIVILEGES_VERSION = 28, 27, 25, 25
+SUBPATH_VERSION, TMPFS_OPTIONS_VERSION, NO_NEW_PRIVILEGES_VERSION = 28, 27, 25
 
 
 def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
@@ -73,8 +74,8 @@ def invalid(request: Request, draft: Draft) -> Iterator[str]:
 
 
 def unsupported(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
-    if any(mount.kind == "image" or mount.subpath for mount in spec.template.mounts):
-        yield from too_old(swarm.nodes, SUBPATH_VERSION, ".volumes: a subpath or an image as a mount")
+    if any(mount.subpath for mount in spec.template.mounts):
+        yield from too_old(swarm.nodes, SUBPATH_VERSION, ".volumes: a subpath")
     container = spec.template.container
     if any((mount.get("TmpfsOptions") or {}).get("Options") for mount in container.get("Mounts") or []):
         yield from too_old(swarm.nodes, TMPFS_OPTIONS_VERSION, ".tmpfs: `exec`")

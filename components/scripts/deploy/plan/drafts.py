@@ -6,9 +6,11 @@ from dataclasses import dataclass
 from typing import Optional
 
 from deploy.model import compose
+from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
+from deploy.plan.first_check import without_early_check
 from deploy.plan.operations import Notice
 from deploy.plan.translate import translate
 from deploy.plan.versions import is_redeployed, version_of
@@ -81,7 +83,7 @@ def written_specs(request: Request, file: compose.File) -> Mapping[str, ServiceS
 
 
 def draft_services(
-    request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], unfinished: frozenset[str]
+    request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], facts: Facts
 ) -> list[Draft]:
     running = swarm.services_of(request.name)
     is_reset = is_redeployed(request, running)
@@ -90,14 +92,14 @@ def draft_services(
     for key, written in specs.items():
         before, release = running.get(request.scoped(key)), request.release_of(key)
         service = request.compose["services"][key]
-        lifecycle = lifecycles.decide(release, written, before)
+        lifecycle = lifecycles.decide(request, swarm, facts, key, written)
         spec = with_scale(written, service, None if is_reset else before)
         spec = with_order(lifecycles.with_lifecycle(spec, lifecycle, release), lifecycle)
         if before is None or not is_same(before.spec, written, lifecycle, network_names):
             drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=False, is_settled=False))
             continue
         is_left_running = lifecycle is Lifecycle.ONE_OFF and (
-            bool(swarm.active_tasks(before)) or before.name in unfinished
+            bool(swarm.active_tasks(before)) or before.name in facts.unfinished
         )
         is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
         spec = with_running_template(spec, before, lifecycle)
@@ -116,7 +118,9 @@ def is_same(
     if running.is_parked and lifecycle is Lifecycle.SERVER:
         return False
     templates = [spec.template.with_restart(Restart.ANY) for spec in (running, written)]
-    if lifecycle is Lifecycle.ONE_OFF:
+    templates[0] = without_early_check(templates[0], templates[1])
+    is_unchecked = running.label(VERSION_LABEL) and not any(own.has_health_check for own in templates)
+    if lifecycle is Lifecycle.ONE_OFF or is_unchecked:
         templates = [template.with_container(Healthcheck=None) for template in templates]
     return same_tasks(templates[0], templates[1], networks) and same_endpoint(running, written)
 

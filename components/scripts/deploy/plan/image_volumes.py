@@ -32,10 +32,16 @@ def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[N
     covered = {posixpath.normpath(mount.target) for mount in spec.template.mounts}
     for path in sorted({posixpath.normpath(path) for path in paths} - covered):
         volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
+        below = [target for target in sorted(covered) if target.startswith(f"{path}/")]
+        instead = (
+            f". Some images, such as postgres:18, need the mount at {below[0]} moved to {path} instead"
+            if below
+            else ""
+        )
         yield Notice(
             f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
             f" task starts with an empty one. To keep the data at that path, add `- {volume}:{path}` to its"
             f" `volumes`, and `{volume}:` to the top-level `volumes`. `digitalocean-swarm volumes` lists the"
             " data of earlier tasks. If that data does not matter, mount a tmpfs at the path, or give the"
-            f" service the label {DISPOSABLE_LABEL}=true"
+            f" service the label {DISPOSABLE_LABEL}=true{instead}"
         )

@@ -2,29 +2,59 @@
 
 1. The compose file decides if it can: components/stack/compose/translate/release.ts.
 2. Otherwise the tasks decide. A task that passes a health check means a server. A task that exits with 0
-   during a deployment means a one-off. The result is stored in a label of the service.
+   during a deployment means a one-off. The result is stored in a label of the service, and ends with a
+   change of its command, unless the service is set not to restart.
 3. A server is always restarted, unless the file has a `deploy.restart_policy`.
 4. A one-off is never killed by a health check, and is not restarted after it has exited with 0.
 """
 
 from typing import Optional
 
-from deploy.model.request import Release
+from deploy.model.facts import Facts
+from deploy.model.request import Release, Request
 from model.service import Lifecycle, Service
 from model.spec import Restart, ServiceSpec
+from model.swarm import Swarm
 from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
 
+# Tasks of one node that exit within this many seconds of each other were probably stopped by a reboot.
+TOGETHER_SECONDS = 5
 
-def decide(release: Release, spec: ServiceSpec, running: Optional[Service]) -> Lifecycle:
+
+def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: ServiceSpec) -> Lifecycle:
+    release, running = request.release_of(key), swarm.services.get(spec.name)
     if "lifecycle" in release:
         return Lifecycle(release["lifecycle"])
+    stays_exited = spec.template.restart is not Restart.ANY
     if running is None:
-        return Lifecycle.UNDECIDED
-    if running.lifecycle is Lifecycle.SERVER and not spec.template.has_health_check:
-        # The service was classified as a server because of its health check. The compose file no longer has
-        # that check, so the service must be classified again.
-        return Lifecycle.UNDECIDED
-    return running.lifecycle
+        is_one_off = stays_exited and spec.name in facts.failed_one_offs
+    elif running.lifecycle is Lifecycle.SERVER:
+        # A service that no longer has its health check must be classified again.
+        return Lifecycle.SERVER if spec.template.has_health_check else Lifecycle.UNDECIDED
+    elif running.lifecycle is Lifecycle.UNDECIDED:
+        is_one_off = stays_exited and has_completed_by_itself(swarm, running, request.seconds)
+    elif swarm.active_tasks(running) and spec.name not in facts.unfinished | facts.unproven:
+        # It has outlasted a successful deployment, so it was taken for a one-off by mistake.
+        is_one_off = False
+    else:
+        is_one_off = stays_exited or spec.template.command == running.spec.template.command
+    return Lifecycle.ONE_OFF if is_one_off else Lifecycle.UNDECIDED
+
+
+def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> bool:
+    """Returns whether a service has completed within `seconds`. A worker also exits with 0 in a reboot."""
+    if not service.has_completed or service.spec.template.has_health_check:
+        return False
+    servers = (other for other in swarm.services.values() if not other.may_exit)
+    exits = [task for other in servers for task in other.tasks if task.has_exited]
+    return not any(
+        task.state_since - task.created_at > seconds
+        or any(
+            other.node_id == task.node_id and abs(other.state_since - task.state_since) < TOGETHER_SECONDS
+            for other in exits
+        )
+        for task in service.replicas
+    )
 
 
 def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) -> ServiceSpec:

@@ -218,6 +218,22 @@ class Obstacles:
                 f" reservations or the host port, or {fix}"
             )
 
+    def cannot_start_first(self, draft: Draft, pinned: Optional[Node]) -> Iterator[str]:
+        """Refuses an update whose new task would wait for room that only its predecessor can free."""
+        spec, running = draft.spec, draft.running
+        if not (running and spec.starts_first and spec.needs_room) or draft.is_unchanged:
+            return
+        if not running.is_running or spec.replicas < running.spec.replicas:
+            return
+        capacity = Capacity([*self.staying, running])
+        nodes = [pinned] if pinned else self.swarm.fitting(spec.own_constraints)
+        reasons = [capacity.shortage([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks]
+        if any(reasons) and (spec.mode.is_global or all(reasons)):
+            yield (
+                f"services.{draft.key}.deploy.update_config.order: is `start-first`, but a new task has no"
+                f" room while the old one runs ({max(reasons)}). Set it to `stop-first`"
+            )
+
     def with_room(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
         specs = [spec for spec in group.concurrent_specs if spec.needs_room]
         return self.capacity(group).with_room(specs, nodes) if specs else nodes

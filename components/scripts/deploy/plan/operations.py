@@ -48,6 +48,10 @@ class ServicePlan:
     lifecycle: Lifecycle
     # The services that must be ready before this service is deployed, by name.
     needs: Needs = field(default_factory=dict)
+    # Whether its containers differ from the running ones.
+    is_new_version: bool = False
+    # Whether this deployment also changes a service that this one seems to need.
+    has_changing_dependency: bool = False
     # Whether the service needs new tasks even if its spec stays the same.
     is_forced: bool = False
     # Whether the service is left exactly as it is, without an update.

@@ -57,6 +57,10 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
     # that have room left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
         scheduler.place(group)
+    for draft in drafts:
+        scheduler.result.refusals += obstacles.cannot_start_first(
+            draft, scheduler.result.nodes.get(draft.key)
+        )
     scheduler.remove_old_memory_records()
     scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
     return scheduler.result

@@ -7,7 +7,7 @@ from dataclasses import replace
 from deploy.model import compose
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.plan.actions import needed_by_others, plan_service
+from deploy.plan.actions import needed_by_others, plan_service, with_changing_dependencies
 from deploy.plan.aliases import isolate, plan_isolation
 from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
@@ -41,6 +41,7 @@ def plan_deployment(
         return Plan(refusals=foreign)
     request, kept_volumes = keep_volumes(request, swarm, facts.before_recovery - swarm.may_be_deleted)
     resolved = resolve(request, swarm, facts.lookups)
+    facts = replace(facts, lookups=resolved.lookups)
     written = written_specs(request, resolved.file)
     existing = [*running_exposures(swarm), *facts.claimed_names]
     # Stacks that this `pulumi up` removes are ignored, because such a stack may be this stack under its
@@ -48,7 +49,7 @@ def plan_deployment(
     others = [found for found in existing if found.stack not in (request.name, *request.removed_stacks)]
     isolated = isolate(request, swarm, written, others)
     published = publish(swarm, isolated, existing) if ingress_of(swarm) else isolated
-    drafts = draft_services(request, swarm, published, facts.unfinished)
+    drafts = draft_services(request, swarm, published, facts)
     exposures = [exposure_of(swarm, draft.spec, draft.answers) for draft in drafts]
     running = [found for found in existing if found.stack == request.name]
     isolation = plan_isolation(request, swarm, exposures, running, others)
@@ -85,6 +86,7 @@ def plan_deployment(
     ]
     warnings = [
         *recovery_warnings(swarm, lost),
+        *resolved.warnings,
         *cycles,
         *kept_volumes,
         *isolation.warnings,
@@ -143,7 +145,7 @@ def plan_services(
             services.update({step.name: step for step in steps})
             service = replace(service, needs={steps[-1].name: Condition.COMPLETED})
         services[service.name] = service
-    return services
+    return with_changing_dependencies(request.name, services)
 
 
 def is_expected_to_serve(service: ServicePlan) -> bool:

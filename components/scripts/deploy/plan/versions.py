@@ -5,14 +5,16 @@ Running services have these hashes in their labels and in the names of their con
 change the inputs of the hashes: that would restart every task and rerun every migration.
 """
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Optional
 
 from deploy.model import compose
 from deploy.model.facts import Lookup
+from deploy.model.logins import registry_of
 from deploy.model.request import CONTENT_KINDS, Request
-from deploy.plan.operations import Content
+from deploy.plan.operations import Content, Notice
 from deploy.plan.templates import escape_service, escape_volume
 from deploy.plan.translate import networks_of
 from model.hashing import HASH_LENGTH, hash_of
@@ -27,6 +29,7 @@ from shared.service_labels import (
 )
 
 LONGEST_CONTENT_NAME = 64
+UNKNOWN_TAG = re.compile(r"manifest unknown|name unknown|not found", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
@@ -36,17 +39,22 @@ class Resolved:
     file: compose.File
     contents: Sequence[Content]
     refusals: Sequence[str]
+    warnings: Sequence[Notice]
+    # The digest of each tag, also of those that the stack keeps.
+    lookups: Mapping[str, Lookup]
 
 
 def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Resolved:
     running = swarm.services_of(request.name)
     again = looked_up_again(request, running)
+    lookups = {**lookups, **kept_digests(request, running)}
     services: dict[str, compose.Service] = {}
     refusals = []
     for key, service in request.compose["services"].items():
         tag = service["image"]
-        deployed = deployed_image(running.get(request.scoped(key)), tag)
-        lookup = lookups.get(tag, Lookup()) if key in again or not deployed else Lookup()
+        before = running.get(request.scoped(key))
+        deployed = deployed_image(before, tag)
+        lookup = lookups.get(tag, Lookup()) if tag in again or not deployed else Lookup()
         if lookup.error and tag in request.built:
             refusals.append(
                 f"services.{key}.build: {tag} was pushed, but the nodes cannot pull it. The registry"
@@ -56,6 +64,11 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
         elif lookup.error and "@" in deployed:
             refusals.append(
                 f"services.{key}.image: the registry has not returned {tag} ({lookup.error}); try again later"
+            )
+        elif before and UNKNOWN_TAG.search(lookup.error) and is_from_registry_of(tag, before):
+            refusals.append(
+                f"services.{key}.image: the registry has no {tag} ({lookup.error}); push it, or correct"
+                " its tag"
             )
         services[key] = escape_service(service)
         is_other = lookup.digest and not deployed.endswith(lookup.digest)
@@ -69,7 +82,35 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
         for key, content in versions_of(request, kind, swarm.created_at):
             file[kind][key] = {"external": True, "name": content.name}
             contents.append(content)
-    return Resolved(file, contents, refusals)
+    return Resolved(file, contents, refusals, list(mixed_builds(request, file)), lookups)
+
+
+def is_from_registry_of(tag: str, service: Service) -> bool:
+    image = service.spec.template.image
+    return "@" in image and registry_of(image) == registry_of(tag)
+
+
+def kept_digests(request: Request, running: Mapping[str, Service]) -> Mapping[str, Lookup]:
+    """Returns the digest that the stack runs for each tag, unless this deployment moves the tag."""
+    again = looked_up_again(request, running)
+    return {
+        tag: Lookup(digest)
+        for _, service in sorted(running.items())
+        if (tag := service.spec.label(IMAGE_LABEL) or service.spec.label(DOCKER_IMAGE_LABEL)) not in again
+        if "@" not in tag and (digest := deployed_image(service, tag).partition("@")[2])
+    }
+
+
+def mixed_builds(request: Request, file: compose.File) -> Iterator[Notice]:
+    builds: dict[str, dict[str, str]] = {}
+    for key, service in request.compose["services"].items():
+        builds.setdefault(service["image"], {})[file["services"][key]["image"].partition("@")[2]] = key
+    for tag, keys in builds.items():
+        if len(keys.keys() - {""}) > 1:
+            yield Notice(
+                f"{' and '.join(keys.values())} run different builds of {tag}. To give all services the"
+                " newest, change the stack's `redeploy`"
+            )
 
 
 def tags_to_look_up(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
@@ -78,10 +119,12 @@ def tags_to_look_up(request: Request, running: Mapping[str, Service]) -> frozens
     again = looked_up_again(request, running)
     tags = set()
     for key, service in request.compose["services"].items():
-        if key in again or not deployed_image(running.get(request.scoped(key)), service["image"]):
+        if service["image"] in again or not deployed_image(
+            running.get(request.scoped(key)), service["image"]
+        ):
             tags.add(service["image"])
         tags |= {step["image"] for step in service.get("pre_start", []) if "image" in step}
-    return frozenset(tag for tag in tags if "@" not in tag)
+    return frozenset(tag for tag in tags if "@" not in tag).difference(kept_digests(request, running))
 
 
 def is_redeployed(request: Request, running: Mapping[str, Service]) -> bool:
@@ -90,9 +133,11 @@ def is_redeployed(request: Request, running: Mapping[str, Service]) -> bool:
 
 
 def looked_up_again(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
-    is_all = is_redeployed(request, running)
-    keys = request.compose["services"]
-    return frozenset(key for key in keys if is_all or request.release_of(key).get("always_pull"))
+    """Returns the tags that this deployment moves, for all services that have them."""
+    is_all, services = is_redeployed(request, running), request.compose["services"].items()
+    return frozenset(
+        own["image"] for key, own in services if is_all or request.release_of(key).get("always_pull")
+    )
 
 
 def deployed_image(service: Optional[Service], tag: str) -> str:
