@@ -4,6 +4,7 @@
  */
 import type Docker from "dockerode";
 
+import { whileThawing } from "./freezer";
 import { ignoreStatus, statusOf } from "../engine/errors";
 import { waitFor } from "../engine/wait";
 import { execIn } from "./exec";
@@ -83,7 +84,7 @@ export async function shutDown(container: Docker.Container): Promise<void> {
 
 /** Kills a droplet's container immediately, which simulates a power cut. */
 export async function forceOff(container: Docker.Container): Promise<void> {
-  await ignoreStatus(409, container.kill());
+  await whileThawing(container, () => ignoreStatus(409, container.kill()));
   await container.wait();
 }
 

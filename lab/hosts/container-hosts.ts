@@ -1,6 +1,7 @@
 /** Runs droplets as containers, each with its own systemd, sshd, cloud-init and Docker engine. */
 import type Docker from "dockerode";
 
+import { whileThawing } from "./freezer";
 import { prioritizeDroplets } from "../engine/cgroups";
 import { type EngineInfo, engineInfo } from "../engine/engine";
 import { ignoreStatus, messageOf } from "../engine/errors";
@@ -84,7 +85,9 @@ export class ContainerHosts implements Hosts {
       if (existing !== undefined) {
         // Detach the volumes without flushing them, as in a power cut: data that was not yet written is lost.
         if (existing.State === "running") await this.setVolumes(id, []);
-        await ignoreStatus(404, this.docker.getContainer(existing.Id).remove({ force: true, v: true }));
+        await whileThawing(this.docker.getContainer(existing.Id), container =>
+          ignoreStatus(404, container.remove({ force: true, v: true })),
+        );
       }
       await ignoreStatus(404, this.docker.getVolume(volumeName(this.options.lab, id)).remove());
       await this.volumes.release(this.directories.of(id));

@@ -77,7 +77,8 @@ class Run:
         for source in group:
             Repository(self.settings, source.folder).open()
         writers, paths, note = writers_of(names), [source.path for source in group], ""
-        is_idle = not any(writer.has_process for writer in writers)
+        # Data that nothing uses is uploaded without a local copy.
+        is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
         if group[0].target.mode == PAUSE and not is_idle:
             paths, seconds = frozen_copy(self.journal, group, self.settings.max_pause_seconds)
             note = f", paused for {seconds:.2f} s"

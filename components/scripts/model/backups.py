@@ -24,6 +24,8 @@ class Target:
     mode: str
     # If the name is a template: regular expressions for the names of its volumes.
     patterns: Sequence[str] = ()
+    # Whether a service may start to write to it at any time.
+    is_used: bool = True
 
     @property
     def key(self) -> str:
@@ -43,7 +45,7 @@ def backup_targets(swarm: Swarm) -> Iterator[Target]:
         for name in sorted(node.records):
             if (mark := node.mark(name)) and mark != MEMORY and not is_disposable(swarm, name):
                 patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
-                yield Target(name, mark, node.hostname, mode_of(swarm, name), patterns)
+                yield Target(name, mark, node.hostname, mode_of(swarm, name), patterns, bool(swarm.writers(name)))
 
 
 def mode_of(swarm: Swarm, name: str) -> str:
