@@ -1,9 +1,10 @@
-/** The `logs` and `exec` commands, which take a service name and find the nodes that run the service's tasks. */
+/** The `logs`, `run` and `exec` commands, which take a service name and find the nodes that run the service's tasks. */
 import { Command } from "commander";
 
 import type { Cluster } from "./cluster";
 import type { EngineService } from "./inspect/engine-objects";
 import { inspectSwarm, type SwarmView } from "./inspect/swarm";
+import { printLastRun, runJob } from "./jobs";
 import { CommandFailed } from "./process";
 import { Ssh } from "./ssh";
 import { liveTasks, stackOf } from "./status/facts";
@@ -117,14 +118,27 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
     .option("--since <time>", "only lines newer than this, such as 10m, or 2026-01-02T13:00:00")
     .option("-t, --timestamps", "show the time of each line")
     .action((names: readonly string[], options: Readonly<Record<string, string | boolean>>) =>
-      withSwarm((ssh, swarm) => {
+      withSwarm(async (ssh, swarm) => {
         const flags = Object.entries(options).map(([key, value]) => `--${key}=${value}`);
-        const ids = servicesIn(swarm, names).map(({ ID }) => ID);
+        const ids: string[] = [];
+        for (const { ID, Spec } of servicesIn(swarm, names)) {
+          const job = swarm.jobs.find(({ name }) => name === Spec.Name);
+          if (job && !job.service) await printLastRun(ssh, swarm.from, job, String(options.tail));
+          else ids.push(job?.service ?? ID);
+        }
         // `docker service logs` accepts only one service, so run it once per service. It prefixes each line with the task's
         // name.
-        const each = `echo ${ids.join(" ")} | xargs -n 1 -P ${options.follow ? 0 : 1} "$@" || exit 1`;
+        const each = `echo ${ids.join(" ")} | xargs -r -n 1 -P ${options.follow ? 0 : 1} "$@" || exit 1`;
         return ssh.attach(swarm.from, ["sh", "-c", each, "sh", "docker", "service", "logs", ...flags], false);
       }),
+    );
+
+  program
+    .command("run")
+    .description("runs a job now, prints its output, and exits with its status")
+    .argument("<job>", "a job of a compose file, such as dump or shop_dump")
+    .action((name: string) =>
+      withSwarm((ssh, swarm, cluster) => runJob(cluster, ssh, swarm, serviceIn(swarm, name).Spec.Name)),
     );
 
   withExecOptions(program.command("exec"))

@@ -36,3 +36,4 @@ export type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 export { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./swarm/options";
 export { Swarm } from "./swarm/swarm";
 export { SwarmCluster } from "./swarm-cluster";
+export type { AlertOptions } from "./swarm/alerts";

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ControlEndpoint, FirewallOptions, VpcOptions } from "./network/args";
 import type { DaemonOptions, ManagerPoolOptions, SecurityUpdates, WorkerPoolOptions } from "./nodes/args";
 import type { SshOptions } from "./ssh/args";
+import type { AlertOptions } from "./swarm/alerts";
 import type { BackupOptions, VolumeBackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import type { SwarmOptions, Timeouts } from "./swarm/options";
 
@@ -102,6 +103,8 @@ export interface SwarmClusterArgs {
   readonly swarm?: SwarmOptions;
   /** Backups of the swarm's state. @default none */
   readonly backup?: BackupOptions;
+  /** Reports problems to a heartbeat URL, which passes them on to email or chat. @default none */
+  readonly alerts?: AlertOptions;
   /** Backups of the data in volumes and host paths, on a schedule. @default none */
   readonly volumeBackups?: VolumeBackupOptions;
   /** Snapshots of all `volumes` on a schedule. @default none */

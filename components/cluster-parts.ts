@@ -102,6 +102,7 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
         volumes: workers.flatMap(({ volumes }) => volumes),
       },
       volumeBackups: settings.volumeBackups,
+      alertUrl: settings.alertUrl,
       deleteData: settings.args.deleteData,
       cluster: {
         found: gates.found,

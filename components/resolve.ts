@@ -12,6 +12,8 @@ import { deadAgent } from "./ssh/agent";
 import { checkSsh } from "./ssh/keys";
 import { resolveSsh } from "./ssh/resolve";
 import { type BackupSettings, resolveBackup } from "./swarm/backup/resolve";
+import { REPORT_PORT } from "./network/ports";
+import { resolveAlerts } from "./swarm/alerts";
 import { resolveSnapshots, type SnapshotSettings } from "./swarm/backup/snapshots";
 import { resolveVolumeBackups, type VolumeBackupSettings } from "./swarm/backup/volumes";
 import { resolveSwarm } from "./swarm/resolve";
@@ -36,6 +38,7 @@ export interface ClusterSettings extends Wanted {
   /** The settings for volume snapshots, or `undefined` if they are not configured. */
   readonly snapshots?: SnapshotSettings;
   readonly volumeBackups?: VolumeBackupSettings;
+  readonly alertUrl?: pulumi.Output<string>;
   /** The software settings that are also rolled out to running nodes. */
   readonly rollout: RolloutSettings;
   /** Droplet tags in addition to the cluster's own tag. */
@@ -68,7 +71,9 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const ssh = resolveSsh(reader, args.ssh);
   const { autolock = false, certificateDays = 90 } = args.swarm ?? {};
   const options = { ...args.swarm, autolock, certificateDays };
-  const swarm = resolveSwarm(reader, options, args.timeouts, ssh.port);
+  const plain = resolveSwarm(reader, options, args.timeouts, ssh.port);
+  const swarm = args.alerts ? { ...plain, ports: { ...plain.ports, report: REPORT_PORT } } : plain;
+  const alertUrl = args.alerts && resolveAlerts(reader, args.alerts);
   const backup = resolveBackup(reader, name, args.backup, autolock);
   const network = resolveNetwork(reader, args, swarm.ports, swarm.addressPools);
   checkSsh(reader, args.ssh);
@@ -110,6 +115,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     imageCleanup: { days: days ?? 14, isDefault: days === undefined },
     snapshots,
     volumeBackups,
+    alertUrl,
     rollout: {
       pools: Object.fromEntries(differing),
       dockerVersion: software.dockerVersion,

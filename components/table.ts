@@ -23,6 +23,7 @@ import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptio
 import { type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
 import { POOL, SOFTWARE, WORKERS } from "./nodes/table";
 import { SSH } from "./ssh/table";
+import type { AlertOptions } from "./swarm/alerts";
 import type { VolumeBackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
 import { SWARM } from "./swarm/table";
 
@@ -73,6 +74,7 @@ export const CLUSTER = {
   swarm: SWARM.options,
   backup: SWARM.backup,
   deleteData: SWARM.deleteData,
+  alerts: keys({ url: required(string, "see docs/alerts.md") } satisfies Keys<AlertOptions>),
   volumeBackups: keys({
     ...all(
       required(string, "see docs/volume-backups.md"),

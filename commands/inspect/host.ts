@@ -4,12 +4,14 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Ssh } from "../ssh";
+import type { Finding } from "../status/finding";
 import { type Inventory, inventoryIn } from "../volumes/inventory";
 import type { EngineInfo } from "./engine-objects";
 import { tasksIn, type TaskView } from "./listeners";
 
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",
+  "../../components/scripts/shared/disk-problems.sh",
   "../volumes/scripts/inventory.sh",
   "scripts/inspect.sh",
 ]
@@ -31,8 +33,8 @@ export interface HostView {
   readonly volumesDisk: Share;
   /** The host's block volumes. `share` is missing for a volume that is not mounted. */
   readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
-  /** The inodes of the root file system, of Docker's file systems and of the block volumes, each with its mount point. */
-  readonly inodes: readonly (Share & { readonly folder: string })[];
+  /** The problems of its disks and backups. */
+  readonly problems: readonly Finding[];
   /** The IDs of the exited containers in which the kernel has killed a process for lack of memory. */
   readonly outOfMemory: readonly string[];
   /** The total and the available memory. */
@@ -45,20 +47,18 @@ export interface HostView {
    * boot ...". Empty if the host is fully provisioned.
    */
   readonly lacking: string;
-  /** Why the last backup of volumes has failed, if the host could not write that to the bucket. */
-  readonly backupError?: string;
   /** The period in which the node's certificate is valid. Missing if it has none. */
   readonly certificate?: { readonly from: Date; readonly to: Date };
 }
 
-/** The total and the free amount of a resource: bytes of a disk or of memory, or inodes. */
+/** The total and the free amount of a resource: bytes of a disk or of memory. */
 export interface Share {
   readonly total: number;
   readonly free: number;
 }
 
 export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
-  const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [], { seconds: SECONDS });
+  const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [name], { seconds: SECONDS });
   if (code !== 0) throw new Error(stderr.trim());
   const fields = fieldsIn(printed);
   const share = (key: string): Share => shareOf((fields.get(key) ?? "").trim().split(/\s+/));
@@ -76,16 +76,15 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       folder,
       ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
     })),
-    inodes: rows("inodes").map(([total, free, folder = ""]) => ({
-      folder,
-      total: Number(total),
-      free: Number(free),
+    problems: [...printed.matchAll(/^problem\t.*\t(.*)\t(.*)/gm)].map(([, what = "", todo = ""]) => ({
+      about: name,
+      what,
+      todo,
     })),
     outOfMemory: rows("out-of-memory").flat(),
     memory: share("memory"),
     tasks: tasksIn(fields.get("tasks") ?? ""),
     inventory: inventoryIn(printed),
-    backupError: (json(fields, "backup") as { unreported: string } | undefined)?.unreported,
     lacking: fields.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
   };

@@ -33,6 +33,20 @@ export interface Violation extends Finding {
   readonly nodeId?: string;
 }
 
+/** A job of a compose file. Times are in ISO format, or empty if there is none. */
+export interface JobStatus {
+  readonly name: string;
+  readonly isRunning: boolean;
+  /** The start of the last run that has ended, and why it has failed, if it has. */
+  readonly lastRun: string;
+  readonly error: string;
+  readonly nextRun: string;
+  /** The ID of the service of its newest run, while that service exists. */
+  readonly service: string;
+  /** The name of the config that has the log afterwards. */
+  readonly log: string;
+}
+
 /** The state of the swarm, as one of its managers knows it. */
 export interface SwarmView {
   /** The name of the manager that responded, or `CONTROL` if the query went through the control endpoint. */
@@ -45,6 +59,7 @@ export interface SwarmView {
   readonly data: DataView;
   /** The URLs of the services that should have a task. */
   readonly routes: readonly Route[];
+  readonly jobs: readonly JobStatus[];
   readonly raft: Raft;
   readonly violations: readonly Violation[];
 }

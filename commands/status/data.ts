@@ -2,16 +2,12 @@
 import { basename } from "node:path/posix";
 
 import type { Cluster } from "../cluster";
-import type { HostView } from "../inspect/host";
 import type { ClusterView } from "../inspect/inspect";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../volumes/inventory";
 import { nodeName } from "../volumes/list";
 import type { Copy } from "../volumes/view";
-import { isShort, percentUsed, stackOf } from "./facts";
+import { percentUsed, stackOf } from "./facts";
 import type { Finding } from "./finding";
-
-/** A block volume is reported as a problem if less than this fraction of it is free. */
-const MIN_FREE = 0.1;
 
 /** Returns the list of Docker volumes on each host that responded, keyed by hostname. */
 export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inventories {
@@ -59,24 +55,6 @@ export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[
       about: service,
       what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,
       todo: `To keep them, run ${save} and \`digitalocean-swarm volumes import ${stack ? `${stack}_` : ""}${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then ${mount}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
-    };
-  });
-}
-
-/** Checks the block volumes of a host. */
-export function ofBlockVolumes(about: string, { mounts }: HostView): Finding[] {
-  return mounts.flatMap(({ folder, share }) => {
-    if (!share)
-      return {
-        about,
-        what: `${folder} of ${about} is not mounted: the services that use this block volume cannot read their data`,
-        todo: `Attach the volume if it was detached, and reboot the droplet. Docker then starts after ${folder} is mounted`,
-      };
-    if (!isShort(share, MIN_FREE)) return [];
-    return {
-      about,
-      what: `${folder} of ${about} is ${percentUsed(share)} full`,
-      todo: `Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs $(findmnt --noheadings --output SOURCE ${folder})\` on ${about}`,
     };
   });
 }

@@ -6,7 +6,7 @@ import type { ClusterView } from "../inspect/inspect";
 import type { Inspected, SwarmView } from "../inspect/swarm";
 import { TOO_SLOW } from "../ssh";
 import type { AccountView } from "./account";
-import { ofAnonymous, ofBlockVolumes } from "./data";
+import { ofAnonymous } from "./data";
 import { hostnameOf, isShort, percentUsed } from "./facts";
 import type { Finding } from "./finding";
 import { ofDamagedState, ofUnreachable } from "./outages";
@@ -16,7 +16,7 @@ import { ofChecks, ofMissingStacks } from "./services";
  * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
  * a certificate's lifetime.
  */
-const MIN_FRACTION = { disk: 0.1, memory: 0.05, certificate: 0.1 } as const;
+const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
 
 /**
  * Returns all problems of the cluster. Problems of the swarm as a whole come first.
@@ -47,10 +47,7 @@ export function diagnose(
         )),
     ...cluster.nodes.flatMap(node => {
       const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
-      const findings =
-        "error" in host
-          ? []
-          : [...ofHost(node.name, host.view, now), ...ofBlockVolumes(node.name, host.view)];
+      const findings = "error" in host ? [] : ofHost(node.name, host.view, now);
       return [...(explained.has(node.name) ? [] : ofNode(node, swarm, host)), ...findings];
     }),
     ...(swarm
@@ -168,32 +165,13 @@ function isLocked(host: Inspected<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }
 
-function ofHost(
-  about: string,
-  { disk, inodes, memory, certificate, lacking, backupError }: HostView,
-  now: Date,
-): Finding[] {
-  const findings: Finding[] = [];
+function ofHost(about: string, { problems, memory, certificate, lacking }: HostView, now: Date): Finding[] {
+  const findings = [...problems];
   const note = (what: string, todo: string) => findings.push({ about, what, todo });
   if (lacking !== "")
     note(
       `${about} ${lacking}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
-    );
-  if (backupError)
-    note(
-      `the last backup of the volumes on ${about} failed: ${backupError}`,
-      "`digitalocean-swarm volumes backup` tries again",
-    );
-  if (isShort(disk, MIN_FRACTION.disk))
-    note(
-      `the disk of ${about} is ${percentUsed(disk)} full`,
-      "Free some space on that node: `docker system df` shows what uses it, and `docker image prune` removes untagged images",
-    );
-  for (const used of inodes.filter(share => isShort(share, MIN_FRACTION.disk)))
-    note(
-      `the file system ${used.folder} of ${about} has used ${percentUsed(used)} of its inodes, and each new file needs one`,
-      `Delete files on that node: \`du --inodes --one-file-system ${used.folder} | sort -n | tail\` shows the folders with the most`,
     );
   if (isShort(memory, MIN_FRACTION.memory))
     note(

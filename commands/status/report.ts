@@ -3,7 +3,7 @@ import type { UrlStatus } from "../../components/network/url-check";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { ClusterView } from "../inspect/inspect";
-import type { Raft, SwarmView } from "../inspect/swarm";
+import type { JobStatus, Raft, SwarmView } from "../inspect/swarm";
 import { table } from "../table";
 import { type AnonymousVolume, withRealNames } from "../volumes/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
@@ -53,6 +53,7 @@ export interface StatusReport {
   readonly looked: boolean;
   readonly nodes: readonly NodeStatus[];
   readonly services: readonly ServiceStatus[];
+  readonly jobs: readonly JobStatus[];
   readonly ports: readonly PortStatus[];
   readonly urls: readonly UrlStatus[];
   /** The volumes and paths with data. `disk` is the usage of the file system that holds each, such as `12 %`. */
@@ -88,6 +89,7 @@ export function reportOn(
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
     services: swarm ? servicesOf(swarm) : [],
+    jobs: swarm?.jobs ?? [],
     ports,
     urls,
     data: withRealNames(swarm?.data.copies ?? [], inventoriesOf(cluster, inspection)).map(copy => ({
@@ -113,6 +115,7 @@ function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): Cause[
 
 function servicesOf(swarm: SwarmView): ServiceStatus[] {
   return swarm.services
+    .filter(({ Spec }) => !swarm.jobs.some(({ name }) => name === Spec.Name))
     .map(service => ({ name: service.Spec.Name, stack: stackOf(service), ...taskCounts(service, swarm) }))
     .sort((first, second) => first.name.localeCompare(second.name));
 }
@@ -173,6 +176,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     table(head, rows),
     "",
     ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
+    ...(report.jobs.length > 0 ? [jobTable(report), ""] : []),
     ...(report.ports.length > 0 ? [portTable(report), ""] : []),
     ...(report.urls.length > 0 ? [urlTable(report.urls, now), ""] : []),
     ...(report.data.length > 0
@@ -201,6 +205,17 @@ export function textOf(report: StatusReport, now = new Date()): string {
 }
 
 const paragraphOf = ({ what, todo }: Finding): string => `\n  ${what}.\n    ${todo}.`;
+
+function jobTable({ jobs }: StatusReport): string {
+  const rows = jobs.map(({ name, isRunning, lastRun, error, nextRun }) => [
+    name,
+    lastRun || "never",
+    lastRun && (error ? "failed" : "succeeded"),
+    nextRun || "manual",
+    isRunning ? "running" : "",
+  ]);
+  return table(["JOB", "LAST RUN", "RESULT", "NEXT RUN", "NOW"], rows);
+}
 
 function portTable({ ports, nodes }: StatusReport): string {
   const where = (names?: readonly string[]) =>

@@ -31,6 +31,7 @@ export type Request =
   | { readonly action: "backups"; readonly name: string; readonly prefix: string }
   | { readonly action: "fetch"; readonly backup: object; readonly name: string; readonly prefix: string }
   | { readonly action: "swap"; readonly first: string; readonly second: string }
+  | { readonly action: "run"; readonly name: string }
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }

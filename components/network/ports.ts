@@ -13,6 +13,8 @@ export interface SwarmPorts {
   readonly listen: number;
   /** The UDP port for traffic between containers. */
   readonly dataPath: number;
+  /** The TCP port on which nodes report to the managers. Set only with `alerts`. */
+  readonly report?: number;
 }
 
 /** The ports that a cluster's firewall opens for services, such as `80/tcp` and `8000-8100/udp`. */
@@ -26,6 +28,8 @@ export interface OpenPortsOutput {
 export const DOCKER_API_PORT = 2376;
 /** The port for node discovery (gossip), TCP and UDP. Docker does not allow changing it. */
 export const GOSSIP_PORT = 7946;
+/** scripts/checks/hosts.py has the same number. */
+export const REPORT_PORT = 7947;
 
 const TEXT = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/;
 

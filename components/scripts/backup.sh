@@ -8,6 +8,8 @@
 
 main() {
   if [[ $WANTED == on ]]; then turn_on_backups; else stop_timer backup "scheduled backups are now off"; fi
+  # This script runs with each new version of the scripts, and join.sh does not.
+  schedule_minute
   # Deletes backup.py, a file with credentials that may be left over on a manager of an upgraded cluster.
   rm -f "$TIMER_INPUTS/backup.py"
   if [[ ${SNAPSHOTS-} ]]; then turn_on_snapshots; else stop_timer snapshots "scheduled snapshots of volumes are now off"; fi

@@ -61,6 +61,7 @@ main() {
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
     fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, run 'docker swarm leave --force' on the host, then run 'pulumi up' again"
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
+  [[ $ROLE != manager ]] || schedule_minute
   report_data "${PATHS-}"
   printf '%s\n' "$SWARM_NODE"
 }

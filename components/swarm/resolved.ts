@@ -62,6 +62,7 @@ export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly backup?: BackupSettings;
   readonly snapshots?: Snapshots;
   readonly volumeBackups?: VolumeBackupSettings;
+  readonly alertUrl?: pulumi.Output<string>;
   /** When hosts delete unused images. @default hosts keep all images */
   readonly imageCleanup?: CleanupSettings;
   readonly cluster?: ClusterFacts;

@@ -27,24 +27,19 @@ services:
     # dnsrr bypasses the service's virtual IP, which would drop idle database connections after 15 minutes.
     deploy: { endpoint_mode: dnsrr }
 
-  # Dumps the database when this service starts, and every night at 03:00 UTC. The last 14 dumps are retained.
+jobs:
+  # Dumps the database every night at 03:00 UTC. The last 14 dumps are retained.
   dump:
     image: postgres:17
     entrypoint: [sh, -ec]
     command:
       - |
-        while PGPASSWORD=$$(cat /run/secrets/password) pg_dump --host db --username postgres --format custom --file /dumps/partial; do
-          mv /dumps/partial /dumps/$$(date -u +%FT%H%M%S).dump
-          rm -f $$(ls -r /dumps/*.dump | tail -n +15)
-          sleep $$((86400 - ($$(date +%s) - 10800) % 86400))
-        done
-        exit 1
-    init: true
+        PGPASSWORD=$$(cat /run/secrets/password) pg_dump --host db --username postgres --format custom --file /dumps/partial
+        mv -v /dumps/partial /dumps/$$(date -u +%FT%H%M%S).dump
+        rm -f $$(ls -r /dumps/*.dump | tail -n +15)
     secrets: [password]
     volumes: [dumps:/dumps]
-    # The image declares a volume here, which pg_dump does not use.
-    tmpfs: /var/lib/postgresql/data
-    depends_on: { migrate: { condition: service_completed_successfully } }
+    triggers: { schedule: ["0 3 * * *"] }
 
 volumes: { rows, dumps }
 secrets:

@@ -41,8 +41,6 @@ const old = {
   Spec: { Role: "worker", Availability: "active", Labels: { "digitalocean-swarm.node": "web-0" } },
 } as const;
 test.each([
-  [found({}, mounted(5)), /\/mnt\/data of web-0 is 95 % full/],
-  [found({}, mounted()), /\/mnt\/data of web-0 is not mounted/],
   [
     found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
     /has data: shop_rows.*volumes move shop_rows/,

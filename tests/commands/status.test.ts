@@ -29,24 +29,6 @@ test.each([
     /systemctl restart docker/,
   ],
   [
-    "a disk with free space but no inodes",
-    found(
-      {},
-      {
-        "web-0": {
-          ...HOST,
-          inodes: [
-            { folder: "/", total: 100, free: 0 },
-            { folder: "/btrfs", total: 0, free: 0 },
-          ],
-        },
-      },
-    ),
-    "web-0",
-    /^the file system \/ of web-0 has used 100 % of its inodes/,
-    /du --inodes/,
-  ],
-  [
     "a host that is not whole",
     found(
       {},
@@ -112,7 +94,15 @@ test.each([
   ],
   [
     "a disk that is nearly full",
-    found({}, { "web-0": { ...HOST, disk: { total: 100, free: 4 } } }),
+    found(
+      {},
+      {
+        "web-0": {
+          ...HOST,
+          problems: [{ about: "web-0", what: "the disk of web-0 is 96 % full", todo: "prune" }],
+        },
+      },
+    ),
     "web-0",
     /^the disk of web-0 is 96 % full/,
     /prune/,

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Prints the state of a host. Each line has a name, a tab and a value. JSON values are Docker API responses,
-# joined into one line. host.ts prepends the scripts that define what_is_lacking and volume_inventory.
+# joined into one line. host.ts prepends the scripts that define what_is_lacking, disk_problems and volume_inventory.
+# $1: the node's name.
 
 # ask PATH SECONDS
 ask() {
@@ -14,7 +15,7 @@ tell() {
 # Prints the folder of each block volume, with its size and its free part in KiB if it is mounted.
 block_volumes() {
   local folder
-  awk '$1 ~ /^[^#]*scsi-0DO_Volume_/ { print $2 }' "${FSTAB:-/etc/fstab}" | while read -r folder; do
+  block_volume_folders | while read -r folder; do
     echo "$folder $(mountpoint -q "$folder" && df --output=size,avail "$folder" | tail -n 1)"
   done
 }
@@ -35,11 +36,6 @@ listeners() {
     done
 }
 
-# inodes FOLDER...: prints the total and the free inodes, and the mount point, of these folders and of the block volumes.
-inodes() {
-  { printf '%s\n' "$@" && block_volumes | cut -d ' ' -f 1; } | xargs -d '\n' df --output=itotal,iavail,target | sed 1d | sort -u -k 3
-}
-
 out_of_memory() {
   timeout 25 docker ps --quiet --filter status=exited --filter label=com.docker.swarm.task.id |
     xargs -r timeout 25 docker inspect --format '{{if .State.OOMKilled}}{{.Id}}{{end}}'
@@ -57,12 +53,11 @@ tell_host() {
   tell disk "$(df --output=size,avail,pcent "$root" "$images" 2>/dev/null | sed 1d | sort -n -k 3 | tail -n 1)"
   tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
   tell mounts "$(block_volumes | tr '\n' ';')"
-  tell inodes "$(inodes / "$root" "$root/volumes" "$images" 2>/dev/null | tr '\n' ';')"
+  disk_problems "$NODE" "$root"
   tell out-of-memory "$([ -z "$1" ] || out_of_memory 2>/dev/null | tr '\n' ';')"
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   tell tasks "$([ -z "$1" ] || listeners 2>/dev/null)"
   [ -z "$1" ] || volume_inventory
-  [ ! -e /etc/digitalocean-swarm/volume-backups.json ] || tell backup "$(cat /var/lib/digitalocean-swarm/volume-backups.json 2>/dev/null)"
   tell lacking "$(what_is_lacking)"
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
@@ -75,4 +70,5 @@ main() {
   tell_host "$info"
 }
 
+NODE=$1
 main </dev/null

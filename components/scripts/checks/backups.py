@@ -1,7 +1,6 @@
 """Checks that all kinds of backups are taken on schedule."""
 
 import re
-import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -10,7 +9,7 @@ from itertools import takewhile
 from backups.bucket import Bucket
 from backups.settings import BackupError, load_settings
 from checks.violation import Rule, Violation
-from client.parse import parse_time
+from client.parse import iso_time, parse_time
 from model.backups import OFF, Target, backup_targets
 from model.swarm import Swarm
 from shared.timers import is_overdue, timer_of
@@ -63,10 +62,9 @@ def volume_backups(swarm: Swarm) -> list[BackupState]:
     ]
     overdue = set(takewhile(lambda since: is_overdue("volume-backups", since, swarm.now), sorted(set(times))))
     for target, result, since in zip(targets, results, times):
-        error, good = result.get("error", ""), result.get("good")
+        error, good = result.get("error", ""), result.get("good", 0)
         state = "failed" if error else "overdue" if since in overdue else "good" if good else "pending"
-        last = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(good)) if good else ""
-        states.append(BackupState(target, state, last, error))
+        states.append(BackupState(target, state, iso_time(good), error))
     return states
 
 

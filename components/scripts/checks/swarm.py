@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 
 from checks.backups import BackupState, failed_volume_backups, overdue_backups
+from checks.jobs import failed_jobs
 from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
 from model.health import task_counts
@@ -27,7 +28,10 @@ def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = (
         *ingress_addresses(swarm),
         *lost_data(swarm),
         *data_in_use(swarm),
-        *violations(swarm, [service for _, service in sorted(swarm.services.items())]),
+        *violations(
+            swarm, [service for _, service in sorted(swarm.services.items()) if not service.spec.is_run]
+        ),
+        *failed_jobs(swarm),
         *isolation_violations(swarm),
         *removed_services(swarm),
     ]

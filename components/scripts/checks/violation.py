@@ -34,6 +34,10 @@ class Rule(Enum):
     # The ingress network is running out of addresses.
     ADDRESSES = "addresses"
     BACKUP = "backup"
+    JOB = "job"
+    DISK = "disk"
+    URL = "url"
+    CERTIFICATE = "certificate"
 
 
 @dataclass(frozen=True)

@@ -11,8 +11,8 @@ from model.spec import ServiceSpec
 from model.swarm import Network, Node, Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
-from shared.service_labels import STACK_LABEL
-from shared.swarm import look_at_swarm
+from shared.service_labels import RUN_LABEL, STACK_LABEL
+from shared.swarm import labels_of, look_at_swarm
 
 NOT_FOUND = 404
 
@@ -22,7 +22,17 @@ def list_objects(who: str, kind: str, **filters: Sequence[str]) -> list[Json]:
 
 
 def list_of_stack(who: str, kind: str, stack: str) -> list[Json]:
-    return list_objects(who, kind, label=[f"{STACK_LABEL}={stack}"])
+    return without_runs(list_objects(who, kind, label=[f"{STACK_LABEL}={stack}"]))
+
+
+def without_runs(listed: Sequence[Json]) -> list[Json]:
+    """Hides the services and tasks of jobs' runs, so that a deployment neither changes nor awaits them."""
+    specs = (entry.get("Spec", {}) for entry in listed)
+    return [
+        entry
+        for entry, spec in zip(listed, specs)
+        if RUN_LABEL not in labels_of(spec.get("ContainerSpec") or spec)
+    ]
 
 
 def inspect_swarm(who: str, stack: str = "") -> Swarm:
@@ -35,6 +45,7 @@ def inspect_swarm(who: str, stack: str = "") -> Swarm:
 
     nodes, services = list_objects(who, "nodes"), list_objects(who, "services")
     if stack:
+        services = without_runs(services)
         others = [service["ID"] for service in services if matters(ServiceSpec(service["Spec"]))]
         tasks = list_of_stack(who, "tasks", stack) + tasks_of_services(who, others)
     else:

@@ -76,6 +76,7 @@ def parse_services(services: Iterable[Json], tasks: Iterable[Json]) -> Mapping[s
             update=UpdateState((service.get("UpdateStatus") or {}).get("State", "")),
             job_iteration=index_of((service.get("JobStatus") or {}).get("JobIteration")),
             ports=parse_ports(service.get("Endpoint")),
+            updated_at=parse_time(service["UpdatedAt"]) if "UpdatedAt" in service else 0,
         )
         for service in services
     }
@@ -94,6 +95,7 @@ def parse_task(task: Json, is_per_node: bool = False) -> Task:
         state_since=parse_time(status.get("Timestamp", task["CreatedAt"])),
         error=status.get("Err", ""),
         container_id=(status.get("ContainerStatus") or {}).get("ContainerID", ""),
+        exit_code=(status.get("ContainerStatus") or {}).get("ExitCode", 0),
         job_iteration=index_of(task.get("JobIteration")),
     )
 
@@ -127,6 +129,11 @@ def parse_network(network: Json) -> Network:
 
 def index_of(version: Optional[Json]) -> Optional[int]:
     return None if version is None else int(version.get("Index", 0))
+
+
+def iso_time(moment: float) -> str:
+    """Formats a Unix time. 0 stands for none, and gives an empty string."""
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment)) if moment else ""
 
 
 def parse_time(text: str) -> float:

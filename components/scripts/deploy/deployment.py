@@ -12,6 +12,7 @@ from deploy.apply import report
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure
 from deploy.apply.interruptions import hold_routes, interrupted, pull_images
+from deploy.apply.jobs import remove_unused_job_configs
 from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
@@ -210,6 +211,7 @@ class Deployment:
 
         wait_until(who, self.stages.seconds, "the tasks of removed services to stop", have_stopped)
         self.client.remove_unused_contents()
+        remove_unused_job_configs(self.client, monitor.services)
         specs = [ServiceSpec(service["Spec"]) for service in list_objects(who, "services")]
         in_use = frozenset(network for spec in specs for network in spec.template.networks)
         self.client.remove_networks(unused_networks(self.request, inspect_networks(who), in_use))

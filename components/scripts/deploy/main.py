@@ -9,11 +9,13 @@ import sys
 from collections.abc import Mapping
 from dataclasses import replace
 
+from checks.proxy import Proxy
 from client.inspect import list_of_stack
 from client.parse import parse_services
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
+from deploy.apply.jobs import job_refusals, with_logins
 from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.records import pin_running_services, save_records
@@ -34,7 +36,6 @@ from deploy.plan.planner import plan_deployment
 from deploy.plan.routes import ingress_of
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
-from deploy.verify.proxy import Proxy
 from model.labels import MEMORY
 from model.swarm import Swarm
 from shared.engine import EngineError, look_at_engine
@@ -58,10 +59,10 @@ def main() -> None:
         specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
         images = read_images((spec.template.image for spec in specs), request.registries)
         show(console, facts, plan, images)
-        plan = with_early_checks(plan, swarm, images)
+        plan = with_logins(client, with_early_checks(plan, swarm, images), swarm.created_at)
         services = Deployment(client, lock, swarm, facts, plan).run()
         if (ingress := ingress_of(swarm)) and any(service["urls"] for service in services):
-            print(json.dumps(routes_output(Proxy(console, ingress).address, plan.routes)))
+            print(json.dumps(routes_output(Proxy(ingress).address, plan.routes)))
         print(json.dumps(services))
     except EngineError as error:
         console.fail(str(error))
@@ -115,8 +116,8 @@ class Preparation:
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
             plan = plan_deployment(request, swarm, facts, fallback)
-        if plan.refusals:
-            reasons = "".join(f"\n  - {refusal}" for refusal in plan.refusals)
+        if refusals := [*plan.refusals, *job_refusals(plan)]:
+            reasons = "".join(f"\n  - {refusal}" for refusal in refusals)
             self.client.console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")
         return inventory, swarm, facts, plan
 

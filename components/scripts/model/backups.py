@@ -45,12 +45,14 @@ def backup_targets(swarm: Swarm) -> Iterator[Target]:
         for name in sorted(node.records):
             if (mark := node.mark(name)) and mark != MEMORY and not is_disposable(swarm, name):
                 patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
-                yield Target(name, mark, node.hostname, mode_of(swarm, name), patterns, bool(swarm.writers(name)))
+                yield Target(
+                    name, mark, node.hostname, mode_of(swarm, name), patterns, bool(swarm.writers(name))
+                )
 
 
 def mode_of(swarm: Swarm, name: str) -> str:
     """A volume's label overrides those of its writers. If they disagree, the safest mode applies."""
-    specs = [service.spec for service in swarm.writers(name)]
+    specs = [service.spec for service in swarm.writers(name) if not service.spec.is_run]
     mounts = (mount for spec in specs for mount in spec.template.mounts if mount.name == name)
     values = [mount.labels[BACKUP_LABEL] for mount in mounts if BACKUP_LABEL in mount.labels] or [
         spec.label(BACKUP_LABEL) or (spec.template.container.get("Labels") or {}).get(BACKUP_LABEL, "")

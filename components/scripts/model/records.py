@@ -48,7 +48,9 @@ def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
             return swarm.data_node(service) is node
         return any(task.has_container and task.node_id == node.id for task in service.tasks)
 
-    return sorted(service.name for service in swarm.writers(name) if uses(service))
+    return sorted(
+        service.name for service in swarm.writers(name) if uses(service) and not service.spec.is_run
+    )
 
 
 def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:

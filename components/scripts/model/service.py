@@ -79,6 +79,7 @@ class Task:
     # Empty until the task's node has created the container.
     container_id: str = ""
     job_iteration: Optional[int] = None
+    exit_code: int = 0
 
     @property
     def has_container(self) -> bool:
@@ -130,6 +131,20 @@ class Task:
         return self.state is State.PENDING and bool(self.error)
 
     @property
+    def public_error(self) -> str:
+        """The error without the details that could quote a command or a mount's password."""
+        known = re.search(
+            r"non-zero exit \(\d+\)(: dockerexec: unhealthy container)?|no suitable node.*", self.error
+        )
+        return (
+            known[0]
+            if known
+            else "its image was not pulled"
+            if self.lacks_its_image
+            else "its task has failed"
+        )
+
+    @property
     def lacks_its_image(self) -> bool:
         # Since Docker 29.7, the task has the error of the pull instead.
         pattern = "No such image|pull access denied|unauthorized|denied:|failed to resolve reference"
@@ -151,6 +166,7 @@ class Service:
     job_iteration: Optional[int] = None
     # The service's published ports, including those whose numbers Docker has assigned.
     ports: Sequence[Port] = ()
+    updated_at: float = 0
 
     @property
     def name(self) -> str:

@@ -18,7 +18,7 @@ from model.mounts import (
     name_on_node,
 )
 from shared.engine import Json
-from shared.service_labels import ROUTES_LABEL, SCALE_LABEL, STACK_LABEL, STEP_LABEL
+from shared.service_labels import JOB_LABEL, ROUTES_LABEL, RUN_LABEL, SCALE_LABEL, STACK_LABEL, STEP_LABEL
 
 NANOSECONDS = 10**9
 # The resources that a task can reserve, with their names in a compose file.
@@ -208,6 +208,15 @@ class ServiceSpec:
     @property
     def is_step(self) -> bool:
         return STEP_LABEL in self.labels
+
+    @property
+    def defines_job(self) -> bool:
+        """Whether the service is an entry of a compose file's `jobs`. It never has a task: see jobs/."""
+        return JOB_LABEL in self.labels
+
+    @property
+    def is_run(self) -> bool:
+        return RUN_LABEL in self.labels
 
     @property
     def is_helper(self) -> bool:

@@ -61,6 +61,11 @@ class Node:
         }
 
     @property
+    def address(self) -> str:
+        """The swarm may list 0.0.0.0 as the leader's `node.ip`."""
+        return self.manager_address.rpartition(":")[0] or self.reported.get("node.ip", "")
+
+    @property
     def is_retiring(self) -> bool:
         return RETIRING_LABEL in self.labels
 

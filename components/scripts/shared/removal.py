@@ -2,6 +2,7 @@
 
 import time
 
+from jobs.runs import finish_runs
 from shared.engine import EngineError, ask
 from shared.listing import reachability
 from shared.progress import WAIT_SECONDS, fail, retry, wait_until
@@ -55,6 +56,8 @@ def is_no_manager(node_id: str) -> bool:
 
 
 def remove(who: str, node_id: str) -> None:
+    # The swarm deletes the tasks of a removed node, and would then repeat the runs of jobs that ended there.
+    finish_runs(who)
     try:
         retry(who, lambda: ask("DELETE", node_path(node_id), force=1))
     except EngineError as error:

@@ -46,3 +46,10 @@ ALLOW_5XX_LABEL = "digitalocean-swarm.allow-5xx"
 
 # On a config or secret: its key in the compose file.
 CONTENT_KEY_LABEL = "digitalocean-swarm.version-of"
+
+# On the service that defines a job: its `triggers` as JSON, and the name of the config with its registry
+# login. components/stack/compose/translate/jobs.ts sets the first.
+JOB_LABEL = "digitalocean-swarm.job"
+LOGIN_LABEL = "digitalocean-swarm.job-login"
+# On the service of a job's run, and on its container: the job's name.
+RUN_LABEL = "digitalocean-swarm.run-of"

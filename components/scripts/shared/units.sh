@@ -64,3 +64,7 @@ schedule_cleanup() {
     stop_timer images "keeps all images"
   fi
 }
+
+# Installs a manager's timer for jobs and alerts. Every manager has it, because another project may deploy a job. The script
+# needs no private /tmp, which systemd cannot create on a full disk.
+schedule_minute() { start_timer minute every-minute.py minutely '{}' $'TimeoutStartSec=2min\nPrivateTmp=no'; }

@@ -11,6 +11,7 @@ from backups.plan import publish_plan
 from backups.restic import Repository
 from backups.restore import exchange, restore
 from backups.settings import BackupError, load_settings
+from client.parse import iso_time
 from model.backups import name_in_key
 from shared.engine import Json
 from volumes.dialog import COMMAND, reply
@@ -64,7 +65,7 @@ def list_backups(name: str, prefix: str) -> None:
         return [
             {
                 "name": name_in_key(key),
-                "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(snapshot.time)),
+                "time": iso_time(snapshot.time),
                 "size": snapshot.size,
                 "node": snapshot.node,
                 "id": snapshot.id[:8],

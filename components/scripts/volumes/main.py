@@ -14,10 +14,12 @@ from volumes.dialog import COMMAND, Refusal
 from volumes.look import look
 from volumes.move import forget, move
 from volumes.remove import remove
+from volumes.run import run
 from volumes.status import status
 
 ACTIONS: dict[str, Callable[..., None]] = {
     "look": look,
+    "run": run,
     "status": status,
     "move": move,
     "export": export,

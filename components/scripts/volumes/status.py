@@ -3,12 +3,13 @@
 from dataclasses import replace
 
 from checks.backups import volume_backups
+from checks.jobs import jobs_with_histories
 from checks.swarm import check_swarm
-from client.inspect import inspect_networks, inspect_quorum, list_objects
-from client.parse import parse_swarm
+from checks.urls import served_routes
+from client.inspect import inspect_networks, inspect_quorum, list_objects, without_runs
+from client.parse import iso_time, parse_swarm
 from data.inventory import Inventory
-from model.health import task_counts
-from model.traefik import routes_of
+from jobs.runs import name_for
 from shared.engine import EngineError, look_at_engine
 from shared.progress import retry
 from shared.swarm import look_at_swarm
@@ -31,15 +32,22 @@ def status() -> None:
         {
             "clusterId": settings["ID"],
             "nodes": nodes,
-            "services": services,
+            "services": without_runs(services),
+            "jobs": [
+                {
+                    "name": job.name,
+                    "isRunning": bool(history.started),
+                    "lastRun": iso_time(history.last_started),
+                    "error": history.error,
+                    "nextRun": iso_time(next(job.triggers.after(swarm.now), 0)),
+                    "service": job.run.id if job.run else "",
+                    "log": name_for(job.name, "log"),
+                }
+                for job, history in jobs_with_histories(swarm)
+            ],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
-            "routes": [
-                route.as_json
-                for service in swarm.services.values()
-                if task_counts(swarm, service)[1]
-                for route in routes_of(service.spec)
-            ],
+            "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
             "violations": [
                 {

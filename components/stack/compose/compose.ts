@@ -15,6 +15,7 @@ import { checkService } from "./translate/checks";
 import { type Kind, readContents, withName } from "./translate/contents";
 import type { TranslationContext } from "./translate/context";
 import { FolderKinds } from "./translate/folder-kinds";
+import { withJobs } from "./translate/jobs";
 import { awaitedIn, checkLifecycle } from "./translate/lifecycle";
 import { type Folder, LocalMounts, type UploadedMount } from "./translate/local-mounts";
 import { type Release, releaseOf } from "./translate/release";
@@ -109,9 +110,9 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   const given = { COMPOSE_PROJECT_NAME: stack, ...variables };
   const lookUp = files.variables(name => own(given, name), project);
   const notes = new Set<string>();
-  const note = (at: string, text: string) => void notes.add(`${at}: ${text}`);
+  const note = (at: string, text: string) => void notes.add(`${errors.asWritten(at)}: ${text}`);
   const warnings: string[] = [];
-  const warn = (at: string, text: string) => void warnings.push(`${at}: ${text}`);
+  const warn = (at: string, text: string) => void warnings.push(`${errors.asWritten(at)}: ${text}`);
   const translation: TranslationContext = {
     stack,
     project,
@@ -127,7 +128,9 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   for (const beside of overridesBeside(sources.files))
     note(beside, "is not read unless you list it in `overrides`");
 
-  const tree = files.load(sources.files, project, lookUp);
+  const { jobs, ...tree } = files.load(sources.files, project, lookUp);
+  errors.jobs = Object.keys(treeOf(jobs));
+  if (jobs) tree.services = withJobs(treeOf(tree.services), jobs, translation);
   // Parse the services of all profiles, and ignore errors for now. Only the services in active profiles are validated
   // later.
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};

@@ -15,6 +15,16 @@ export class ErrorCollector {
   /** The services after all compose files have been merged. */
   public services: Tree = {};
 
+  /** The names of the jobs, which are translated as services. */
+  public jobs: readonly string[] = [];
+
+  /** Returns a key path as the user has written it: `jobs.dump.image` for `services.dump.image`. */
+  public asWritten(at: string): string {
+    return this.jobs.some(name => `${at}.`.startsWith(`services.${name}.`))
+      ? at.replace("services", "jobs")
+      : at;
+  }
+
   /** Records an error at a key path of the merged compose files, such as `services.web.image`. */
   public readonly complain: Complain = (at, reason) => {
     if (this.all.length >= MAX_ERRORS) return;
@@ -22,12 +32,12 @@ export class ErrorCollector {
     const item = listOf(own(treeOf(own(this.services, service)), key))[Number(index)];
     const origin = isTree(item) ? this.origins.get(item) : undefined;
     if (origin) this.add(origin.file, `services.${service}.${key}[${origin.index}]${rest}`, reason);
-    else this.add(this.fileOf(at), at, reason);
+    else this.add(this.fileOf(this.asWritten(at)), at, reason);
   };
 
   /** Records an error at a key path or a line of the given file. */
   public add(file: string, at: string, reason: string): void {
-    const path = [file, at].filter(Boolean).join(": ") || "compose";
+    const path = [file, this.asWritten(at)].filter(Boolean).join(": ") || "compose";
     // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables
     // and missing files are always kept, because one value can refer to several variables or files.
     const isIndependent = /variable|does not exist$/.test(reason);

@@ -161,6 +161,8 @@ export interface Inputs {
         readonly SETTINGS: string;
       }
   );
+  readonly alerts: { readonly PORT: number; readonly URL: string; readonly IS_FIRST: string };
+  readonly "every-minute": Readonly<Record<string, never>>;
   readonly "volume-backups": { readonly SCHEDULE: string; readonly SETTINGS: string };
   /** Secret. */
   readonly "take-volume-backups": {
@@ -243,6 +245,8 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   unlock: "bash",
   "docker-api": "bash",
   backup: "bash",
+  alerts: "bash",
+  "every-minute": "python3",
   "volume-backups": "bash",
   "take-volume-backups": "python3",
   "take-backup": "python3",

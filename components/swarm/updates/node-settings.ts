@@ -13,7 +13,7 @@ export interface NodeSetting {
   /** The argument's name, for messages. */
   readonly argument: string;
   readonly script: ScriptName;
-  readonly stdin: pulumi.Input<string>;
+  readonly stdin: (node: SwarmNode) => pulumi.Input<string>;
   /** Changes whenever the script must run again. It is stored in the state, so it must reveal no secret. */
   readonly version: pulumi.Input<string>;
   /** Returns the version that a node got when it joined. `join` is missing for a node that joins in this `pulumi up`. */
@@ -88,7 +88,7 @@ export function applySetting(
             about: node.name,
             on: node,
             // Wait for the join Command, because it may write the same files.
-            stdin: pulumi.all([stdin, joined.urn, after]).apply(([text]) => text),
+            stdin: pulumi.all([stdin(node), joined.urn, after]).apply(([text]) => text),
             seconds: 1200,
             triggers: [node.identity, version],
           },

@@ -3,6 +3,7 @@ import { createHmac } from "node:crypto";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { map } from "../../common/reader";
 import { volumeBackupInput } from "../backup/volumes";
 import { recordSettings } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
@@ -14,22 +15,43 @@ const OFF = "off";
 
 export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): NodeSetting[] {
   const { volumeBackups, settings } = args;
+  const backups = volumeBackups
+    ? volumeBackupInput(
+        volumeBackups,
+        recordSettings(`${stem}-volume-backups`, [], parent),
+        settings.generation,
+      )
+    : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]);
   return [
     ...imageCleanupOf(args),
+    alertsOf(args),
     {
       argument: "volumeBackups",
       script: "volume-backups",
-      stdin: volumeBackups
-        ? volumeBackupInput(
-            volumeBackups,
-            recordSettings(`${stem}-volume-backups`, [], parent),
-            settings.generation,
-          )
-        : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]),
+      stdin: () => backups,
       version: volumeBackups ? versionOf(args, volumeBackups) : OFF,
       initial: () => OFF,
     },
   ];
+}
+
+function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
+  const { alertUrl, settings, nodes } = args;
+  const first = nodes.find(({ role }) => role === "manager");
+  return {
+    argument: "alerts",
+    script: "alerts",
+    stdin: node =>
+      map(node.role === "manager" ? (alertUrl ?? "") : "", URL =>
+        input({
+          PORT: settings.ports.report ?? 0,
+          URL,
+          IS_FIRST: String(node === first),
+        } satisfies Inputs["alerts"]),
+      ),
+    version: alertUrl ? versionOf(args, alertUrl) : OFF,
+    initial: () => OFF,
+  };
 }
 
 /** Returns a hash of secret values, keyed with the SSH key. It also changes with the scripts, and when the nodes rejoin. */
@@ -52,7 +74,7 @@ function imageCleanupOf({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSetting[]
     {
       argument: "imageCleanup",
       script: "image-cleanup",
-      stdin: input({ IMAGE_DAYS: days } satisfies Inputs["image-cleanup"]),
+      stdin: () => input({ IMAGE_DAYS: days } satisfies Inputs["image-cleanup"]),
       version: String(days),
       initial: join => String(join ? (join.imageDays ?? 0) : days),
       // Behind a bastion, the Command would fail on a node that is down. Merely upgrading this package must not cause that.

@@ -81,6 +81,8 @@ async function tutorial(world: World): Promise<void> {
           if (commands.includes("config rm")) return;
           const address = await reader.run("pulumi stack output ingressAddress");
           const ca = await labAuthority(world);
+          if (commands.includes("replace"))
+            assert.match(await reader.run("bin/digitalocean-swarm run dump"), /\.dump/);
           const book = /echo|replace/.test(commands) ? /The Second Swarm/ : /The Life of the Bee/;
           assert.match(await pageOf({ name: "shop.example.org", address, ca }), book);
         },

@@ -60,9 +60,12 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   await command("exec db psql --username postgres <rows.sql");
   await command("exec shop_db pg_dump --username postgres --format custom >shop.dump");
   assert.match(await command("exec db pg_restore --file - <shop.dump"), /^Swarm$/m);
-  const dumps = async () => (await command("exec dump ls /dumps")).match(/\S+\.dump/g) ?? [];
+  const dumps = async () => {
+    await command("run dump");
+    return (await command("volumes export shop_dumps | tar -t | sort")).match(/\S+\.dump/g) ?? [];
+  };
   const [first] = await dumps();
-  await command(`exec dump cat /dumps/${first} >shop.dump`);
+  await command(`volumes export shop_dumps | tar -xO ${first} >shop.dump`);
   assert.match(await command("exec db pg_restore --file - <shop.dump"), /The Life of the Bee/);
   await assert.rejects(command("exec web false"), { exitCode: 1 });
 

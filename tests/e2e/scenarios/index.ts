@@ -67,6 +67,7 @@ import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
+import { UNATTENDED } from "./unattended";
 import { UPGRADE } from "./upgrade";
 import { VOLUME_BACKUPS } from "./volume-backups";
 import { VOLUME_COMMANDS } from "./volume-commands";
@@ -98,7 +99,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(LEDGERS, 1),
   MESH,
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
-  ...inParts([...RECOVERY, ...VOLUME_BACKUPS], 1),
+  ...inParts([...UNATTENDED, ...RECOVERY, ...VOLUME_BACKUPS], 1),
   STRUCK,
   ERRORS,
   CHANGES,

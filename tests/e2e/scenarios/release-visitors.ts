@@ -8,7 +8,7 @@ import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../ht
 import { awaiting } from "../images/images";
 import { DOMAIN } from "../ingress/app";
 import { say } from "../make-world";
-import { removeDroplets } from "../plain-droplet";
+import { removeDroplets } from "../prepared-droplet";
 import { onRegistry, privateRegistry } from "../registry";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { FOREVER, onNode } from "../workloads";
@@ -59,7 +59,7 @@ export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
     await sideBySide(world, {
       "late-failure": lateFailure,
       guesses,
-      wiki: stack => upgradedData(stack, images, "wiki", false),
+      "same-wiki": stack => upgradedData(stack, images, "wiki", false),
       "renamed-wiki": stack => upgradedData(stack, images, "pages", false),
       "renamed-db": stack => upgradedData(stack, images, "mysql", true),
       tags: stack => tags(stack, images),

@@ -196,6 +196,8 @@ class Rollback:
     def is_one_off(self, name: str) -> bool:
         service, watched = self.failed.services[name], self.failed.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
+        if service.spec.defines_job:
+            return False
         has_run = service.may_exit and any(task.state is State.COMPLETE for task in service.replicas)
         return lifecycle is Lifecycle.ONE_OFF or (lifecycle is Lifecycle.UNDECIDED and has_run)
 

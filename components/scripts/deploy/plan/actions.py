@@ -44,6 +44,9 @@ def plan_service(
 ) -> ServicePlan:
     """Plans the deployment of one service. is_needed: whether other services depend on this service."""
     spec, running, lifecycle = placement.specs[draft.key], draft.running, draft.lifecycle
+    if spec.defines_job:
+        # The job was placed with the one replica that a run has.
+        spec = spec.with_replicas(0)
     misplaced = misplaced_tasks(swarm, spec, running, placement.nodes.get(draft.key))
     action = action_of(facts, draft, spec, bool(misplaced))
     was_failing = draft.key in placement.blocked or (
@@ -156,7 +159,9 @@ def hosts_in(spec: ServiceSpec) -> Iterator[str]:
 def with_changing_dependencies(stack: str, services: Mapping[str, ServicePlan]) -> Mapping[str, ServicePlan]:
     """A service seems to need those that it names in `depends_on`, its command or its environment, and also
     the stack's migrations and databases."""
-    changing = [service for service in services.values() if service.action.changes_tasks]
+    changing = [
+        service for service in services.values() if service.action.changes_tasks and service.spec.replicas
+    ]
 
     def needs_one(service: ServicePlan) -> bool:
         template = service.spec.template

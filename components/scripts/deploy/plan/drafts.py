@@ -61,7 +61,8 @@ class Draft:
         if self.running is None or not self.is_unchanged or self.spec.mode.is_job:
             return True
         before = self.running.spec
-        return self.spec.replicas != before.replicas or self.spec.own_constraints != before.own_constraints
+        is_scaled = self.spec.replicas != before.replicas and not self.spec.defines_job
+        return is_scaled or self.spec.own_constraints != before.own_constraints
 
 
 def written_specs(request: Request, file: compose.File) -> Mapping[str, ServiceSpec]:

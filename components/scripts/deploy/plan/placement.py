@@ -174,7 +174,9 @@ class Scheduler:
             return nodes
         if lasting := [node for node in active if all(map(node.is_persistent, paths))]:
             return lasting
-        has_steps = any(self.services[draft.key].get("pre_start") for draft in group.drafts)
+        has_steps = any(
+            self.services[draft.key].get("pre_start") or draft.spec.defines_job for draft in group.drafts
+        )
         if not has_steps and sum(draft.spec.replicas for draft in group.drafts) == 1:
             # For a single task, let the swarm try nodes until it finds the path. The service is pinned once
             # its task is running.

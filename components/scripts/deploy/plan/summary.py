@@ -16,7 +16,11 @@ def summarize(plan: Plan) -> Iterator[str]:
             by_verb[verb_of(service)].append(service.name)
     by_verb["wait for"] = sorted({*by_verb["wait for"], *plan.running_one_offs})
     by_verb["remove"] = list(plan.removals)
-    verbs = [verb for verb in ("wait for", "create", "run", "restart", "scale", "remove") if by_verb[verb]]
+    verbs = [
+        verb
+        for verb in ("wait for", "create", "run", "define", "restart", "scale", "remove")
+        if by_verb[verb]
+    ]
     yield from (f"{verb} {', '.join(by_verb[verb])}" for verb in verbs)
     if not verbs:
         yield "no task changes"
@@ -31,6 +35,8 @@ def summarize(plan: Plan) -> Iterator[str]:
 def verb_of(service: ServicePlan) -> str:
     if service.action is Action.ADOPT:
         return "wait for"
+    if service.spec.defines_job:
+        return "define"
     if service.lifecycle is Lifecycle.ONE_OFF:
         return "run"
     return "create" if service.action is Action.CREATE else "restart"

@@ -1,10 +1,12 @@
 """Verifies that the URLs of a stack reach its services, and that other stacks' URLs still work."""
 
+import socket
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Optional
 
+from checks.proxy import Problem, Proxy
 from client.inspect import poll_stack
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
@@ -12,15 +14,15 @@ from deploy.model.request import Request
 from deploy.plan.operations import Plan
 from deploy.plan.routes import ingress_of
 from deploy.plan.traefik_labels import route_id
-from deploy.verify.proxy import Problem, Proxy
 from model.exposure import key_of
 from model.swarm import Availability, Swarm
 from model.traefik import Route, is_enabled, routes_of
 from shared.engine import ask
-from shared.progress import WAIT_SECONDS, retry
+from shared.progress import WAIT_SECONDS, retry, wait_until
 from shared.service_labels import INGRESS_LABEL
 
 PAUSE_SECONDS = 0.3
+CERTIFICATE_SECONDS = 90
 
 
 class RouteCheck:
@@ -40,8 +42,8 @@ class RouteCheck:
         self.is_ingress = planned is not running
         self.own_ids = tuple(route_id(spec.name) for spec in specs if is_enabled(spec))
         if running and planned and (self.is_ingress or self.own_ids) and self.has_local_proxy():
-            self.proxy = Proxy(console, planned)
-            self.neighbours = self.working_neighbours(Proxy(console, running))
+            self.proxy = Proxy(planned)
+            self.neighbours = self.working_neighbours(Proxy(running))
 
     def has_local_proxy(self) -> bool:
         info = retry(self.console.who, lambda: ask("GET", "/info"))
@@ -132,5 +134,27 @@ class RouteCheck:
         return now is not None and now.spec == before and any(task.is_running for task in now.tasks)
 
     def await_certificates(self) -> None:
-        if self.proxy:
-            self.proxy.await_certificates(self.routes)
+        """Waits until Traefik has certificates for the host names whose DNS records point to this host."""
+        proxy = self.proxy
+        if proxy is None:
+            return
+        hosts = sorted({route.host for route in self.routes}) if proxy.is_direct else []
+        lacking = [host for host in hosts if not proxy.certificate(host)]
+        coming = [host for host in lacking if proxy.address in addresses_of(host)]
+        wait_until(
+            self.console.who,
+            CERTIFICATE_SECONDS,
+            "the certificates",
+            lambda: all(map(proxy.certificate, coming)),
+        )
+        for host in (host for host in coming if not proxy.certificate(host)):
+            self.console.warn(
+                f"{host} has no certificate yet; 'docker service logs {proxy.spec.name}' says why"
+            )
+
+
+def addresses_of(host: str) -> list[str]:
+    try:
+        return socket.gethostbyname_ex(host)[2]
+    except OSError:
+        return []

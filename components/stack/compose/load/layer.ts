@@ -43,9 +43,12 @@ export function layerOf(document: Tree, layerContext: LayerContext): Layer {
     if (isTree(tree[kind]))
       tree[kind] = mapValues(tree[kind], entry => (isTree(entry) ? change(entry) : entry));
   };
-  each("services", service =>
-    withoutRepeats(withLongItems(inLongForms(withInheritedEnvironment(service, layerContext)), layerContext)),
-  );
+  for (const kind of ["services", "jobs"])
+    each(kind, service =>
+      withoutRepeats(
+        withLongItems(inLongForms(withInheritedEnvironment(service, layerContext)), layerContext),
+      ),
+    );
   for (const kind of ["networks", "volumes"]) each(kind, inLongForms);
   for (const kind of ["configs", "secrets"])
     each(kind, entry =>
@@ -99,9 +102,9 @@ function interpolated(
  * octal, because Compose's documentation uses `1777` and means octal.
  */
 function isDecimalMode(mode: number, at: string): boolean {
-  if (/^services\..*\.volumes\.\.tmpfs\.mode$/.test(at))
+  if (/^(services|jobs)\..*\.volumes\.\.tmpfs\.mode$/.test(at))
     return mode <= 0o777 || [0o1770, 0o1777].includes(mode);
-  return /^services\..*\.(configs|secrets)\.\.mode$/.test(at);
+  return /^(services|jobs)\..*\.(configs|secrets)\.\.mode$/.test(at);
 }
 
 function recordReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {

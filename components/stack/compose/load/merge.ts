@@ -43,6 +43,8 @@ const SERVICE = keys({
   deploy: keys({ labels: pairs }),
   build: keys({ args: pairs, labels: pairs }),
   logging,
+  // A job has only one schedule.
+  triggers: keys({ schedule: replaced }),
   // Concatenate the steps without removing duplicates: a step that is listed twice runs twice.
   pre_start: (earlier, later) => [earlier ?? [], later ?? []].flat(),
 });
@@ -50,7 +52,12 @@ const OBJECTS = keys(
   {},
   keys({ labels: pairs, ipam: keys({ config: (earlier, later) => later ?? earlier }) }),
 );
-const FILE = keys({ services: keys({}, mergeService), networks: OBJECTS, volumes: OBJECTS });
+const FILE = keys({
+  services: keys({}, mergeService),
+  jobs: keys({}, mergeService),
+  networks: OBJECTS,
+  volumes: OBJECTS,
+});
 
 /** Returns `base` with `over` merged into it. Both are compose files that were converted to the long syntax. */
 export const merge = (base: Tree, over: Tree): Tree => FILE(base, over) as Tree;

@@ -6,7 +6,7 @@ import type { ComposeFile, Service } from "../table";
 import type { TranslationContext } from "./context";
 
 const LIFECYCLES = ["server", "one-off"] as const;
-const LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle";
+export const LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle";
 
 /** A server must keep running. A one-off is complete once it has exited with status 0. */
 export type Lifecycle = (typeof LIFECYCLES)[number];

@@ -1,4 +1,4 @@
-"""Tests a stack's URLs by sending requests to the Traefik proxy on this manager.
+"""Tests URLs by sending requests to the Traefik proxy.
 components/network/url-check.ts tests the same URLs from outside the cluster."""
 
 import http.client
@@ -11,13 +11,11 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Optional
 
-from deploy.console import Console
 from model.spec import ServiceSpec
 from model.traefik import CHECK_HEADER, ID_HEADER, Route
-from shared.progress import wait_until
 from shared.service_labels import INGRESS_LABEL
 
-CERTIFICATE_SECONDS, REQUEST_SECONDS = 90, 20
+REQUEST_SECONDS = 20
 AT_A_TIME = 8
 
 
@@ -38,8 +36,9 @@ class Response:
 
 @dataclass(frozen=True)
 class Proxy:
-    console: Console
     spec: ServiceSpec
+    # An address that serves the URLs on port 443. By default, requests go to the proxy on this manager.
+    via: str = ""
 
     @property
     def is_direct(self) -> bool:
@@ -66,6 +65,10 @@ class Proxy:
             responses.append(self.request("GET", route, {}))
         except (OSError, http.client.HTTPException):
             return Problem.NO_ANSWER
+        return self.problem_in(route, responses)
+
+    @staticmethod
+    def problem_in(route: Route, responses: Sequence[Response]) -> Optional[Problem]:
         first, last = responses[0], responses[-1]
         if "traefik" not in last.headers.get("Via", "") or (
             route.token and CHECK_HEADER not in first.headers
@@ -87,42 +90,22 @@ class Proxy:
 
     def connect(self, host: str) -> socket.socket:
         port = max(int(port.name.partition("/")[0]) for port in self.spec.ports)
-        plain = socket.create_connection(("127.0.0.1", port), REQUEST_SECONDS)
-        if not self.is_direct:
+        plain = socket.create_connection(
+            (self.via, 443) if self.via else ("127.0.0.1", port), REQUEST_SECONDS
+        )
+        if not self.is_direct and not self.via:
             return plain
-        # The certificate is not verified: Traefik may still serve its default certificate, and the connection
-        # never leaves this host.
+        # The certificate is not verified: Traefik may still serve its default certificate, and no secret
+        # leaves this host.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         return context.wrap_socket(plain, server_hostname=host)
 
-    def await_certificates(self, routes: Sequence[Route]) -> None:
-        """Waits until Traefik has certificates for the host names whose DNS records point to this host."""
-        hosts = sorted({route.host for route in routes}) if self.is_direct else []
-        lacking = [host for host in hosts if not self.has_certificate(host)]
-        coming = [host for host in lacking if self.address in addresses_of(host)]
-        wait_until(
-            self.console.who,
-            CERTIFICATE_SECONDS,
-            "the certificates",
-            lambda: all(map(self.has_certificate, coming)),
-        )
-        for host in (host for host in coming if not self.has_certificate(host)):
-            self.console.warn(
-                f"{host} has no certificate yet; 'docker service logs {self.spec.name}' says why"
-            )
-
-    def has_certificate(self, host: str) -> bool:
+    def certificate(self, host: str) -> bytes:
+        """Returns the host's certificate in DER; empty if it has none yet."""
         try:
             with self.connect(host) as connection:
                 shown = connection.getpeercert(True) if isinstance(connection, ssl.SSLSocket) else None
         except OSError:
-            return False
-        return shown is not None and b"TRAEFIK DEFAULT CERT" not in shown
-
-
-def addresses_of(host: str) -> list[str]:
-    try:
-        return socket.gethostbyname_ex(host)[2]
-    except OSError:
-        return []
+            return b""
+        return shown if shown and b"TRAEFIK DEFAULT CERT" not in shown else b""

@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# Turns alerts on or off. Every node reports on its disks through a port of its address in the swarm, and reads nothing from it.
+# In: PORT (0 turns alerts off), URL (secret; empty for a worker), IS_FIRST (true for the manager that tests the URL).
+. shared/lib.sh
+. shared/units.sh
+
+UNIT=digitalocean-swarm-report
+URL_FILE=$TIMER_INPUTS/alerts-url
+
+main() {
+  if ((PORT == 0)); then
+    [[ ! -e $UNITS/$UNIT.socket ]] || systemctl stop "$UNIT.socket"
+    rm -f "$URL_FILE" "$UNITS/$UNIT.socket" "$UNITS/$UNIT@.service" "$UNITS/sockets.target.wants/$UNIT.socket"
+    systemctl daemon-reload
+    say "alerts are now off"
+    return
+  fi
+  [[ $IS_FIRST != true ]] || printf %s "$URL" | python3 -ES -m alerts.heartbeat "$NODE"
+  local address root
+  address=$(swarm_field .Swarm.NodeAddr)
+  root=$(swarm_field .DockerRootDir)
+  printf '%s\n' '[Socket]' "ListenStream=$address:$PORT" FreeBind=yes Accept=yes MaxConnections=8 TriggerLimitBurst=0 >"$UNITS/$UNIT.socket"
+  printf '%s\n' '[Unit]' CollectMode=inactive-or-failed '[Service]' "WorkingDirectory=$PWD" StandardOutput=socket StandardError=journal \
+    "ExecStart=bash -c '. shared/disk-problems.sh && disk_problems $NODE \"$root\" && echo end'" RuntimeMaxSec=20 >"$UNITS/$UNIT@.service"
+  systemctl daemon-reload
+  enable_unit "$UNIT.socket" sockets
+  systemctl restart "$UNIT.socket" || fail "alerts need the port $PORT/tcp of this node: stop what listens there ('ss -ltnp')"
+  [[ ! $URL ]] || (umask 077 && mkdir -p "$TIMER_INPUTS" && printf %s "$URL" >"$URL_FILE.new" && mv "$URL_FILE.new" "$URL_FILE")
+}
+
+run_step "$@"

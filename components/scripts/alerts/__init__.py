@@ -1,0 +1,5 @@
+"""Reports the findings of `checks` to a heartbeat URL, in the convention of https://healthchecks.io."""
+
+from pathlib import Path
+
+URL_FILE = Path("/etc/digitalocean-swarm/alerts-url")

@@ -1,0 +1,60 @@
+"""Decides which findings are worth an alert, and words them for a third party."""
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import TypedDict
+
+from checks.violation import Rule, Violation
+from model.swarm import Availability, Swarm
+
+# For how many minutes in a row a finding must be seen before an alert, and be absent before a recovery.
+MINUTES = 3
+# A node that is drained may be rebooting for an update.
+DRAINED_MINUTES = 15
+
+
+class Problem(TypedDict):
+    text: str
+    # The number of checks that must still see the problem before an alert.
+    wait: int
+    # The number of checks since it was last seen.
+    absent: int
+
+
+Problems = Mapping[str, Problem]
+
+
+def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[str, Problem]:
+    """Returns the problems after one more check."""
+    problems = {
+        key: Problem(text=problem["text"], wait=0, absent=problem["absent"] + 1)
+        for key, problem in known.items()
+        if not problem["wait"] and problem["absent"] + 1 < MINUTES
+    }
+    for violation in found:
+        # A service in a crash loop alternates between these two rules.
+        rule = Rule.RUNNING if violation.rule is Rule.CRASH_LOOP else violation.rule
+        key = f"{rule.value} {violation.about}"
+        wait = known[key]["wait"] if key in known else patience(swarm, violation)
+        problems[key] = Problem(text=public_text(swarm, violation), wait=max(0, wait - 1), absent=0)
+    return problems
+
+
+def alerted(problems: Problems) -> dict[str, str]:
+    return {key: problem["text"] for key, problem in problems.items() if not problem["wait"]}
+
+
+def patience(swarm: Swarm, violation: Violation) -> int:
+    node = swarm.node(violation.node_id)
+    if node and node.availability is Availability.DRAIN:
+        return DRAINED_MINUTES
+    return 1 if violation.rule is Rule.JOB else MINUTES
+
+
+def public_text(swarm: Swarm, violation: Violation) -> str:
+    """Leaves out the errors of tasks and the output of programs, which may quote secrets or file names."""
+    what = re.sub(r"(exited with -?\d+|its local copy failed): .*", r"\1", violation.what, flags=re.DOTALL)
+    for task in (task for service in swarm.services.values() for task in service.tasks if task.error):
+        if what.endswith(task.error):
+            what = what.removesuffix(task.error) + task.public_error
+    return f"{what}.\n  {violation.todo}."

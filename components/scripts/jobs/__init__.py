@@ -1,0 +1,11 @@
+"""Runs the `jobs` of compose files.
+
+A job is deployed as a service without replicas, so all rules for services apply to it. Each run is a copy of
+that service with one replica. Deployments do not see the copy, so they neither kill nor await it, and the
+swarm keeps the secrets that it uses. The copy is removed after the run, because the swarm would run it again
+once its node is removed.
+
+Three configs of the stack hold a job's history, the log of its last run, and its registry login, which the
+engine does not return with a service. A run starts only after a versioned update of the history, so two
+managers cannot both start it.
+"""

@@ -1,0 +1,147 @@
+"""Starts the runs of jobs, and records their results."""
+
+import json
+import subprocess
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass
+from typing import Optional
+
+from client.inspect import list_objects
+from client.parse import parse_services
+from client.state import State, create_config, find_config, read_config, remove
+from model.hashing import hash_of
+from model.jobs import MISSED_SECONDS, History, Triggers
+from model.service import Lifecycle, Service, Task
+from shared.engine import EngineError, ask
+from shared.progress import say
+from shared.service_labels import JOB_LABEL, LIFECYCLE_LABEL, LOGIN_LABEL, OWNER_LABEL, RUN_LABEL, STACK_LABEL
+
+# On the service of a run: its `History.started`.
+STARTED_LABEL = "digitalocean-swarm.run-started"
+# A config holds at most 500 kB.
+LOG_LINES, LOG_BYTES, LOG_SECONDS = 1000, 100_000, 10
+# The status of a run whose command has returned none, as for `docker run`.
+NO_STATUS = 125
+
+
+@dataclass(frozen=True)
+class Job:
+    definition: Service
+    state: State
+    run: Optional[Service]
+
+    @property
+    def name(self) -> str:
+        return self.definition.name
+
+    @property
+    def triggers(self) -> Triggers:
+        return Triggers.of(self.definition.spec)
+
+    @property
+    def history(self) -> History:
+        return History(**self.state.value).under(self.triggers, self.definition.updated_at)
+
+
+def name_for(job: str, kind: str) -> str:
+    """Returns the name of a job's `run`, `log` or `history`. Names have at most 63 characters."""
+    return f"{job[:48]}-{kind}-{hash_of(job)[:6]}"
+
+
+def job_of(services: Mapping[str, Service], name: str) -> Job:
+    own, labels = name_for(name, "history"), {STACK_LABEL: services[name].spec.stack, JOB_LABEL: name}
+    return Job(services[name], State(own, find_config(own), labels), services.get(name_for(name, "run")))
+
+
+def inspect_jobs(who: str) -> Mapping[str, Service]:
+    """Returns only the jobs and their runs, which is much cheaper than reading the swarm."""
+    definitions, runs = (list_objects(who, "services", label=[label]) for label in (JOB_LABEL, RUN_LABEL))
+    return parse_services(definitions + runs, list_objects(who, "tasks", label=[RUN_LABEL]) if runs else [])
+
+
+def ended_task(run: Optional[Service]) -> Optional[Task]:
+    return next((task for task in run.tasks if not task.is_live), None) if run else None
+
+
+def outcome_of(task: Task) -> tuple[int, str]:
+    if task.has_failed:
+        return task.exit_code if task.exit_code > 0 else NO_STATUS, task.public_error
+    return (0, "") if task.has_exited else (NO_STATUS, "it was stopped, because its node was drained or lost")
+
+
+def finish_runs(who: str) -> None:
+    services = inspect_jobs(who)
+    for run in services.values():
+        if run.spec.is_run and (task := ended_task(run)):
+            name = run.spec.label(RUN_LABEL)
+            if name in services:
+                record(job_of(services, name), run, task)
+            remove("services", run.id)
+
+
+def record(job: Job, run: Service, task: Task) -> None:
+    if str(job.history.started) != run.spec.label(STARTED_LABEL):
+        return
+    command = [
+        "timeout",
+        str(LOG_SECONDS),
+        "docker",
+        "service",
+        "logs",
+        "--raw",
+        f"--tail={LOG_LINES}",
+        run.id,
+    ]
+    log = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout[-LOG_BYTES:]
+    log += f"{task.error}\n".encode() if task.error else b""
+    try:
+        job.state.write(asdict(job.history.ended(*outcome_of(task))))
+    except EngineError:
+        # The timer and the command `run` may both have seen the end.
+        if job_of({job.name: job.definition}, job.name).history.started == job.history.started:
+            raise
+        return
+    remove("configs", name_for(job.name, "log"))
+    create_config(name_for(job.name, "log"), log or b"\n", job.state.labels)
+
+
+def start(job: Job, history: History) -> None:
+    """history: the job's history with the new run. Fails if the job's history has changed meanwhile."""
+    spec = job.definition.spec
+    job.state.write(asdict(history))
+    own = {RUN_LABEL: job.name}
+    labels = {
+        STACK_LABEL: spec.stack,
+        OWNER_LABEL: spec.label(OWNER_LABEL),
+        LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value,
+    }
+    labels |= {**own, STARTED_LABEL: str(history.started)}
+    template = spec.template.with_container(Labels={**spec.template.container.get("Labels", {}), **own})
+    run = spec.with_template(template).with_replicas(1).changed(Name=name_for(job.name, "run"), Labels=labels)
+    login = read_config(spec.label(LOGIN_LABEL)) if spec.label(LOGIN_LABEL) else b""
+    ask("POST", "/services/create", run.body, json.loads(login or b"{}"))
+
+
+def settled(job: Job, now: float) -> History:
+    """Returns the history, in which a run without a service has failed. It is not repeated."""
+    history = job.history
+    if history.started and not job.run and now - history.started > MISSED_SECONDS / 2:
+        return history.ended(NO_STATUS, "its service was not created, or was removed by hand")
+    return history
+
+
+def run_due_jobs(who: str, now: float) -> None:
+    finish_runs(who)
+    services = inspect_jobs(who)
+    for name in (name for name, service in services.items() if service.spec.defines_job):
+        try:
+            job = job_of(services, name)
+            before = settled(job, now)
+            history = before.at(job.triggers, now)
+            if history.started == before.started:
+                job.state.write(asdict(history))
+            else:
+                start(job, history)
+                say(who, f"started {name}")
+        except EngineError as error:
+            say(who, f"error: {name} was not started: {error}")

@@ -1,0 +1,69 @@
+"""Decides when a job runs."""
+
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from itertools import takewhile
+
+from model.cron import due_times
+from model.spec import ServiceSpec
+from shared.service_labels import JOB_LABEL
+
+# A due time counts as missed if no manager has handled it for this long.
+MISSED_SECONDS = 90
+
+
+@dataclass(frozen=True)
+class Triggers:
+    manual: bool = True
+    cron: str = ""
+    timezone: str = "UTC"
+    concurrency: str = "forbid"
+    missed_fires: str = "one"
+
+    @staticmethod
+    def of(spec: ServiceSpec) -> "Triggers":
+        return Triggers(**json.loads(spec.label(JOB_LABEL)))
+
+    @property
+    def schedule(self) -> str:
+        return f"{self.cron} {self.timezone}"
+
+    def after(self, moment: float) -> Iterator[float]:
+        return due_times(self.cron, self.timezone, moment) if self.cron else iter(())
+
+
+@dataclass(frozen=True)
+class History:
+    """What the managers remember of a job. Times are Unix times."""
+
+    schedule: str = ""
+    # All due times up to this one have been started, queued or skipped.
+    handled: float = 0
+    is_queued: bool = False
+    # When the run in progress was started; 0 if there is none.
+    started: float = 0
+    # The last run that has ended. `error` is empty if it has succeeded.
+    last_started: float = 0
+    status: int = 0
+    error: str = ""
+
+    def under(self, triggers: Triggers, deployed_at: float) -> "History":
+        """A new schedule counts from its deployment, so that a deployment starts no run."""
+        if self.schedule == triggers.schedule:
+            return self
+        return replace(
+            self, schedule=triggers.schedule, handled=max(self.handled, deployed_at), is_queued=False
+        )
+
+    def at(self, triggers: Triggers, now: float) -> "History":
+        """Handles the due times until `now`. A run is to be started if that changes `started`."""
+        due = max(takewhile(lambda moment: moment <= now, triggers.after(self.handled)), default=0)
+        is_due = bool(due) and (triggers.missed_fires == "one" or now - due <= MISSED_SECONDS)
+        history = replace(self, handled=due or self.handled)
+        if self.started:
+            return replace(history, is_queued=self.is_queued or (is_due and triggers.concurrency == "queue"))
+        return replace(history, started=now, is_queued=False) if is_due or self.is_queued else history
+
+    def ended(self, status: int, error: str) -> "History":
+        return replace(self, started=0, last_started=self.started, status=status, error=error)

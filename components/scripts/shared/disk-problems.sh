@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# Finds the problems of a host's disks and backups, for `status` and for alerts. It writes no file, as the disk may be full.
+
+# A file system is reported if it has used more than this percentage of its space or its inodes.
+MOST_USED=90
+
+block_volume_folders() { awk '$1 ~ /^[^#]*scsi-0DO_Volume_/ { print $2 }' "${FSTAB:-/etc/fstab}"; }
+
+# problem KEY WHAT FIX
+problem() { printf 'problem\t%s\t%s\t%s\n' "$@"; }
+
+# disk_problems NODE DATA_ROOT: prints a line for each problem.
+disk_problems() {
+  local folder space inodes folders=(/ "$2" "$2/volumes" /var/lib/containerd) reason
+  for folder in $(block_volume_folders); do
+    folders+=("$folder")
+    mountpoint -q "$folder" || problem "mount $folder" \
+      "$folder of $1 is not mounted: the services that use this block volume cannot read their data" \
+      "Attach the volume if it was detached, and reboot the droplet. Docker then starts after $folder is mounted"
+  done
+  # Each file system is reported once, under its first mount point. One without a limit on inodes shows "-".
+  df --output=source,size,pcent,ipcent,target "${folders[@]}" 2>/dev/null |
+    awk 'NR > 1 && !seen[$1, $2]++ { print $3 + 0, $4 + 0, $5 }' | while read -r space inodes folder; do
+    ((space <= MOST_USED)) || problem "space $folder" "the disk $folder of $1 is $space % full" "$(how_to_free "$1" "$folder")"
+    ((inodes <= MOST_USED)) || problem "inodes $folder" \
+      "the disk $folder of $1 has used $inodes % of its inodes, and each new file needs one" \
+      "Delete files on that node: \`du --inodes --one-file-system $folder | sort -n | tail\` shows the folders with the most"
+  done
+  [[ -e /etc/digitalocean-swarm/volume-backups.json ]] || return 0
+  # See backups/journal.py.
+  reason=$(grep -soP '"unreported": "\K(\\.|[^"])+' /var/lib/digitalocean-swarm/volume-backups.json) || return 0
+  problem backup "the last backup of the volumes on $1 failed: $reason" "\`digitalocean-swarm volumes backup\` tries again"
+}
+
+how_to_free() {
+  local folder
+  for folder in $(block_volume_folders); do
+    mountpoint -q "$folder" || continue
+    [[ $(stat --format %d "$folder") == "$(stat --format %d "$2")" ]] || continue
+    echo "Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs \$(findmnt --noheadings --output SOURCE $folder)\` on $1"
+    return
+  done
+  echo "Free some space on that node: \`docker system df\` shows what uses it, and \`docker image prune\` removes untagged images"
+}

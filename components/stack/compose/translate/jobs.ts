@@ -1,0 +1,88 @@
+/** Turns the top-level `jobs` into services, for scripts/jobs: https://docs.docker.com/reference/compose-file/jobs/ */
+import { HIDDEN } from "../load/variables";
+import { boolean, either, keys, list, named, oneOf, string } from "../shapes";
+import { own, type Tree, treeOf } from "../tree";
+import type { TranslationContext } from "./context";
+import { cronError, zoneNamed } from "./cron";
+import { LIFECYCLE_LABEL } from "./lifecycle";
+
+const JOB_LABEL = "digitalocean-swarm.job";
+const FOR_SERVICES = [
+  "deploy",
+  "restart",
+  "scale",
+  "extends",
+  "pre_start",
+  "post_start",
+  "pre_stop",
+  "ports",
+  "x-ports",
+];
+const TRIGGERS = keys({
+  manual: boolean,
+  schedule: either(
+    string,
+    list(
+      either(
+        string,
+        keys({
+          cron: string,
+          timezone: string,
+          concurrency: oneOf("forbid", "queue"),
+          missed_fires: oneOf("one", "skip"),
+        }),
+      ),
+    ),
+  ),
+});
+
+/** Returns the services together with one for each job. */
+export function withJobs(services: Tree, jobs: unknown, translation: TranslationContext): Tree {
+  const { complain, note } = translation;
+  note("jobs", "Docker calls this key experimental, so its syntax may change");
+  const added = named((job, at, _, name) => {
+    const { triggers, ...service } = treeOf(job);
+    if (own(services, name)) complain(at, "has the name of a service; rename one of them");
+    for (const key of FOR_SERVICES)
+      if (own(service, key)) complain(`${at}.${key}`, "is only for services; remove it");
+    const labels = {
+      [JOB_LABEL]: JSON.stringify(triggersOf(triggers, `${at}.triggers`, translation)),
+      [LIFECYCLE_LABEL]: "one-off",
+    };
+    return {
+      ...service,
+      deploy: { replicas: "1", endpoint_mode: "dnsrr", restart_policy: { condition: "none" }, labels },
+    };
+  })(jobs, "jobs", complain);
+  const all = { ...services, ...added };
+  for (const [name, service] of Object.entries(all))
+    for (const needed of Object.keys(treeOf(treeOf(service).depends_on)))
+      if (own(added, needed))
+        complain(
+          `services.${name}.depends_on`,
+          `names the job ${needed}, which no deployment runs; make it a service`,
+        );
+  return all;
+}
+
+function triggersOf(written: unknown, at: string, { complain }: TranslationContext): object {
+  const { manual, schedule = [] } = TRIGGERS(written ?? {}, at, complain) ?? {};
+  const [entry, ...more] = [schedule].flat();
+  if (entry === undefined) {
+    if (!manual) complain(at, "needs a `schedule`, or `manual: true`");
+    return {};
+  }
+  if (manual)
+    complain(
+      `${at}.manual`,
+      "cannot be true with a `schedule`; remove it, as a scheduled job can be run by hand too",
+    );
+  if (more.length > 0)
+    complain(`${at}.schedule`, "takes only one entry; use lists in its fields, or a second job");
+  const { cron = "", timezone = "UTC", ...rest } = typeof entry === "string" ? { cron: entry } : entry;
+  const [error, zone] = [cronError(cron), zoneNamed(timezone.trim())];
+  if (error && !cron.includes(HIDDEN)) complain(`${at}.schedule[0].cron`, error);
+  if (!zone && !timezone.includes(HIDDEN))
+    complain(`${at}.schedule[0].timezone`, `"${timezone}" is not a time zone such as Europe/Berlin`);
+  return { manual, cron: cron.trim().split(/\s+/).join(" "), timezone: zone, ...rest };
+}

@@ -1,0 +1,25 @@
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Reader } from "../common/reader";
+
+/**
+ * Alerts through a heartbeat URL. Each minute, one manager reports success or the problems that it has found.
+ * @change applied
+ */
+export interface AlertOptions {
+  /** The ping URL of a check at Healthchecks, or at a service that also takes failures at `URL/fail`. Secret. */
+  readonly url: pulumi.Input<string>;
+}
+
+/** Validates `alerts`, and returns its URL as a secret. */
+export function resolveAlerts(reader: Reader, { url }: AlertOptions): pulumi.Output<string> {
+  return pulumi.secret(
+    reader.read("alerts.url", url, (text, report) => {
+      if (!/^https?:\/\/[\w.:[\]-]+(\/[!-~]*)?$/.test(text.trim()))
+        report("is not a ping URL such as `https://hc-ping.com/UUID`");
+      else if (/\/(fail|start|log)\/?$/.test(text.trim()))
+        report("must be the plain ping URL: remove the last part of its path");
+      return text.trim().replace(/\/+$/, "");
+    }),
+  );
+}

@@ -1,0 +1,93 @@
+"""When jobs are due and started, and how they are planned."""
+
+import random
+from datetime import datetime, timezone
+from itertools import islice
+
+import pytest
+from cluster import Cluster, request, said, service
+from cronsim import CronSim
+
+from client.parse import iso_time, parse_time
+from model.cron import RANGES, due_times
+from model.jobs import History, Triggers
+
+
+def test_due_times_equal_those_of_cronsim():
+    draw = random.Random(1)
+
+    def field(least, most, is_day):
+        def part():
+            first, last = sorted(draw.sample(range(least, most + 1), 2))
+            step = draw.randint(2, 5)
+            # cronsim follows Debian's cron, in which a day field such as */2 counts as unrestricted.
+            return draw.choice(
+                [
+                    str(min(first, 28)),
+                    f"{min(first, 28)}-{last}",
+                    f"{min(first, 28)}-{last}/{step}",
+                    *[f"*/{step}"] * (not is_day),
+                ]
+            )
+
+        return "*" if draw.random() < 0.4 else ",".join(part() for _ in range(draw.randint(1, 3)))
+
+    for _ in range(1000):
+        cron = " ".join(field(*ends, i in (2, 4)) for i, ends in enumerate(RANGES))
+        start = draw.randint(1_700_000_000, 2_000_000_000)
+        theirs = (moment.timestamp() for moment in CronSim(cron, datetime.fromtimestamp(start, timezone.utc)))
+        assert list(islice(due_times(cron, "UTC", start), 5)) == list(islice(theirs, 5)), cron
+
+
+@pytest.mark.parametrize(
+    ("cron", "day", "times"),
+    [
+        ("30 2 * * *", "2027-03-28", ["28T01:30", "29T00:30"]),
+        ("30 2 * * *", "2027-10-31", ["31T00:30", "01T01:30"]),
+        ("30 * * * *", "2027-03-28", ["28T00:30", "28T01:30", "28T02:30"]),
+        ("30 * * * *", "2027-10-31", ["31T00:30", "31T01:30", "31T02:30"]),
+    ],
+)
+def test_summer_time_neither_skips_nor_repeats_a_run(cron, day, times):
+    moment = parse_time(f"{day}T00:00:00")
+    for expected in times:
+        moment = next(due_times(cron, "Europe/Berlin", moment))
+        assert iso_time(moment)[8:16] == expected
+
+
+HOURLY = "0 * * * *"
+
+
+@pytest.mark.parametrize(
+    ("missed", "now", "starts"), [("skip", 3601, True), ("skip", 9000, False), ("one", 9000, True)]
+)
+def test_a_due_time_starts_at_most_one_run(missed, now, starts):
+    triggers = Triggers(cron=HOURLY, missed_fires=missed)
+    history = History(handled=1).at(triggers, now)
+    assert bool(history.started) == starts
+    assert not history.ended(0, "").at(triggers, now + 60).started
+
+
+@pytest.mark.parametrize(("concurrency", "started"), [("forbid", 0), ("queue", 4000)])
+def test_a_due_time_during_a_run(concurrency, started):
+    triggers = Triggers(cron=HOURLY, concurrency=concurrency, missed_fires="skip")
+    history = History(handled=1, started=1).at(triggers, 3601)
+    assert (history.started, history.ended(0, "").at(triggers, 4000).started) == (1, started)
+
+
+def test_a_new_schedule_has_missed_nothing():
+    triggers = Triggers(cron=HOURLY)
+    assert not History("0 0 * * * UTC", 1).under(triggers, 3700).at(triggers, 3720).started
+
+
+@pytest.mark.parametrize("source", ["dumps", "/srv/dumps"])
+def test_the_data_of_a_job_is_pinned_and_protected_and_no_deployment_runs_it(source):
+    def file(*mounts):
+        job = service(*mounts, deploy={"labels": {"digitalocean-swarm.job": "{}"}})
+        return request({"dump": job}, release={"dump": {"lifecycle": "one-off"}})
+
+    cluster = Cluster()
+    for _ in range(2):
+        assert said(cluster.deploy(file(source))) == ""
+        assert cluster.services["shop_dump"].spec.is_pinned and not cluster.nodes_of("shop_dump")
+    assert cluster.plan(file()).refusals
