@@ -11,7 +11,15 @@ const test = needing("python");
  * The errors that explain themselves, each by its first fixed words. If you add an error to a script, add it here or to
  * docs/troubleshooting.md.
  */
-const CLEAR = ["the engine's swarm state is ...", "could not be set to ", "no leader", "swarm.... is "];
+const CLEAR = [
+  "the engine's swarm state is ...",
+  "could not be set to ",
+  "no leader",
+  "swarm.... is ",
+  "alerts.url does not accept",
+  "alerts need the port",
+  "; if the image is private",
+];
 
 /** Returns the scripts that run on nodes and whose file names have this ending. */
 function scripts(end: string): string[] {

@@ -57,7 +57,8 @@ const TYPED: Readonly<Record<string, string>> = {
   '"$(curl -s https://api.ipify.org)/32"': "203.0.113.7/32",
   "<install-drivers.sh": "#!/bin/sh",
   "SNAPSHOT-ID": "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab",
-  "": "secret",
+  // A secret at a prompt, which may have to be a URL.
+  "": "https://secret.example",
 };
 
 test("there are commands that change a part of the configuration", () => {

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -36,7 +37,7 @@ export async function swarm(
   args: readonly string[],
   { outputs = {}, env = {}, cwd = path.dirname(CLI) }: CommandOptions = {},
 ): Promise<CommandResult> {
-  const file = path.join(world.dir, "outputs.json");
+  const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
   try {
     const { exitCode, stdout, stderr } = await execa(

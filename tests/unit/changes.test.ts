@@ -8,7 +8,7 @@ import { makeCluster } from "./cluster";
 import { ED25519, OTHER } from "./key-pairs";
 import type { Recording } from "./mocks";
 import { after, guarded } from "./next-up";
-import { BACKUP } from "./validate-backup-cases";
+import { BACKUP, VOLUME_BACKUPS } from "./validate-backup-cases";
 
 type Values = Readonly<Record<string, unknown>>;
 /** The new value, other arguments that the cluster has before and after, and others that it gets with the edit. */
@@ -153,6 +153,24 @@ const EDITS: Record<string, Edit> = {
     },
     { backup: BACKUP },
   ),
+  ...below(
+    "volumeBackups",
+    {
+      endpoint: ["https://other.example"],
+      bucket: ["other"],
+      accessKeyId: ["OTHER"],
+      secretAccessKey: ["other"],
+      password: ["another long password"],
+      region: ["ams3"],
+      prefix: ["other"],
+      schedule: ["hourly"],
+      keepDays: [3],
+      maxPauseSeconds: [7],
+      takeOver: ["cluster"],
+    },
+    { volumeBackups: VOLUME_BACKUPS },
+  ),
+  "alerts.url": ["https://hc.example/ping/2", { "alerts.url": "https://hc.example/ping/1" }],
   deleteData: [["shop_rows"]],
   ...below(
     "volumeSnapshots",

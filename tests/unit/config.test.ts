@@ -7,7 +7,7 @@ import { CLUSTER } from "../../components/table";
 import program from "../../index";
 import { quiet, startRecording } from "./mocks";
 import { configure, faults, GOOD, type Leaf, stored } from "./stack-config";
-import { BACKUP, IDENTITY } from "./validate-backup-cases";
+import { BACKUP, IDENTITY, VOLUME_BACKUPS } from "./validate-backup-cases";
 
 /** Every key that there is, with a value that the program gets as it is. */
 const EVERYTHING = {
@@ -49,6 +49,8 @@ const EVERYTHING = {
   },
   reservedIp: "192.0.2.20",
   volumeSnapshots: { token: "TOKEN", apiEndpoint: "https://api.example", keep: 3 },
+  volumeBackups: { ...VOLUME_BACKUPS, keepDays: 7, maxPauseSeconds: 10, takeOver: "cluster" },
+  alerts: { url: "https://hc.example/ping/1" },
   imageCleanup: { days: 30 },
   deleteData: ["shop_rows"],
   firewall: {

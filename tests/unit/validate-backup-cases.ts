@@ -27,24 +27,39 @@ const identity = (title: string, text: string): Case => [
   "does not contain an age secret key, which is a line like `AGE-SECRET-KEY-1...`",
 ];
 
-const { endpoint, bucket, accessKeyId, secretAccessKey } = BACKUP;
-const VOLUMES = { endpoint, bucket, accessKeyId, secretAccessKey, password: "a password" };
+const { endpoint, accessKeyId, secretAccessKey } = BACKUP;
+export const VOLUME_BACKUPS = {
+  endpoint,
+  bucket: "volumes",
+  accessKeyId,
+  secretAccessKey,
+  password: "a password",
+};
 
 export const BACKUP_CASES: Record<string, Case[]> = {
+  alerts: [
+    ["only the check's ID", { alerts: { url: "5f1e8c2a" } }, "alerts.url", /^is not a ping URL/],
+    [
+      "the URL for failures",
+      { alerts: { url: "https://hc.example/1/fail" } },
+      "alerts.url",
+      /plain ping URL/,
+    ],
+  ],
   volumeBackups: [
     [
       "the bucket of `backup`",
-      { backup: BACKUP, volumeBackups: VOLUMES },
+      { backup: BACKUP, volumeBackups: { ...VOLUME_BACKUPS, bucket: BACKUP.bucket } },
       "volumeBackups.bucket",
       /expiry rule/,
     ],
     [
       "two lines",
-      { volumeBackups: { ...VOLUMES, password: "a\nb" } },
+      { volumeBackups: { ...VOLUME_BACKUPS, password: "a\nb" } },
       "volumeBackups.password",
       /^must be one line/,
     ],
-    ["no retention", { volumeBackups: { ...VOLUMES, keepDays: 0 } }, "volumeBackups.keepDays", /3650/],
+    ["no retention", { volumeBackups: { ...VOLUME_BACKUPS, keepDays: 0 } }, "volumeBackups.keepDays", /3650/],
   ],
   backup: [
     one(
