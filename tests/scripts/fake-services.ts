@@ -13,6 +13,7 @@ export interface ServiceSpec {
     ContainerSpec: {
       Image: string;
       Mounts?: object[];
+      Command?: string[];
       Args?: string[];
       Env?: string[];
       Healthcheck?: object;
@@ -241,6 +242,10 @@ export class FakeServices {
           Constraints.every(one => fits(node, one)),
       );
       const free = fitting.find(({ Spec }) => Spec.Availability === "active")?.ID;
+      if (isPull(service.Spec)) {
+        this.pull(service, fitting);
+        continue;
+      }
       const isCurrent = (task: Task) =>
         essenceOf(task.Spec) === essenceOf(service.Spec.TaskTemplate) &&
         task.JobIteration === service.JobStatus?.JobIteration;
@@ -257,6 +262,13 @@ export class FakeServices {
           this.start(service, slot, free);
       }
     }
+  }
+
+  /** Gives each node one task that fails for lack of its command, unless the node rejects the image. */
+  private pull(service: Service, nodes: readonly EngineNode[]): void {
+    if (this.tasks.some(({ ServiceID }) => ServiceID === service.ID)) return;
+    for (const [i, { ID }] of nodes.entries()) this.start(service, i + 1, ID);
+    for (const task of this.toRun(service.ID)) stop(task, "failed");
   }
 
   private start({ ID: ServiceID, Spec, JobStatus }: Service, Slot: number, node?: string): void {
@@ -310,6 +322,8 @@ export class FakeServices {
 }
 
 const portsOf = (spec?: ServiceSpec) => spec?.EndpointSpec?.Ports ?? [];
+const isPull = ({ TaskTemplate }: ServiceSpec) =>
+  TaskTemplate.ContainerSpec.Command?.[0] === "/dev/null/pull";
 const hasCheck = ({ TaskTemplate }: ServiceSpec) =>
   JSON.stringify(TaskTemplate.ContainerSpec.Healthcheck ?? {}).includes("CMD");
 const essenceOf = (spec: ServiceSpec["TaskTemplate"]) =>

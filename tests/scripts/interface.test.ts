@@ -12,6 +12,7 @@ import {
 } from "../../components/swarm/commands/script";
 import { COPY, PLACE, scriptArchive } from "../../components/swarm/commands/script-copy";
 import { makeCluster } from "../unit/cluster";
+import { VOLUME_BACKUPS } from "../unit/validate-backup-cases";
 import { FakeHost, SCRIPTS } from "./fake-host";
 
 const TEXT = `it's $HOME "x" \`y\` \\ \\n \n\u2028ü`;
@@ -42,7 +43,7 @@ test.each(files.filter(file => file.endsWith(".sh")))(
     const defined = spawnSync("bash", ["--norc", "-c", program], { cwd: SCRIPTS, encoding: "utf8" }).stdout;
     const lines = read(file)
       .split("\n")
-      .filter(line => !line.trimStart().startsWith("#"));
+      .filter(line => !/^\s*(#|"ExecStart=)/.test(line));
     const called = [...all].filter(name =>
       new RegExp(`(^|[\\s(!{;&|])${name}\\b(?!\\()`, "m").test(lines.join("\n")),
     );
@@ -146,6 +147,8 @@ describe("a command line", () => {
 /** The arguments with which a new cluster runs every script that the program starts itself. */
 const EVERYTHING = {
   maintenance: "spring",
+  alerts: { url: "https://hc.example/ping/1" },
+  volumeBackups: VOLUME_BACKUPS,
   firewall: { sshFrom: ["192.0.2.7/32"], dockerApiFrom: ["192.0.2.0/24"] },
   swarm: {
     reconcile: "1",
@@ -163,6 +166,8 @@ const OTHERS: ScriptName[] = [
   "restore-backup",
   "take-backup",
   "take-snapshots",
+  "take-volume-backups",
+  "every-minute",
   "clean-images",
   "image-cleanup",
   "update-host",

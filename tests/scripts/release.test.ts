@@ -354,6 +354,18 @@ describe("an image", () => {
     );
   });
 
+  test("that no node can pull stops no task", async () => {
+    const host = swarmWith();
+    const { objects, specs } = host.engine;
+    objects.registry.image = "sha256:1";
+    await deploy(host, file());
+    objects.registry.image = "sha256:2";
+    specs.fateOf = ({ ContainerSpec }) => (ContainerSpec.Image.endsWith(":2") ? "rejected" : "runs");
+    const { stderr } = await deploy(host, file(), "shop", { redeploy: "1" });
+    expect(stderr).toContain("shop_api was not stopped, because its new image could not be pulled");
+    expect(specs.events.filter(one => one === "shop_api starts")).toHaveLength(1);
+  });
+
   const stored = { auths: { "https://index.docker.io/v1/": { auth: btoa("own:a:b") } } };
   const registries = [{ server: "docker.io", username: "ci", password: "token" }];
   test.each([

@@ -79,11 +79,9 @@ def hold_routes(client: StackClient, specs: Sequence[ServiceSpec]) -> None:
         }
     template = {"ContainerSpec": {"Image": NO_IMAGE}, "Networks": [{"Target": INGRESS_NETWORK}]}
     spec = with_objects(temporary(client, {"Replicated": {"Replicas": 0}}, template), objects)
-    client.call(
-        "POST",
-        "/services/create",
-        spec.with_labels({"traefik.enable": "true", "traefik.swarm.lbswarm": "true"}).body,
-    )
+    spec = spec.with_labels({"traefik.enable": "true", "traefik.swarm.lbswarm": "true"})
+    # Traefik sees a virtual IP only if the spec names that mode.
+    client.call("POST", "/services/create", spec.changed(EndpointSpec={"Mode": "vip"}).body)
 
 
 def pull_images(
@@ -100,11 +98,8 @@ def pull_images(
         }
         login = auth_header(spec.template.image, client.request.registries)
         client.console.say(f"pulls the image of {spec.name}")
-        pulls[
-            client.call("POST", "/services/create", temporary(client, {"Global": {}}, template).body, login)[
-                "ID"
-            ]
-        ] = spec
+        puller = temporary(client, {"Global": {}}, template)
+        pulls[client.call("POST", "/services/create", puller.body, login)["ID"]] = spec
     ended: dict[str, dict[str, Task]] = {key: {} for key in pulls}
 
     def have_ended() -> bool:
