@@ -39,7 +39,10 @@ export async function printLastRun(
   { name, lastRun, log }: JobStatus,
   tail: string,
 ): Promise<void> {
-  if (!lastRun) return report(`${name} has not run yet`);
+  if (!lastRun) {
+    report(`${name} has not run yet`);
+    return;
+  }
   const script = `set -o pipefail; docker config inspect --format '{{printf "%s" .Spec.Data}}' "$1" | head -n -1 | tail -n "$2"`;
   const { code, stdout, stderr } = await ssh.bash(manager, script, [log, tail === "all" ? "+1" : tail]);
   if (code !== 0) throw new CommandFailed(`the log of ${name} cannot be read: ${stderr.trim()}`);

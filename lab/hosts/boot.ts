@@ -4,10 +4,10 @@
  */
 import type Docker from "dockerode";
 
-import { whileThawing } from "./freezer";
 import { ignoreStatus, statusOf } from "../engine/errors";
 import { waitFor } from "../engine/wait";
 import { execIn } from "./exec";
+import { whileThawing } from "./freezer";
 
 const BOOT_MS = 5 * 60_000;
 const SHUTDOWN_SECONDS = 90;

@@ -1,7 +1,6 @@
 /** Runs droplets as containers, each with its own systemd, sshd, cloud-init and Docker engine. */
 import type Docker from "dockerode";
 
-import { whileThawing } from "./freezer";
 import { prioritizeDroplets } from "../engine/cgroups";
 import { type EngineInfo, engineInfo } from "../engine/engine";
 import { ignoreStatus, messageOf } from "../engine/errors";
@@ -14,6 +13,7 @@ import type { ContainerHostsOptions } from "./container-hosts-options";
 import { createMachine, DROPLET_LABEL, volumeName } from "./container-settings";
 import { DropletDirectories } from "./droplet-directories";
 import { runInside } from "./exec";
+import { whileThawing } from "./freezer";
 import type {
   HostBalancer,
   HostFirewall,

@@ -25,7 +25,7 @@ test("backups are taken on the schedule, and root alone can read the credentials
   expect(here.read(SETTINGS)).toBe('{"storage": "secret"}\n');
   expect(statSync(here.path(SETTINGS)).mode & 0o77).toBe(0);
   expect(here.read(TIMER.replace("/", "/timers.target.wants/"))).toBe(here.read(TIMER));
-  expect(systemctl(here).at(-1)).toBe("systemctl restart digitalocean-swarm-backup.timer");
+  expect(systemctl(here)).toContain("systemctl restart digitalocean-swarm-backup.timer");
 });
 
 test("the timer's file is written only if its schedule changes", async () => {
@@ -39,7 +39,7 @@ test("the timer's file is written only if its schedule changes", async () => {
   expect(changed()).toBeGreaterThan(1000);
 });
 
-test("nothing is left of backups that are turned off, and a second run does nothing", async () => {
+test("nothing is left of backups that are turned off, and a second run only renews the timer of jobs", async () => {
   const here = host();
   await run(here);
   expect(await run(here, OFF)).toMatchObject({ code: 0 });
@@ -47,7 +47,10 @@ test("nothing is left of backups that are turned off, and a second run does noth
     expect([file, existsSync(here.path(file))]).toEqual([file, false]);
   const calls = systemctl(here).length;
   expect(await run(here, OFF)).toEqual({ code: 0, stdout: "", stderr: "" });
-  expect(systemctl(here)).toHaveLength(calls);
+  expect(systemctl(here).slice(calls)).toEqual([
+    "systemctl daemon-reload",
+    "systemctl restart digitalocean-swarm-minute.timer",
+  ]);
 });
 
 test("a schedule that systemd does not accept is refused, and the error names the argument", async () => {

@@ -29,9 +29,8 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
         due = next(job.triggers.after(history.handled), now)
         if history.error:
             what = f"the job {name} failed in its run of {iso_time(history.last_started)}: {history.error}"
-            yield Violation(
-                Rule.JOB, name, what, f"{logs}, and `digitalocean-swarm run {name}` runs it again"
-            )
+            again = f", and `digitalocean-swarm run {name}` runs it again" if job.triggers.manual else ""
+            yield Violation(Rule.JOB, name, what, logs + again)
         if now - due > OVERDUE_SECONDS:
             todo = "`journalctl -u digitalocean-swarm-minute` on the leader shows the reason"
             yield Violation(Rule.RUNNING, name, f"the job {name} was not started at {iso_time(due)}", todo)

@@ -3,7 +3,6 @@ import * as assert from "node:assert/strict";
 import { access } from "node:fs/promises";
 
 import { quote } from "../../../components/swarm/commands/script";
-import type { World } from "../world";
 import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
@@ -11,6 +10,7 @@ import { Ledger } from "../ledger";
 import { say } from "../make-world";
 import type { Scenario } from "../scenario";
 import { Storage } from "../storage";
+import type { World } from "../world";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
