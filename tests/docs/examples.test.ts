@@ -52,13 +52,13 @@ const CHANGES = [...PAGES]
   }))
   .filter(({ changes }) => changes.length > 0);
 
-/** The values that a reader, the shell or a prompt puts in place of some words. */
+/** The values that a reader, the shell or a prompt puts in place of some words, or gives to a key. */
 const TYPED: Readonly<Record<string, string>> = {
   '"$(curl -s https://api.ipify.org)/32"': "203.0.113.7/32",
   "<install-drivers.sh": "#!/bin/sh",
   "SNAPSHOT-ID": "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab",
-  // A secret at a prompt, which may have to be a URL.
-  "": "https://secret.example",
+  "alerts.url": "https://hc.example/ping/1",
+  "": "secret",
 };
 
 test("there are commands that change a part of the configuration", () => {
@@ -74,7 +74,7 @@ test.each(CHANGES)(
     );
     setPath(values, "firewall.sshFrom[0]", "203.0.113.7/32");
     for (const [key = "", value = ""] of changes)
-      setPath(values, key, TYPED[value] ?? value.replace(/^'(.*)'$/, "$1"));
+      setPath(values, key, TYPED[key] ?? TYPED[value] ?? value.replace(/^'(.*)'$/, "$1"));
     await configure(values);
     const { name, args } = readConfig();
     // The pages have only placeholders for the keys and the bucket of backups.
