@@ -60,8 +60,8 @@ def main(
                 node,
                 node_id,
                 kept,
-                f"services would be worse off without it: {'; '.join(lost)}. Mend that, then run 'pulumi up'"
-                " again. To take the node out all the same, set swarm.allowMissingReplicas to true before",
+                f"services would be worse off without it: {'; '.join(lost)}. Fix that, then run 'pulumi up'"
+                " again. To remove the node anyway, first set swarm.allowMissingReplicas to true",
             )
         last = find_node(node, node_id)
         was_manager = last is not None and is_manager(last)

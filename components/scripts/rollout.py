@@ -171,7 +171,7 @@ def drain(node: Json, seconds: int) -> None:
         )
     lost = left_worse_off(name, node_id, before, seconds, comes_back=True)
     if lost:
-        give_up(node, f"services are worse off without it: {'; '.join(lost)}. Mend that")
+        give_up(node, f"services are worse off without it: {'; '.join(lost)}. Fix that")
 
 
 def first_look(swarm: Swarm, node_id: str) -> Json:

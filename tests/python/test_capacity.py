@@ -7,6 +7,7 @@ from data.inventory import Inventory
 from data.pins import start_anew
 from drain.relocate import services_to_relocate
 from model.constraints import matches
+from model.swarm import Availability
 
 MEMORY = {"deploy": {"resources": {"reservations": {"memory": "3g"}}}}
 PORT = {"ports": [{"target": 80, "published": 8080, "mode": "host", "protocol": "tcp"}]}
@@ -82,3 +83,26 @@ def test_a_service_is_moved_before_a_drain_only_if_that_is_needed_and_possible(w
     cluster.deploy(request({"web": web, "big": service(on="n1", **MEMORY)}))
     cluster.run(cluster.services["shop_web"].spec, on)
     assert [found.name for found in services_to_relocate(cluster.swarm, ["n0"])] == ["shop_web"] * is_moved
+
+
+@CLAIMS
+@pytest.mark.parametrize("full, free", [("n0", "n1"), ("n1", "n0")])
+def test_volumes_are_brought_together_on_a_node_with_room(claim, full, free):
+    cluster = Cluster(2)
+    others = {"web": service("files", on=full), "big": service(on=full, **claim)}
+    cluster.deploy(request({**others, "db": service("rows", **claim)}))
+    edited = {**others, "web": service("files"), "db": service("rows", "files:ro", **claim)}
+    [refusal] = cluster.plan(request(edited)).refusals
+    assert refusal.endswith(f"volumes move shop_files {free}")
+
+
+@pytest.mark.parametrize(
+    "placement", [{"max_replicas_per_node": 1}, {"preferences": [{"spread": "node.labels.a"}]}]
+)
+def test_each_placement_setting_is_an_edit_that_a_drained_node_blocks(placement):
+    cluster = Cluster()
+    cluster.deploy(request({"web": service("files")}))
+    cluster.change("n0", availability=Availability.DRAIN)
+    assert not cluster.plan(request({"web": service("files")})).refusals
+    [refusal] = cluster.plan(request({"web": service("files", deploy={"placement": placement})})).refusals
+    assert "whose availability is drain" in refusal

@@ -79,7 +79,7 @@ def left_worse_off(
         return [service for service, running, wanted in counts if running < min(before[service.name], wanted)]
 
     def worse_off() -> list[Service]:
-        return [service for service in reduced() if not has_no_place(service, comes_back)]
+        return [service for service in reduced() if not has_no_place(swarm, service, comes_back)]
 
     def is_hopeless(service: Service) -> bool:
         rejected = (task for task in service.tasks if task.id not in earlier and task.state is State.REJECTED)
@@ -118,7 +118,7 @@ def why_not_running(service: Service) -> str:
     return error or "they have not started yet"
 
 
-def has_no_place(service: Service, comes_back: bool) -> bool:
+def has_no_place(swarm: Swarm, service: Service, comes_back: bool) -> bool:
     """Returns whether no other node may run the tasks that a service waits for, or none will start."""
     excused = f"{EXCLUDED}|{TAKEN}" if comes_back else EXCLUDED
 
@@ -129,6 +129,9 @@ def has_no_place(service: Service, comes_back: bool) -> bool:
 
     if not service.waiting_tasks:
         return bool(service.stopped_replicas) or service.spec.mode.is_global
+    # The scheduler gives one reason for each node, and checks resources before constraints.
+    if not any(node.takes_tasks for node in swarm.fitting(service.spec.template.constraints)):
+        return all(task.has_no_node for task in service.waiting_tasks)
     return all(is_excused(task.error) for task in service.waiting_tasks)
 
 

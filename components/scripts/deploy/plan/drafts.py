@@ -62,7 +62,12 @@ class Draft:
             return True
         before = self.running.spec
         is_scaled = self.spec.replicas != before.replicas and not self.spec.defines_job
-        return is_scaled or self.spec.own_constraints != before.own_constraints
+        return is_scaled or own_placement(self.spec) != own_placement(before)
+
+
+def own_placement(spec: ServiceSpec) -> tuple[object, ...]:
+    """Returns everything that `deploy.placement` sets."""
+    return spec.own_constraints, spec.max_per_node, spec.template.placement.get("Preferences") or []
 
 
 def written_specs(request: Request, file: compose.File) -> Mapping[str, ServiceSpec]:

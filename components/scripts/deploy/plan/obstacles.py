@@ -107,7 +107,10 @@ class Obstacles:
                 " service its own volume"
             )
             return
-        target = min(allowed or on_disk or group.nodes, key=lambda node: not node.takes_tasks)
+        target = min(
+            allowed or on_disk or group.nodes,
+            key=lambda node: (not node.takes_tasks, not self.with_room(group, [node])),
+        )
         for copy in group.copies:
             if copy.node and copy.node is not target and copy.node.mark(copy.name) == MEMORY:
                 yield Obstacle(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
