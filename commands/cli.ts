@@ -13,13 +13,15 @@ import { Api } from "./api";
 import { bundle } from "./bundle/bundle";
 import { type Cluster, nodeOf } from "./cluster";
 import { readConfig } from "./config";
-import { confirm } from "./confirm";
+import { confirm } from "./prompt";
 import { makeSshContext, makeTlsContext, removeContext } from "./context";
 import { currentCluster } from "./current-cluster";
 import { checksText } from "./doctor/check";
 import { doctor, type DoctorOptions } from "./doctor/doctor";
 import { wantedOf } from "./doctor/wanted";
 import { type ImageOptions, makeImage } from "./image/image";
+import { addInit } from "./init/command";
+import { MANIFEST } from "./package";
 import { inspectCluster } from "./inspect/inspect";
 import { inspectSwarm } from "./inspect/swarm";
 import { findOrphans, orphansText } from "./orphans";
@@ -75,6 +77,7 @@ function count(text: string): number {
 
 const program = new Command("digitalocean-swarm")
   .description("Inspects and manages the Docker Swarm of a Pulumi stack.")
+  .version(MANIFEST.version, "--version", "print the version of this command")
   .enablePositionalOptions()
   .exitOverride()
   .option(
@@ -88,6 +91,8 @@ const program = new Command("digitalocean-swarm")
 const source = () => program.opts<Source>();
 const clusterAndState = () => currentCluster(source());
 const clusterOf = async (): Promise<Cluster> => (await clusterAndState()).cluster;
+
+addInit(program);
 
 program
   .command("status")

@@ -54,6 +54,8 @@ export interface RunOptions {
   readonly stdin?: string;
   /** The program is killed after this time, in seconds. @default 60 */
   readonly seconds?: number;
+  /** @default this process's working directory */
+  readonly cwd?: string;
   /** Kills the program. */
   readonly signal?: AbortSignal;
 }
@@ -65,10 +67,10 @@ export interface RunOptions {
 export function run(
   program: string,
   args: readonly string[],
-  { stdin = "", seconds = 60, signal }: RunOptions = {},
+  { stdin = "", seconds = 60, signal, cwd }: RunOptions = {},
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const child = start(program, args, { stdio: "pipe", signal });
+    const child = start(program, args, { stdio: "pipe", signal, cwd });
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     child.stdout?.on("data", (chunk: Buffer) => output.stdout.push(chunk));
     child.stderr?.on("data", (chunk: Buffer) => output.stderr.push(chunk));

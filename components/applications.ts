@@ -3,8 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
+import { accessTo, mayBeHttp, urlAt } from "./network/ports";
 import { savedValues } from "./saved-config";
-import { SwarmStack } from "./stack/swarm-stack";
+import { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 import type { SwarmCluster } from "./swarm-cluster";
 
 /**
@@ -29,10 +30,19 @@ export function applicationsOn(
       new SwarmStack(name, { ...args, ...own, cluster: (ingress ?? cluster).access }).services,
     ] as const;
   });
-  const urls = pulumi
-    .all(made.map(([, services]) => services))
-    .apply(all => all.flat().flatMap(service => service.urls));
-  return { services: Object.fromEntries(made), ...(ingress && { ingressAddress: ingress.address, urls }) };
+  const all = pulumi.all(made.map(([, services]) => services)).apply(lists => lists.flat());
+  const urls = ingress ? all.apply(services => services.flatMap(service => service.urls)) : urlsOfPorts(cluster, all);
+  return { services: Object.fromEntries(made), ...(ingress && { ingressAddress: ingress.address }), urls };
+}
+
+/** Returns a URL at the control endpoint for each published port that is open to everyone. */
+function urlsOfPorts(cluster: SwarmCluster, all: pulumi.Output<ServiceOutput[]>): pulumi.Output<string[]> {
+  return pulumi.all([all, cluster.controlEndpoint, cluster.openPorts]).apply(([services, address, open]) =>
+    services
+      .flatMap(({ ports }) => ports.filter(port => port.endsWith("/tcp")).map(port => parseInt(port)))
+      .filter(port => mayBeHttp(port) && accessTo(port, "tcp", open) === "all")
+      .map(port => urlAt(address, port)),
+  );
 }
 
 /**

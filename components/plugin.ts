@@ -3,11 +3,12 @@
  * provider, which loads this file through `main` in `package.json`. Node.js programs get the compiled package through
  * `exports` instead. `Swarm` is not exported here: its arguments are resources, so only TypeScript programs can use it.
  */
-import "./stack-traces";
 import "./common/runner";
 
 import { serveAsPlugin } from "./common/run";
+import { skipUnusedTraces } from "./stack-traces";
 
+skipUnusedTraces();
 serveAsPlugin();
 
 export { SwarmIngress } from "./ingress/swarm-ingress";

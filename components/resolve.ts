@@ -9,7 +9,7 @@ import { resolveNetwork } from "./network/resolve";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
 import { resolvePoolSoftware, resolveSoftware } from "./nodes/software";
 import type { HostSoftware } from "./nodes/user-data";
-import { deadAgent } from "./ssh/agent";
+import { machineErrors } from "./common/machine";
 import { checkSsh } from "./ssh/keys";
 import { resolveSsh } from "./ssh/resolve";
 import { resolveAlerts } from "./swarm/alerts";
@@ -96,7 +96,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const volumeBackups =
     args.volumeBackups && resolveVolumeBackups(reader, name, args.volumeBackups, args.backup);
   checkPrivatePools(reader, args);
-  reader.errors.push(...deadAgent());
+  reader.errors.push(...machineErrors());
   reader.raise();
   return {
     subject,

@@ -1,8 +1,8 @@
 /**
  * Speeds up large clusters by skipping unused stack traces. Pulumi's SDK captures a trace for each of its promises, but
  * shows the traces only if `PULUMI_DEBUG_PROMISE_LEAKS` is set. Resolving them through source maps would take most of
- * the run time. All other errors keep their traces. The change affects the whole process, so only this package's own
- * program and its plugin import this file.
+ * the run time. All other errors keep their traces. The change affects the whole process, so only `swarmFromConfig`
+ * and the plugin make it.
  */
 
 /**
@@ -10,10 +10,12 @@
  * SDK and to constructors.
  */
 const CREATOR = 5;
+
+export function skipUnusedTraces(): void {
 const { prepareStackTrace: mapped } = Error as {
   readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;
 };
-if (mapped && !process.env.PULUMI_DEBUG_PROMISE_LEAKS) {
+if (!mapped || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
   Error.prepareStackTrace = (error, frames) =>
     frames[0]?.getFunctionName() === "debuggablePromise" ? "" : mapped(error, toKeep(frames));
 }

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 
 import type { Check } from "../../components/account/checks";
+import { WINDOWS } from "../../components/common/machine";
 import { isIn } from "../../components/network/cidr";
 import { deadAgent } from "../../components/ssh/agent";
 import { messageOf, run } from "../process";
@@ -14,6 +15,7 @@ const ADDRESS_SERVICE = "https://api.ipify.org";
 
 /** Checks that the programs needed by `pulumi up` are installed on this machine, in supported versions. */
 export async function checkMachine(): Promise<Check[]> {
+  if (process.platform === "win32") return [WINDOWS];
   const { node } = process.versions;
   // Other Node.js versions from 20 on usually work, although npm warns about them.
   const old = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };

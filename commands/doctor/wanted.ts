@@ -45,7 +45,7 @@ interface Pool extends Machine {
 
 /**
  * Reads the cluster's settings from the stack's configuration. Recognises the keys used by this package's own Pulumi program
- * and by its project template, whatever project name they are prefixed with.
+ * and by the template of earlier releases, whatever project name they are prefixed with.
  */
 export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): Wanted {
   const own: Readonly<Record<string, unknown>> = Object.fromEntries(

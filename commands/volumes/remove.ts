@@ -1,6 +1,6 @@
 /** `volumes remove`: deletes a volume that no service uses. */
 import { nodeOf } from "../cluster";
-import { confirm } from "../confirm";
+import { confirm } from "../prompt";
 import { CommandFailed } from "../process";
 import { Disk, type Session } from "./disk";
 import { Manager } from "./manager";

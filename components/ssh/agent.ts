@@ -16,13 +16,12 @@ const checked = new Map<string, Fault[]>();
 /**
  * Returns a validation error if `SSH_AUTH_SOCK` points to an SSH agent that does not respond. The command provider
  * connects to the agent before each Command, even if a key is given, and fails if the agent is dead. A program cannot
- * turn that off (`tryGetDefaultAgentSocket` in pulumi-command's provider/pkg/provider/remote/connection_unix.go). On
- * Windows the provider ignores a missing agent.
+ * turn that off (`tryGetDefaultAgentSocket` in pulumi-command's provider/pkg/provider/remote/connection_unix.go).
  *
  * @param socket - Path of the agent's socket.
  */
 export function deadAgent(socket = process.env.SSH_AUTH_SOCK): Fault[] {
-  if (!socket || process.platform === "win32") return [];
+  if (!socket) return [];
   const known = checked.get(socket) ?? checkAgent(socket);
   checked.set(socket, known);
   return known;

@@ -18,7 +18,7 @@ interface Port {
   readonly protocol?: string;
 }
 
-const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];
+export const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];
 
 /** Returns a warning for each service with a published port that the firewall does not open to anyone. */
 export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] {

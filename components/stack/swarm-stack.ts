@@ -8,7 +8,7 @@ import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
 import { historyOf } from "../last-state/stacks";
 import { otherClusters, withOwnCluster } from "../ssh/access";
-import { deadAgent } from "../ssh/agent";
+import { machineErrors } from "../common/machine";
 import { resultOf } from "../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
@@ -56,7 +56,7 @@ export class SwarmStack extends pulumi.ComponentResource {
         'a stack\'s name may contain only letters, digits, "-" and "_", and at most 40 characters',
       );
     integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
-    reader.errors.push(...deadAgent());
+    reader.errors.push(...machineErrors());
     reader.raise();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
     warnOfUnknownKeys(ignored, this);

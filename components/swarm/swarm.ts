@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { Reader } from "../common/reader";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
-import { deadAgent } from "../ssh/agent";
+import { machineErrors } from "../common/machine";
 import { resolveSsh } from "../ssh/resolve";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
@@ -166,7 +166,7 @@ function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): Resolve
   const settings = resolveSwarm(reader, args.options, args.timeouts, ssh.port);
   const nodes = resolveSwarmNodes(reader, args.nodes);
   const backup = resolveBackup(reader, name, args.backup, settings.autolock ?? false);
-  reader.errors.push(...deadAgent());
+  reader.errors.push(...machineErrors());
   reader.raise();
   return { ...args, nodes, settings, backup, ssh: { ...ssh, privateKey: args.ssh.privateKey } };
 }

@@ -61,7 +61,7 @@ test.each(COMMANDS)(
       const files = [
         file ?? "",
         ...(script === "swarm"
-          ? ["commands/volumes/commands.ts", "commands/tasks.ts", "commands/access.ts"]
+          ? ["commands/volumes/commands.ts", "commands/tasks.ts", "commands/access.ts", "commands/init/command.ts"]
           : []),
       ];
       for (const word of own)

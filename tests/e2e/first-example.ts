@@ -1,12 +1,16 @@
-/** Sets up the README's first example. Only the domain and the registry's address differ from the printed text. */
+/** Sets up the README's first example, in an application's folder. Only the domain differs from the printed text. */
 import * as assert from "node:assert/strict";
+import { readFile, writeFile } from "node:fs/promises";
+import * as path from "node:path";
 
+import { pack } from "../package/consumer";
 import { ask, limitDroplets } from "./account-api";
-import { labAuthority, provideProxy, PROXY, type Site } from "./https";
+import { labAuthority, pageOf, provideProxy, PROXY, type Site } from "./https";
 import { awaitingOnStock, provide } from "./images/images";
 import { Outside } from "./outside";
-import { Reader, readmeBlock } from "./reader";
+import { blockOf, Reader } from "./reader";
 import type { Storage } from "./storage";
+import type { Answers } from "./terminal";
 import type { World } from "./world";
 
 /** An application whose page lists the files of its image. Requests through the proxy get a 500 while /broken exists. */
@@ -34,42 +38,72 @@ export interface Example {
   readonly swarm: (line: string, status?: number) => Promise<string>;
 }
 
-export async function withFirstExample(
-  world: World,
-  act: (example: Example) => Promise<void>,
-  storage?: Storage,
-): Promise<void> {
+export interface Choices {
+  /** What the package is installed from. @default a tarball */
+  readonly source?: string;
+  readonly hasBalancer?: boolean;
+  /** A storage that the droplet trusts. */
+  readonly storage?: Storage;
+  /** The answers about backups and alerts. @default none of them */
+  readonly protection?: Answers;
+}
+
+const textOf = (name: string) => blockOf("README.md", `# ${name}\n`).replaceAll("example.com", "example.org");
+
+export async function withFirstExample(world: World, choices: Choices, act: (example: Example) => Promise<void>): Promise<void> {
   await world.destroy();
-  await provideProxy(world);
+  await provideProxy(world, /manager/);
   await provide(world, "postgres", "17", /manager/);
   await ask(world, "POST", "domains", { name: "example.org" });
   await Outside.with(world, async outside => {
     await limitDroplets(world, 3);
-    const textOf = (name: string) =>
-      readmeBlock(`# ${name}\n`)
-        .replaceAll("example.com", "example.org")
-        .replaceAll("ghcr.io", outside.server);
+    const env = await outside.visitorEnvironment();
+    const ca = choices.hasBalancer ? await labAuthority(world) : await outside.root();
+    // Node.js also has to trust the lab's registry, and whatever npm needs on this machine.
+    const others = [env.SSL_CERT_FILE, process.env.NODE_EXTRA_CA_CERTS].flatMap(file => file ?? []);
+    const NODE_EXTRA_CA_CERTS = path.join(world.dir, "authorities.pem");
+    await writeFile(NODE_EXTRA_CA_CERTS, [ca, ...(await Promise.all(others.map(file => readFile(file, "utf8"))))].join("\n"));
     const follow = async (reader: Reader) => {
-      for (const name of ["../shop/compose.yaml", "../shop/.dockerignore", "Pulumi.prod.yaml"])
-        await reader.save(name, textOf(name));
-      await reader.save("../shop/db.env", "POSTGRES_PASSWORD=a-long-password\n");
-      await reader.save("../shop/Dockerfile", DOCKERFILE);
-      await reader.save("../shop/page.sh", PAGE);
-      await reader.configure("dockerMirror", world.lab.dockerMirror, "prod");
-      const script = awaitingOnStock(...PROXY, "postgres:17") + outside.trust;
-      await reader.configure("cloudInit", storage?.cloudInit(script) ?? script, "prod");
-      await reader.paste(readmeBlock("pulumi login"));
-      await reader.paste(readmeBlock("stack init prod"));
-      const address = await reader.run("pulumi stack output ingressAddress");
-      const site = { name: "shop.example.org", address, ca: await labAuthority(world) };
+      await followReadme(world, reader, outside, choices);
+      const site = { name: "shop.example.org", address: await reader.run("pulumi stack output ingressAddress"), ca };
+      await world.eventually(120, "the site's certificate", () => pageOf(site));
       const swarm = async (line: string, status = 0) => {
-        const printed = await reader.run(`set +e; bin/digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
+        const printed = await reader.run(`set +e; digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
         assert.ok(printed.endsWith(`exit ${status}`), printed);
         return printed;
       };
-      await act({ world, reader, outside, site, swarm, compose: textOf("../shop/compose.yaml") });
+      await act({ world, reader, outside, site, swarm, compose: textOf("compose.yaml") });
     };
-    await Reader.begin(world, follow, outside.env);
+    await Reader.begin(world, follow, { ...env, NODE_EXTRA_CA_CERTS });
   });
   await ask(world, "DELETE", "domains/example.org");
+}
+
+async function followReadme(world: World, reader: Reader, outside: Outside, choices: Choices): Promise<void> {
+  const { source = (await pack(world.dir)).file, hasBalancer, storage, protection } = choices;
+  await reader.enter("../shop");
+  for (const name of ["compose.yaml", ".dockerignore"]) await reader.save(name, textOf(name));
+  await reader.save("db.env", "POSTGRES_PASSWORD=a-long-password\n");
+  await reader.save("Dockerfile", DOCKERFILE);
+  await reader.save("page.sh", PAGE);
+  const [install = "", init = "", up = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
+  await reader.paste(install.replace("SOURCE", source));
+  await reader.paste(init, [
+    [/API token: /, world.lab.token],
+    [/(Region|Droplet size|Where to store).*\]: /, ""],
+    [/Add a load balancer.*: /, hasBalancer ? "yes" : ""],
+    [/Repository for.*: /, outside.repository],
+    [/User at .*: /, "me"],
+    [/Password or token: /, "lab"],
+    ...(protection ?? [[/\(Enter for none\): /, ""] as const]),
+  ]);
+  reader.workIn("deploy");
+  const script = awaitingOnStock(...PROXY, "postgres:17") + outside.trust;
+  await reader.configure({
+    dockerMirror: world.lab.dockerMirror,
+    cloudInit: storage?.cloudInit(script) ?? script,
+    ...(!hasBalancer && { "ingress.letsEncrypt": outside.letsEncrypt }),
+  }, "prod");
+  const lastScreen = (await reader.paste(up)).split("\n").slice(-24).join("\n");
+  assert.match(lastScreen, /https:\/\/shop\.example\.org/);
 }

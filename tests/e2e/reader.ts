@@ -1,10 +1,11 @@
 import * as assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { appendFile, chmod, cp, mkdir, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { homedir } from "node:os";
+import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { homedir, tmpdir } from "node:os";
 import * as path from "node:path";
 
 import execa from "execa";
+import { parseDocument } from "yaml";
 
 import { withCleanup } from "../../lab/with-lab";
 import { fencesOf } from "../../tools/markdown";
@@ -17,25 +18,24 @@ const ROOT = path.resolve(__dirname, "../..");
 /** The files that are copied, not linked: `pulumi config set` writes beside the project's file. */
 const OWN_FILES = ["Pulumi.yaml", "Pulumi.dev.yaml"];
 /** The passphrase of the secrets in the reader's state. */
-const PASSPHRASE = "correct horse";
+export const PASSPHRASE = "correct horse";
 /** The time limit for one block of commands, in ms. */
 const LONGEST = 20 * 60_000;
 
-const README = fencesOf(readFileSync(path.join(ROOT, "README.md"), "utf8"));
-
-/** Returns the README's first block that has this text. */
-export function readmeBlock(text: string): string {
-  const block = README.find(fence => fence.text.includes(text));
-  assert.ok(block, `the README has no block with ${text}`);
+/** Returns the first block of a page that has this text. */
+export function blockOf(page: string, text: string): string {
+  const block = fencesOf(readFileSync(path.join(ROOT, page), "utf8")).find(fence => fence.text.includes(text));
+  assert.ok(block, `${page} has no block with ${text}`);
   return block.text;
 }
 
 /**
- * A user who follows the documentation in a new terminal, in a clone of this repository. The reader has a new home directory,
+ * A user who follows the documentation in a new terminal, at first in a clone of this repository. The reader has a new home directory,
  * and the lab stands in for DigitalOcean. This needs the Pulumi CLI and root.
  */
 export class Reader {
   private readonly terminal: Terminal;
+  private cwd: string;
 
   private constructor(
     private readonly world: World,
@@ -43,7 +43,8 @@ export class Reader {
     private readonly dir: string,
     private readonly more: Readonly<Record<string, string>>,
   ) {
-    const { clone: cwd, environment: env, atHome: wrap } = this;
+    this.cwd = this.clone;
+    const { cwd, environment: env, atHome: wrap } = this;
     this.terminal = new Terminal({ cwd, env, dir, wrap, report: world.report });
   }
 
@@ -53,49 +54,42 @@ export class Reader {
     act: (reader: Reader) => Promise<void>,
     env: Readonly<Record<string, string>> = {},
   ): Promise<void> {
-    const dir = path.join(world.dir, "reader");
-    await rm(dir, { recursive: true, force: true });
+    // Inside the repository, Node.js would find the repository's packages.
+    const dir = await mkdtemp(path.join(tmpdir(), "reader-"));
     await settle(dir, await ownAddress(world));
     const reader = new Reader(world, dir, env);
     // The nodes have no engine, and the lab has Docker's repository at another address.
-    await reader.configure("dockerMirror", world.lab.dockerMirror);
+    await reader.configure({ dockerMirror: world.lab.dockerMirror });
     const cleanUp = async () => {
       reader.terminal.close();
       for (const stack of ["dev", "prod"])
-        await reader.run(`! pulumi stack select ${stack} || pulumi destroy --yes --refresh`);
+        await reader.run(`! pulumi stack select ${stack} || pulumi destroy --yes --refresh --skip-preview`);
+      await rm(dir, { recursive: true });
     };
     await withCleanup(() => act(reader), cleanUp, say);
   }
 
-  /**
-   * Pastes the commands of each `console run` of a page into the terminal.
-   * @param own - Placeholders in the commands, each with the value that a reader puts in its place.
-   * @param after - Is called after each block.
-   */
-  public async follow(
-    page: string,
-    own: Readonly<Record<string, string>> = {},
-    after?: (commands: string) => Promise<void>,
-  ): Promise<void> {
+  /** Pastes the commands of each `console run` of a page into the terminal. */
+  public async follow(page: string): Promise<void> {
     for (const { info, text, line } of fencesOf(await readFile(path.join(ROOT, page), "utf8"))) {
       if (info !== "run") continue;
       const start = Date.now();
       try {
-        await this.paste(
-          Object.entries(own).reduce((all, [words, mine]) => all.replaceAll(words, mine), text),
-        );
+        await this.paste(text);
       } catch (error) {
         throw new Error(`${page}:${line} does not work as it is written`, { cause: error });
       }
       say(`       ${page}:${line}: ${Math.round((Date.now() - start) / 1000)} s`);
-      await after?.(text);
     }
   }
 
   /** Pastes commands into the terminal, and answers their prompts. */
-  public paste(commands: string): Promise<void> {
+  public paste(commands: string, more: Answers = []): Promise<string> {
     const answers: Answers = [
-      [/Logged in to/, PASSPHRASE],
+      ...more,
+      [/[Pp]assphrase( for.*)?: |Type it again: |to remember\): /, PASSPHRASE],
+      // `read` has no prompt of its own.
+      ...(commands.includes("pulumi login") ? [[/Logged in to/, PASSPHRASE] as const] : []),
       [/value: /, this.world.lab.token],
       [/Do you want to perform this \w+\?|Continue\? \(yes\/no\)/, "yes"],
     ];
@@ -107,23 +101,35 @@ export class Reader {
     this.terminal.write(text);
   }
 
-  /** Adds a setting that only the lab needs to the clone's configuration. */
-  public configure(key: string, value: unknown, stack = "dev"): Promise<void> {
-    const line = `  digitalocean-swarm:${key}: ${JSON.stringify(value)}\n`;
-    return appendFile(path.join(this.clone, `Pulumi.${stack}.yaml`), line);
+  /** Creates a folder, and goes there. */
+  public async enter(folder: string): Promise<void> {
+    await this.paste(`mkdir -p ${folder} && cd ${folder}`);
+    this.workIn(folder);
   }
 
-  /** Saves a file in the clone. */
-  public async save(name: string, text: string): Promise<void> {
-    await mkdir(path.dirname(path.join(this.clone, name)), { recursive: true });
-    await writeFile(path.join(this.clone, name), text);
+  /** Changes the folder of all methods but `paste`, whose commands do that themselves. */
+  public workIn(folder: string): void {
+    this.cwd = path.resolve(this.cwd, folder);
   }
 
-  /** Runs commands in the clone, outside the terminal. @returns their stdout. */
+  /** Edits the configuration. Its keys are paths such as `ingress.domain`. */
+  public async configure(values: Readonly<Record<string, unknown>>, stack = "dev"): Promise<void> {
+    const read = async (name: string) => parseDocument(await readFile(path.join(this.cwd, name), "utf8"));
+    const [project, document] = [await read("Pulumi.yaml"), await read(`Pulumi.${stack}.yaml`)];
+    for (const [key, value] of Object.entries(values))
+      document.setIn(["config", ...`${String(project.get("name"))}:${key}`.split(".")], value);
+    await this.save(`Pulumi.${stack}.yaml`, document.toString());
+  }
+
+  public save(name: string, text: string): Promise<void> {
+    return writeFile(path.join(this.cwd, name), text);
+  }
+
+  /** Runs commands outside the terminal. @returns their stdout. */
   public async run(commands: string): Promise<string> {
     const [unshare, ...args] = [...this.atHome, "bash", "-euo", "pipefail", "-c", commands];
     const { all = "", stdout } = await execa(unshare, args, {
-      cwd: this.clone,
+      cwd: this.cwd,
       env: { ...this.environment, PULUMI_CONFIG_PASSPHRASE: PASSPHRASE },
       extendEnv: false,
       all: true,
@@ -134,7 +140,7 @@ export class Reader {
     return stdout;
   }
 
-  private get clone(): string {
+  public get clone(): string {
     return path.join(this.dir, "clone");
   }
 
@@ -146,7 +152,14 @@ export class Reader {
 
   private get environment(): Record<string, string> {
     return {
+      NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? "",
       ...this.more,
+      NODE_OPTIONS: `${this.more.NODE_OPTIONS ?? ""} --require ${path.join(this.dir, "bin/fetch.js")}`,
+      // npm installs commands into the reader's own `bin`, with this machine's settings and cache.
+      npm_config_prefix: this.dir,
+      npm_config_userconfig: path.join(homedir(), ".npmrc"),
+      npm_config_cache: path.join(homedir(), ".npm"),
+      npm_config_prefer_offline: "true",
       HOME: path.join(this.dir, "home"),
       PATH: [path.join(this.dir, "bin"), process.env.PATH].join(path.delimiter),
       TERM: "xterm",
@@ -175,10 +188,15 @@ async function settle(dir: string, address: string): Promise<void> {
     if (OWN_FILES.includes(name)) await cp(path.join(ROOT, name), path.join(clone, name));
     else if (name === "examples") await copyExamples(path.join(clone, name));
     else if (!name.startsWith(".")) await symlink(path.join(ROOT, name), path.join(clone, name));
-  // This curl stands in for api.ipify.org, which cannot know the reader's address in the lab.
+  // This curl and this fetch stand in for api.ipify.org, which cannot know the reader's address in the lab.
   const curl = path.join(bin, "curl");
   await writeFile(curl, `#!/bin/bash\n[[ $* == *api.ipify.org ]] && echo ${address}\n`);
   await chmod(curl, 0o755);
+  await writeFile(
+    path.join(bin, "fetch.js"),
+    `const real = fetch;
+globalThis.fetch = async (url, ...more) => url === "https://api.ipify.org" ? new Response("${address}") : real(url, ...more);`,
+  );
 }
 
 /** Returns the address by which this machine reaches droplets. */

@@ -20,6 +20,7 @@ export interface TerminalOptions {
   readonly report: (text: string) => void;
 }
 
+export const CTRL_C = "\u0003";
 /** The query for the cursor's position, and the reply. Programs wait for some seconds if the terminal does not reply. */
 const CURSOR = ["\u001b[6n", "\u001b[1;1R"] as const;
 /** The shell prints this when it has taken the commands. All later output is theirs. */
@@ -61,11 +62,11 @@ stty cols 120 rows 50
   }
 
   /**
-   * Pastes commands, and waits until all of them have ended.
+   * Pastes commands, and waits until all of them have ended. Returns what the terminal has shown since.
    * @param answers - The replies to their prompts.
    * @throws If one of them fails, or they do not end within `timeoutMs`.
    */
-  public async paste(commands: string, answers: Answers, timeoutMs: number): Promise<void> {
+  public async paste(commands: string, answers: Answers, timeoutMs: number): Promise<string> {
     await this.prompt([], timeoutMs);
     rmSync(this.failed, { force: true });
     this.prompts++;
@@ -75,6 +76,7 @@ stty cols 120 rows 50
     await this.prompt(answers, timeoutMs);
     if (existsSync(this.failed))
       throw new Error(`failed: ${readFileSync(this.failed, "utf8").trim()}\n${this.screen}`);
+    return this.screen;
   }
 
   /** Closes the terminal, which ends the shell and its commands. */
@@ -93,7 +95,7 @@ stty cols 120 rows 50
         const match = shown.exec(this.screen.slice(answered));
         if (!match) continue;
         answered += match.index + match[0].length;
-        this.write(`${answer}\r`);
+        this.write(answer === CTRL_C ? answer : `${answer}\r`);
       }
       return Promise.resolve(this.screen.includes(`[prompt ${this.prompts}]`) || undefined);
     });

@@ -8,6 +8,9 @@ import type { Graph } from "./run-graph";
 
 const ROOT = path.resolve(__dirname, "../..");
 
+/** What a program in TypeScript needs. */
+export const TYPESCRIPT = { "@types/node": "^20.19.43", "ts-node": "^10.9.2", typescript: "^6.0.3" };
+
 /** The package as npm makes it. */
 export interface Packed {
   /** Path of the tarball. */
@@ -20,12 +23,15 @@ export interface Packed {
 
 let earlier: Promise<unknown> = Promise.resolve();
 
-/** Packs the working tree, as for a release. Calls run one after the other, because each of them builds `dist/`. */
-export function pack(into: string): Promise<Packed> {
-  const packed = earlier.then(() => makePackage(into));
+/** Runs `act`, which packs the working tree. Calls run one after the other, because each of them builds `dist/`. */
+export function whilePacking<T>(act: () => Promise<T>): Promise<T> {
+  const packed = earlier.then(act);
   earlier = packed.catch(() => undefined);
   return packed;
 }
+
+/** Packs the working tree, as for a release. */
+export const pack = (into: string): Promise<Packed> => whilePacking(() => makePackage(into));
 
 async function makePackage(into: string): Promise<Packed> {
   const { stdout } = await execa(
@@ -33,7 +39,8 @@ async function makePackage(into: string): Promise<Packed> {
     ["pack", "--ignore-scripts=false", "--json", "--pack-destination", into],
     { cwd: ROOT },
   );
-  const [made] = JSON.parse(stdout) as [{ filename: string; size: number; files: { path: string }[] }];
+  // npm 12 prints an object, and earlier versions print an array.
+  const [made] = Object.values(JSON.parse(stdout) as object) as [{ filename: string; size: number; files: { path: string }[] }];
   const files = made.files.map(file => file.path).sort();
   return { file: path.join(into, made.filename), size: made.size, files };
 }
@@ -48,6 +55,7 @@ export async function install({ file }: Pick<Packed, "file">, into: string, mani
   // npm takes the packages from its cache.
   const flags = [
     "--prefer-offline",
+    "--allow-git=root",
     "--no-audit",
     "--no-fund",
     "--loglevel=error",

@@ -10,6 +10,8 @@ const BUILD_SECONDS = 3600;
 const QUERY_SECONDS = 60;
 /** How many lines from the end of a failed build's output the error message includes. */
 const LAST_LINES = 25;
+/** https://docs.github.com/en/packages/working-with-a-github-packages-registry/working-with-the-container-registry */
+const GHCR_ADVICE = `. GHCR needs a classic token with write:packages. In GitHub Actions, give the repository write access under the package's "Manage Actions access"`;
 
 interface Outcome {
   readonly succeeded: boolean;
@@ -119,7 +121,7 @@ export async function buildAndPush(
   if (succeeded) return undefined;
   const [registry = ""] = image.split("/");
   const why = /^#\d+ (pushing|.*ERROR: failed to push)/m.test(output)
-    ? `the registry did not accept ${image}; check \`build.repository\`, and run \`docker login${/[.:]/.test(registry) ? ` ${registry}` : ""}\` with an account that can push`
+    ? `the registry did not accept ${image}; check \`build.repository\`, and run \`docker login${/[.:]/.test(registry) ? ` ${registry}` : ""}\` with an account that can push${registry === "ghcr.io" ? GHCR_ADVICE : ""}`
     : /docker daemon|docker API/i.test(output.slice(0, 500))
       ? "this machine's Docker engine does not respond; start it"
       : "the build failed; fix the error in its output";

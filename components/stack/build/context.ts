@@ -18,7 +18,7 @@ export interface Entry {
 }
 
 /** Returns the path of a build's `.dockerignore`, which may not exist. A `<Dockerfile>.dockerignore` takes precedence. */
-export function ignoreFileOf({ context, dockerfile }: Build): string {
+export function ignoreFileOf({ context, dockerfile }: Pick<Build, "context" | "dockerfile">): string {
   const own = "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
   return existsSync(own) ? own : path.join(context, ".dockerignore");
 }

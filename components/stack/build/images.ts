@@ -80,30 +80,37 @@ async function buildMissing(
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
 function nameImages(real: Compose, building: BuildSettings): Map<string, string> {
   const { subject, repository, redeploy, masked, parent } = building;
+  const { tags, faults } = checkBuilds(real, masked, redeploy, text => void pulumi.log.warn(text, parent));
+  raise(subject, [...repositoryErrors(repository), ...faults]);
+  return new Map([...tags].map(([name, tag]) => [name, `${repository}:${tag}`]));
+}
+
+export function repositoryErrors(repository: string): Fault[] {
+  if (REPOSITORY.test(repository) && repository === repository.toLowerCase()) return [];
+  const reason = "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`";
+  return [{ path: "build.repository", reason }];
+}
+
+/** Reads each build's files. Returns the content hashes by service, and the validation errors. */
+export function checkBuilds(real: Compose, masked: Compose["builds"], redeploy: string, warn: (text: string) => void): { tags: Map<string, string>; faults: Fault[] } {
   const faults: Fault[] = [];
-  if (!REPOSITORY.test(repository) || repository !== repository.toLowerCase())
-    faults.push({
-      path: "build.repository",
-      reason: "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`",
-    });
   const hasher = new Hasher(redeploy);
-  const images = new Map<string, string>();
+  const tags = new Map<string, string>();
   for (const [name, build] of Object.entries(real.builds)) {
     faults.push(...secretsIn(name, build, masked[name], real));
     try {
-      images.set(name, `${repository}:${hasher.of(build)}`);
+      tags.set(name, hasher.of(build));
       const { entries } = hasher.contextOf(build);
       for (const warning of [
         ...likelyPasswordsIn(name, build, real),
         ...privateFilesIn(name, build, entries, real),
       ])
-        void pulumi.log.warn(warning, parent);
+        warn(warning);
     } catch (error) {
       faults.push({ path: `services.${name}.build`, reason: whyUnreadable(error, build) });
     }
   }
-  raise(subject, faults);
-  return images;
+  return { tags, faults };
 }
 
 function whyUnreadable(error: unknown, build: Build): string {

@@ -4,6 +4,8 @@ import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import { snapshotValues } from "./snapshots";
 
+const NOTHING = "this step backs up nothing, because `backup` is not set. Your data has its own setting, `volumeBackups`";
+
 /**
  * Turns scheduled backups and volume snapshots on or off. Each manager always has a Command whose input says `on` or `off`,
  * so turning backups off updates that Command. A delete script is not used for this, because it would also run when the
@@ -36,7 +38,7 @@ export function backUp(
       : pulumi
           .all([change, ofVolumes])
           .apply(([CHANGE, more]) => input({ WANTED: "off", CHANGE, ...more } satisfies Inputs["backup"]));
-    context.run(
+    const command = context.run(
       {
         name: `${node.name}-backup`,
         script: "backup",
@@ -49,5 +51,6 @@ export function backUp(
       },
       { dependsOn: [...after] },
     );
+    if (!backup && !snapshots) context.isNew.apply(isNew => isNew && void pulumi.log.info(NOTHING, command));
   }
 }

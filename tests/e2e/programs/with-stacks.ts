@@ -1,6 +1,4 @@
 /** The project's own program, and a `SwarmStack` for each entry of `app:stacks`. It also runs in the folder of a released commit. */
-import "../../../components/stack-traces";
-
 import * as pulumi from "@pulumi/pulumi";
 import { outputsOf, SwarmCluster, SwarmStack, type SwarmStackArgs } from "digitalocean-swarm";
 

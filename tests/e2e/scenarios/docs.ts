@@ -4,11 +4,11 @@ import * as path from "node:path";
 
 import { forThisKernel } from "../../../lab/engine/mesh";
 import { fencesOf } from "../../../tools/markdown";
-import { ask, limitDroplets } from "../account-api";
-import { labAuthority, pageOf, provideProxy, PROXY } from "../https";
-import { awaitingOnStock, onEachDroplet, provide, provideBusybox } from "../images/images";
-import { Outside } from "../outside";
-import { Reader, readmeBlock } from "../reader";
+import { whilePacking } from "../../package/consumer";
+import { limitDroplets } from "../account-api";
+import { containersOf } from "../data";
+import { onEachDroplet, provideBusybox } from "../images/images";
+import { blockOf, Reader } from "../reader";
 import type { Scenario } from "../scenario";
 import { pageAt } from "../traffic";
 import type { World } from "../world";
@@ -17,11 +17,12 @@ import { EXISTING_SWARM } from "./existing-swarm";
 /** The documentation's own commands, as they are written. */
 export const DOCS: readonly Scenario[] = [
   {
-    name: "docs: the commands of the README work, and then those of all other pages",
+    name: "docs: the commands for a clone work, and then those of all other pages",
     run: world =>
       Reader.begin(world, async reader => {
         await limitDroplets(world, 3);
-        await beginWithReadme(world, reader);
+        await beginInClone(world, reader);
+        await reader.paste("digitalocean-swarm replace worker");
         await growToThreeManagers(world, reader);
         onEachDroplet(world, hostname => makeWebServer(world, hostname));
         const [first] = fencesOf(await readFile(path.join(__dirname, "../../../docs/services.md"), "utf8"));
@@ -34,64 +35,47 @@ export const DOCS: readonly Scenario[] = [
       }),
   },
   {
-    name: "docs: the tutorial works, from the README to a replaced node and three managers",
-    gate: true,
-    run: tutorial,
+    name: "docs: a stack moves out of a clone without a change, and gets a release",
+    run: world => Reader.begin(world, reader => moveOutOfClone(world, reader)),
   },
   EXISTING_SWARM,
 ];
 
-async function beginWithReadme(world: World, reader: Reader): Promise<void> {
+async function beginInClone(world: World, reader: Reader): Promise<void> {
   provideBusybox(world);
-  await reader.follow("README.md");
+  await reader.follow("docs/projects.md");
   const address = await reader.run("pulumi stack output controlEndpoint");
   assert.equal(await pageAt(`http://${address}/`), "Hello from your swarm");
 }
 
 async function growToThreeManagers(world: World, reader: Reader): Promise<void> {
+  const grow = () => reader.paste("pulumi config set --path managers.count 3 && pulumi up");
   await assert.rejects(
-    reader.paste(readmeBlock("'managers.count' 3")),
+    grow(),
     /droplets are in use, and the cluster needs 2 more\. Ask for a higher limit/,
   );
   await world.lab.behaveAsUsual();
-  await reader.paste(readmeBlock("'managers.count' 3"));
+  await grow();
   const managers = await reader.run(
     "docker --context swarm node ls --filter role=manager --format '{{.Status}}'",
   );
   assert.deepEqual(managers.split("\n"), Array(3).fill("Ready"));
 }
 
-async function tutorial(world: World): Promise<void> {
-  await world.destroy();
-  await provideProxy(world);
-  await provide(world, "postgres", "17", /worker/);
-  await ask(world, "POST", "domains", { name: "example.org" });
-  await Outside.with(world, outside => {
-    const follow = async (reader: Reader) => {
-      // Droplets reach no public registry, so each waits until it is given the images.
-      const forWorkers = `case $(hostname) in *worker*)\n${awaitingOnStock(...PROXY, "postgres:17")};; esac\n`;
-      await reader.configure("cloudInit", awaitingOnStock(...PROXY) + forWorkers + outside.trust);
-      await limitDroplets(world, 3);
-      await beginWithReadme(world, reader);
-      // The password of this user is the lab's token, which the reader types wherever one is asked for.
-      await reader.follow(
-        "docs/first-site.md",
-        { "ghcr.io": outside.server, reader: "me" },
-        async commands => {
-          if (commands.includes("config rm")) return;
-          const address = await reader.run("pulumi stack output ingressAddress");
-          const ca = await labAuthority(world);
-          if (commands.includes("replace"))
-            assert.match(await reader.run("bin/digitalocean-swarm run dump"), /\.dump/);
-          const book = /echo|replace/.test(commands) ? /The Second Swarm/ : /The Life of the Bee/;
-          assert.match(await pageOf({ name: "shop.example.org", address, ca }), book);
-        },
-      );
-      await growToThreeManagers(world, reader);
-    };
-    return Reader.begin(world, follow, outside.env);
-  });
-  await ask(world, "DELETE", "domains/example.org");
+async function moveOutOfClone(world: World, reader: Reader): Promise<void> {
+  await beginInClone(world, reader);
+  const [droplets, containers] = [await world.lab.droplets(), await containersOf(world, "hello_web")];
+  await reader.enter("../hello");
+  await reader.run("cp ../clone/examples/hello/compose.yaml .");
+  // The reader's clone consists of links, which npm does not pack.
+  const commands = blockOf("docs/projects.md", "pulumi new").replace("cp CLONE", `cp ${reader.clone}`);
+  await whilePacking(() => reader.paste(commands.replaceAll("CLONE", path.resolve(__dirname, "../../.."))));
+  reader.workIn("deploy");
+  await reader.run("pulumi up --yes --skip-preview --expect-no-changes");
+  assert.deepEqual(await containersOf(world, "hello_web"), containers);
+  await reader.run("echo GREETING=Moved >../.env && pulumi up --yes --skip-preview");
+  const [url = ""] = JSON.parse(await reader.run("pulumi stack output --json urls")) as string[];
+  assert.deepEqual([await pageAt(url), await world.lab.droplets()], ["Moved", droplets]);
 }
 
 /** Gives a droplet a stand-in for nginx, made from busybox, because droplets reach no registry. */

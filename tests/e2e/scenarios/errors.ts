@@ -8,7 +8,7 @@ import execa from "execa";
 import { parse, stringify } from "yaml";
 
 import { CliDriver, CLUSTER } from "../../../lab/drivers/cli";
-import { install, pack } from "../../package/consumer";
+import { install, pack, TYPESCRIPT } from "../../package/consumer";
 import { sleeper } from "../app-stack";
 import { say } from "../make-world";
 import { type Measured, measured } from "../measured";
@@ -132,10 +132,10 @@ async function programsIn(folder: string, env: Readonly<Record<string, string>>)
   // `npm run test:nodes` names a newer SDK.
   const sdk = process.env.PULUMI_SDK ?? path.join(ROOT, "node_modules/@pulumi/pulumi");
   const { version } = (await readYaml(sdk, "package.json")) as { version: string };
-  const template = await readYaml(ROOT, "template/package.json");
-  const manifest = { ...template, name: "mine", dependencies: { "@pulumi/pulumi": version } };
+  const dependencies = { "@pulumi/pulumi": version, ...TYPESCRIPT };
+  const manifest = { name: "mine", dependencies };
   await install(await pack(folder), installed, manifest);
-  await cp(path.join(ROOT, "template/tsconfig.json"), path.join(installed, "tsconfig.json"));
+  await cp(path.join(ROOT, "tests/package/tsconfig.consumer.json"), path.join(installed, "tsconfig.json"));
   const library = (name: string, main: string, imports: string, exports = ""): Program => {
     const runtime = { name: "nodejs", options: { typescript: main.endsWith(".ts") } };
     const files = (wanted: Wanted) => ({

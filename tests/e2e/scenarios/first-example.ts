@@ -7,6 +7,10 @@ import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { Ledger } from "../ledger";
+import { type Ping, withHeartbeat } from "../heartbeat";
+import { PASSPHRASE } from "../reader";
+import type { Answers } from "../terminal";
+import * as path from "node:path";
 import { say } from "../make-world";
 import type { Scenario } from "../scenario";
 import { Storage } from "../storage";
@@ -20,6 +24,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
       Storage.with(world, storage =>
         withFirstExample(
           world,
+          { storage },
           async example => {
             const { reader, site } = example;
             assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
@@ -29,21 +34,46 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
             );
             await drill(example, storage);
           },
-          storage,
         ),
       ),
+  },
+  {
+    name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
+    gate: true,
+    run: world => Storage.with(world, storage => withHeartbeat(world, (url, pings) => tutorial(world, storage, url, pings))),
   },
   {
     name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
     alone: true,
     run: world =>
-      withFirstExample(world, async example => {
+      withFirstExample(world, { hasBalancer: true }, async example => {
         await replacement(example);
         await quietStatus(example);
         await brokenStates(example);
       }),
   },
 ];
+
+function tutorial(world: World, storage: Storage, url: string, pings: readonly Ping[]): Promise<void> {
+  const { bucket, endpoint, accessKeyId, secretAccessKey } = storage.forVolumes;
+  const protection: Answers = [
+    [/S3 bucket.*: /, bucket],
+    [/Its endpoint.*: /, endpoint],
+    [/Access key ID: /, accessKeyId],
+    [/Secret access key: /, secretAccessKey],
+    [/New password.*: /, PASSPHRASE],
+    [/Its ping URL.*: /, url],
+  ];
+  const source = `git+file://${path.resolve(__dirname, "../../..")}`;
+  return withFirstExample(world, { source, storage, protection }, async ({ reader, site, swarm }) => {
+    await reader.follow("docs/first-site.md");
+    assert.match(await pageOf(site), /^VERSION$/m);
+    await world.eventually(120, "the restored table", () => swarm("exec db psql --username postgres --command 'TABLE books'"));
+    assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
+    const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
+    for (const secret of [secretAccessKey, PASSPHRASE, url]) assert.ok(!saved.includes(secret), secret);
+  });
+}
 
 /** Follows docs/volume-backups.md, while a client writes rows. */
 async function drill({ world, reader, site, swarm }: Example, storage: Storage): Promise<void> {
@@ -68,15 +98,16 @@ async function drill({ world, reader, site, swarm }: Example, storage: Storage):
 
   await world.lab.deleteDroplet(await managerOf(world));
   await set({ "swarm.generation": "1" });
-  await assert.rejects(up("--refresh"), /waits for shop_data/);
+  const refusal = await up("--refresh").catch(String);
+  assert.match(refusal.slice(refusal.indexOf("Diagnostics:")), /waits for shop_data/);
   ledger.rewind(rows);
   say(await swarm("volumes restore"));
   await up();
   await ledger.check();
-  await pageOf(site);
+  await world.eventually(120, "the site's new certificate", () => pageOf(site));
 
   await reader.run(
-    "rm Pulumi.dev.yaml && pulumi stack init dev --copy-config-from prod && pulumi destroy --stack prod --yes --skip-preview",
+    "pulumi stack init dev --copy-config-from prod && pulumi destroy --stack prod --yes --skip-preview",
   );
   ledger.rewind(rows);
   await set({ "volumeBackups.prefix": "second", "swarm.generation": "0" });
@@ -115,7 +146,7 @@ async function replacement({ world, reader, outside, site, swarm }: Example): Pr
 
 async function quietStatus({ world, reader, site, swarm, compose }: Example): Promise<void> {
   const queue = `  queue: { image: "postgres:17", entrypoint: sleep 15, restart: always }\n`;
-  await reader.save("../shop/compose.yaml", `${compose.trimEnd()}\n${queue}`);
+  await reader.save("../compose.yaml", `${compose.trimEnd()}\n${queue}`);
   await reader.run("pulumi up --yes --skip-preview");
   await swarm("status");
   await world.lab.act(await managerOf(world), "power_cycle");

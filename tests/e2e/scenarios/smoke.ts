@@ -9,10 +9,10 @@ import { awaitingOnStock, provide, provideBusybox } from "../images/images";
 import { say } from "../make-world";
 import { ownAddress, Reader } from "../reader";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
+import { CTRL_C } from "../terminal";
 import type { World } from "../world";
 
 const TOKEN = `dop_v1_${"5".repeat(64)}`;
-const CTRL_C = "\u0003";
 /** An image that has the engine in the lab. */
 const FAST = ["--image", "ubuntu-24-04-x64"];
 const WITHOUT_MESH = `services:

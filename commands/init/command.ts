@@ -1,0 +1,42 @@
+import type { Command } from "commander";
+
+import type * as Init from "./init";
+import type { Flags } from "./questions";
+
+const SECRETS = `
+Secrets come from a prompt, or from these environment variables:
+  DIGITALOCEAN_TOKEN, REGISTRY_PASSWORD, PULUMI_CONFIG_PASSPHRASE,
+  BACKUP_SECRET_ACCESS_KEY, BACKUP_PASSWORD, ALERTS_URL`;
+
+/** Adds the command `init`, which has a flag for each of its questions. */
+export function addInit(program: Command): void {
+  program
+    .command("init")
+    .description("writes a Pulumi project for the compose file in this folder; it creates no droplet")
+    .option("--compose <file>", "the compose file; by default the one that Docker Compose uses")
+    .option("--dir <folder>", "the new folder for the project", "deploy")
+    .option("--name <name>", "the name of the project and the stack; by default the application folder's")
+    .option("--stack <name>", 'the Pulumi stack to create (default: "prod")')
+    .option("--region <slug>", "the droplet's region")
+    .option("--size <slug>", "the droplet's size")
+    .option("--address <address>", "the IP address that may use SSH; by default it is looked up online")
+    .option("--domain <name>", "the site's host name, if no service has `x-ports`")
+    .option("--service <name:port>", "the service and container port that the domain leads to")
+    .option("--load-balancer", "put a load balancer in front of the site")
+    .option("--no-load-balancer", "do not")
+    .option("--port <port>", "without a domain: the published port to open to everyone, or `none`")
+    .option("--repository <name>", "where to push built images, such as ghcr.io/team/shop")
+    .option("--registry-user <name>", "the user with which the droplet pulls images")
+    .option("--backup-bucket <name>", "an S3-compatible bucket for volume backups")
+    .option("--backup-endpoint <url>", "the address of the bucket's storage")
+    .option("--backup-access-key <id>", "the ID of the bucket's access key")
+    .option("--state <url>", "where Pulumi stores its state; by default where it is logged in")
+    .option("--yes", "ask nothing: use the flags, the environment and the defaults")
+    .addHelpText("after", SECRETS)
+    .action((_flags: Flags, command: Command) => {
+      // Load the compose parser only for this command.
+      // eslint-disable-next-line @typescript-eslint/no-require-imports
+      const { init } = require("./init") as typeof Init;
+      return init(command.optsWithGlobals<Flags>());
+    });
+}

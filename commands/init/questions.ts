@@ -1,0 +1,96 @@
+/** Gets each answer from its flag or environment variable, from the terminal, or from its default. */
+import type { Check } from "../../components/account/checks";
+import { checksText } from "../doctor/check";
+import { CommandFailed } from "../process";
+import { prompt } from "../prompt";
+
+/** The flags of `init`, which command.ts describes. */
+export interface Flags {
+  readonly compose?: string;
+  readonly dir: string;
+  readonly name?: string;
+  readonly stack?: string;
+  readonly region?: string;
+  readonly size?: string;
+  readonly address?: string;
+  readonly domain?: string;
+  readonly service?: string;
+  readonly loadBalancer?: boolean;
+  readonly port?: string;
+  readonly repository?: string;
+  readonly registryUser?: string;
+  readonly backupBucket?: string;
+  readonly backupEndpoint?: string;
+  readonly backupAccessKey?: string;
+  readonly state?: string;
+  readonly yes?: boolean;
+}
+
+export interface Question {
+  readonly text: string;
+  readonly flag?: keyof Flags;
+  /** The environment variable that has the answer. */
+  readonly variable?: string;
+  readonly isSecret?: boolean;
+  /** Whether the user makes up the secret. It is then typed twice, and keeps its spaces. */
+  readonly isNew?: boolean;
+  /** The answer to an empty line. Without one, the question must be answered. */
+  readonly byDefault?: string;
+  /** Checks an answer that is not empty, and returns it in its normal form. @throws CommandFailed */
+  readonly parse?: (answer: string) => string | Promise<string>;
+}
+
+export const say = (line = ""): void => void process.stdout.write(`${line}\n`);
+
+export function refuse(reason: string): never {
+  throw new CommandFailed(reason);
+}
+
+/** Prints the warnings among the checks. @throws CommandFailed if a check has failed. */
+export function requirePassed(checks: readonly Check[]): void {
+  const problems = checks.filter(({ todo }) => todo !== undefined);
+  process.stdout.write(checksText(problems.filter(({ isWarning }) => isWarning)));
+  const failed = problems.filter(({ isWarning }) => !isWarning);
+  if (failed.length > 0) refuse(failed.map(({ what, todo }) => `${what}. ${todo}`).join("\n"));
+}
+
+export class Questions {
+  public constructor(public readonly flags: Flags) {}
+
+  public get isInteractive(): boolean {
+    return process.stdin.isTTY && !this.flags.yes;
+  }
+
+  /** Repeats a question until the typed answer is valid. @throws CommandFailed if another answer is missing or invalid. */
+  public async ask(question: Question): Promise<string> {
+    const { text, flag, variable = "", byDefault } = question;
+    const given = flag ? this.flags[flag]?.toString() : process.env[variable];
+    if (given === undefined && this.isInteractive) return askUser(question);
+    const source = flag ? `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : variable;
+    if (!given && byDefault === undefined)
+      refuse(`"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`);
+    const answer = await parsed(question, given ?? "");
+    return typeof answer === "string" ? answer : refuse(`${source}: ${answer.message}`);
+  }
+}
+
+async function askUser(question: Question): Promise<string> {
+  const { text, byDefault, isSecret, isNew } = question;
+  for (;;) {
+    const typed = await prompt(`${text}${byDefault ? ` [${byDefault}]` : ""}: `, isSecret);
+    const answer = await parsed(question, typed);
+    if (typeof answer !== "string") say(`  ${answer.message}`);
+    else if (isNew && (await prompt("Type it again: ", true)) !== typed) say("  the two do not match");
+    else return answer;
+  }
+}
+
+async function parsed({ byDefault, isNew, parse }: Question, typed: string): Promise<string | CommandFailed> {
+  try {
+    const answer = (isNew ? typed : typed.trim()) || (byDefault ?? refuse("an answer is required"));
+    return answer && parse ? await parse(answer) : answer;
+  } catch (error) {
+    if (error instanceof CommandFailed) return error;
+    throw error;
+  }
+}

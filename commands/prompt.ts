@@ -1,0 +1,30 @@
+import { createInterface } from "node:readline";
+import { Writable } from "node:stream";
+
+import { CommandFailed } from "./process";
+
+/** Reads one line from the terminal. @throws CommandFailed after Ctrl-C or Ctrl-D. */
+export function prompt(question: string, isSecret = false): Promise<string> {
+  const output = isSecret ? new Writable({ write: (_text, _encoding, done) => done() }) : process.stdout;
+  const terminal = createInterface({ input: process.stdin, output, terminal: true });
+  if (isSecret) process.stdout.write(question);
+  return new Promise((resolve, reject) => {
+    let answer: string | undefined;
+    terminal.once("close", () => {
+      if (isSecret || answer === undefined) process.stdout.write("\n");
+      if (answer === undefined) reject(new CommandFailed("interrupted"));
+      else resolve(answer);
+    });
+    terminal.question(question, line => {
+      answer = line;
+      terminal.close();
+    });
+  });
+}
+
+/** Asks the user for confirmation. @throws CommandFailed if stdin is not a terminal. */
+export async function confirm(): Promise<boolean> {
+  if (!process.stdin.isTTY)
+    throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
+  return (await prompt("Continue? (yes/no) ")).trim().toLowerCase() === "yes";
+}

@@ -1,0 +1,14 @@
+/** Refuses a machine from which `pulumi up` would create droplets and then fail to set them up. */
+import { deadAgent } from "../ssh/agent";
+import type { Fault } from "./errors";
+
+/** Uploads from Windows get backslashes in their paths: https://github.com/pulumi/pulumi-command/issues/888 */
+export const WINDOWS = {
+  what: "Windows is not supported, because Pulumi cannot upload files from it to the nodes",
+  todo: "Install WSL 2 with `wsl --install`, and install and run Node.js and Pulumi inside it",
+} as const;
+
+export function machineErrors(): Fault[] {
+  if (process.platform !== "win32") return deadAgent();
+  return [{ path: "this machine", reason: `${WINDOWS.what}. ${WINDOWS.todo}` }];
+}
