@@ -31,7 +31,9 @@ export function applicationsOn(
     ] as const;
   });
   const all = pulumi.all(made.map(([, services]) => services)).apply(lists => lists.flat());
-  const urls = ingress ? all.apply(services => services.flatMap(service => service.urls)) : urlsOfPorts(cluster, all);
+  const urls = ingress
+    ? all.apply(services => services.flatMap(service => service.urls))
+    : urlsOfPorts(cluster, all);
   return { services: Object.fromEntries(made), ...(ingress && { ingressAddress: ingress.address }), urls };
 }
 

@@ -9,6 +9,8 @@ import { savedValues } from "./saved-config";
 import { STACK, type SwarmStackArgs } from "./stack/args";
 import { CLUSTER } from "./table";
 
+const IN_MANUAL = "digitalocean-swarm";
+
 const onTheCluster = (table: Table): Table =>
   Object.fromEntries(Object.entries(table).filter(([key]) => key !== "cluster"));
 
@@ -63,6 +65,13 @@ export function readConfig(): ClusterConfig {
     (path, known) =>
       reader.addError(path, `is not a key of this program; the valid keys are ${known.join(", ")}`),
   );
+  // Pulumi ignores the keys of other projects, so a line that was copied from the manual would have no effect.
+  for (const key of Object.keys(pulumi.runtime.allConfig()))
+    if (key.startsWith(`${IN_MANUAL}:`) && config.name !== IN_MANUAL)
+      reader.addError(
+        key,
+        `must begin with this project's name: write ${key.replace(IN_MANUAL, config.name)}`,
+      );
   if (ingress && stacks?.ingress)
     reader.addError("stacks.ingress", "is the name of the ingress's own stack; choose another name");
   reader.raise();

@@ -12,10 +12,10 @@
 const CREATOR = 5;
 
 export function skipUnusedTraces(): void {
-const { prepareStackTrace: mapped } = Error as {
-  readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;
-};
-if (!mapped || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
+  const { prepareStackTrace: mapped } = Error as {
+    readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;
+  };
+  if (!mapped || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
   Error.prepareStackTrace = (error, frames) =>
     frames[0]?.getFunctionName() === "debuggablePromise" ? "" : mapped(error, toKeep(frames));
 }

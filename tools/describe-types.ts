@@ -16,6 +16,7 @@ const CHAPTERS: readonly Chapter[] = [
   { title: "Outputs of a cluster", types: ["SwarmCluster", "outputsOf"] },
   { title: "A stack of services", types: ["SwarmStack", "SwarmStackArgs"] },
   { title: "An ingress", types: ["SwarmIngress", "SwarmIngressArgs"] },
+  { title: "A whole program", types: ["swarmFromConfig"] },
   { title: "A cluster in another stack", types: ["clusterFromStack", "ClusterOutputs"] },
   { title: "A swarm of hosts of your own", types: ["Swarm", "SwarmArgs"] },
   { title: "Errors", types: ["InvalidArgsError", "UserError"] },

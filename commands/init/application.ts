@@ -47,6 +47,10 @@ const RESERVED = ["ingress", "pulumi", "digitalocean", "command", "tls"];
 
 function nameOf(folder: string): string {
   const plain = path.basename(folder).normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
-  const name = plain.slice(0, 30).match(/[a-z\d]+/g)?.join("-") ?? "app";
+  const name =
+    plain
+      .slice(0, 30)
+      .match(/[a-z\d]+/g)
+      ?.join("-") ?? "app";
   return RESERVED.includes(name) ? "app" : name;
 }

@@ -13,10 +13,13 @@ export interface Backend {
 
 /** Logs in if necessary, and puts the passphrase into this process's environment. */
 export async function askBackend(questions: Questions, project: string, stack: string): Promise<Backend> {
-  const url = (questions.flags.state === undefined ? await currentUrl() : undefined) ?? (await logIn(questions));
+  const url =
+    (questions.flags.state === undefined ? await currentUrl() : undefined) ?? (await logIn(questions));
   const listed = await pulumi({}, ["stack", "ls", "--all", "--json", "--project", project]);
   if ((JSON.parse(listed) as { name: string }[]).some(({ name }) => name.split("/").at(-1) === stack))
-    refuse(`${url} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`);
+    refuse(
+      `${url} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
+    );
   const hasPassphrase = !url.startsWith("http");
   if (hasPassphrase && !process.env.PULUMI_CONFIG_PASSPHRASE_FILE)
     process.env.PULUMI_CONFIG_PASSPHRASE ??= await questions.ask({
@@ -43,9 +46,12 @@ function logIn(questions: Questions): Promise<string> {
     async parse(typed) {
       const url = typed.replace(/^local$/i, HOME).replace(/^cloud$/i, "https://api.pulumi.com");
       if (!/^\w+:\/\/[^.]/.test(url)) refuse("answer local, cloud, or an absolute URL such as s3://BUCKET");
-      if ((process.env.PULUMI_BACKEND_URL ?? url) !== url) refuse("PULUMI_BACKEND_URL names another state: unset it");
+      if ((process.env.PULUMI_BACKEND_URL ?? url) !== url)
+        refuse("PULUMI_BACKEND_URL names another state: unset it");
       const flags = questions.isInteractive && url.startsWith("http") ? [] : ["--non-interactive"];
-      return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0 ? url : refuse("`pulumi login` has failed");
+      return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0
+        ? url
+        : refuse("`pulumi login` has failed");
     },
   });
 }

@@ -10,7 +10,10 @@ import { say } from "./questions";
 export function excludeFromBuilds(dir: string, { file, compose }: Application): void {
   // The image may also be built without the compose file.
   const beside = { context: path.dirname(file), dockerfile: { path: "Dockerfile" } };
-  const builds = [...Object.values(compose.builds), ...(existsSync(path.join(beside.context, "Dockerfile")) ? [beside] : [])];
+  const builds = [
+    ...Object.values(compose.builds),
+    ...(existsSync(path.join(beside.context, "Dockerfile")) ? [beside] : []),
+  ];
   for (const build of builds) {
     const [ignoreFile, inContext] = [ignoreFileOf(build), path.relative(build.context, dir)];
     const before = existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : undefined;

@@ -22,7 +22,8 @@ export function askToken(questions: Questions): Promise<string> {
   const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
   return questions.ask({
     text: "DigitalOcean API token",
-    variable: DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN",
+    variable:
+      DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN",
     isSecret: true,
     async parse(token) {
       // fetch would quote an invalid header in its error.
@@ -40,7 +41,8 @@ export async function askDroplet(questions: Questions, api: Api): Promise<Drople
     text: "Region",
     flag: "region",
     byDefault: "fra1",
-    parse: typed => regions.find(slug => slug === typed.toLowerCase()) ?? refuse(`the regions are ${regions.join(", ")}`),
+    parse: typed =>
+      regions.find(slug => slug === typed.toLowerCase()) ?? refuse(`the regions are ${regions.join(", ")}`),
   });
   const size = await questions.ask({
     text: "Droplet size",

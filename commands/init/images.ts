@@ -15,16 +15,21 @@ export interface Images {
 export async function askImages(questions: Questions, { file, builds }: Compose): Promise<Images> {
   const built = Object.keys(builds).map(name => file.services[name]?.image);
   const repository = built.length > 0 ? await askRepository(questions) : undefined;
-  const pulled = Object.values(file.services).flatMap(({ image }) => (built.includes(image) ? [] : String(image)));
+  const pulled = Object.values(file.services).flatMap(({ image }) =>
+    built.includes(image) ? [] : String(image),
+  );
   const logins: Login[] = [];
   for (const image of new Set([...(repository ? [repository] : []), ...pulled])) {
     const wanted = repositoryOf(image);
     if (wanted.server === DOCKER_HUB && wanted.path.startsWith("library/")) continue;
     const known = logins.find(({ server }) => server === wanted.server);
     // A registry may be reachable only from the droplet.
-    const isReadable = await mayPull(wanted, known).catch((error: unknown) => say(`warning: ${messageOf(error)}`));
+    const isReadable = await mayPull(wanted, known).catch((error: unknown) =>
+      say(`warning: ${messageOf(error)}`),
+    );
     if (isReadable !== false) continue;
-    if (known) refuse(`${known.username} may not pull ${image}. Check the image's name, and that user's permissions`);
+    if (known)
+      refuse(`${known.username} may not pull ${image}. Check the image's name, and that user's permissions`);
     say(`The droplet needs a login to pull ${image}. Use a read-only one that does not expire.`);
     logins.push(await askLogin(questions, wanted, logins.length === 0));
   }
@@ -56,7 +61,10 @@ async function askLogin(questions: Questions, repository: Repository, isFirst: b
   const kind = server === GHCR ? "Classic token with read:packages" : "Password or token";
   const variable = isFirst ? "REGISTRY_PASSWORD" : undefined;
   for (;;) {
-    const username = await questions.ask({ text: `User at ${server}`, flag: isFirst ? "registryUser" : undefined });
+    const username = await questions.ask({
+      text: `User at ${server}`,
+      flag: isFirst ? "registryUser" : undefined,
+    });
     const password = await questions.ask({ text: kind, variable, isSecret: true });
     const login = { server, username, password };
     const isFineGrained = server === GHCR && password.startsWith("github_pat_");

@@ -46,7 +46,9 @@ async function askAll(questions: Questions, application: Application): Promise<A
   const api = apiOf(token);
   const droplet = await askDroplet(questions, api);
   const site = await askSite(questions, api, application.compose);
-  const config = Object.entries(clusterOf(droplet, site)).map(([key, value]) => [key, { value, secret: false }] as const);
+  const config = Object.entries(clusterOf(droplet, site)).map(
+    ([key, value]) => [key, { value, secret: false }] as const,
+  );
   requirePassed(await checkAccount(api, wantedOf(Object.fromEntries(config))));
   const images = await askImages(questions, application.compose);
   const backups = await askBackups(questions);
@@ -79,7 +81,9 @@ function projectOf(dir: string, stack: string, answers: Answers): Project {
     config: { ...clusterOf(droplet, site), stacks: { [name]: own }, volumeBackups: backups && bucket },
     secrets: {
       "digitalocean:token": token,
-      ...Object.fromEntries(logins.map((login, i) => [`stacks["${name}"].registries[${i}].password`, login.password])),
+      ...Object.fromEntries(
+        logins.map((login, i) => [`stacks["${name}"].registries[${i}].password`, login.password]),
+      ),
       "volumeBackups.secretAccessKey": secretAccessKey,
       "volumeBackups.password": password,
       "alerts.url": alertUrl,
@@ -97,12 +101,17 @@ services:
 `;
 }
 
-function summary({ dir, name, stack }: Project, answers: Answers, { location, hasPassphrase }: Backend): string {
+function summary(
+  { dir, name, stack }: Project,
+  answers: Answers,
+  { location, hasPassphrase }: Backend,
+): string {
   const { droplet, site, backups, alertUrl } = answers;
   const folder = path.relative(".", dir);
   const hasBalancer = site.ingress?.loadBalancer;
   const keep = [
-    hasPassphrase && "Back up the state and its passphrase: without them you cannot change or remove the cluster.\n",
+    hasPassphrase &&
+      "Back up the state and its passphrase: without them you cannot change or remove the cluster.\n",
     backups && "Store the backups' password, bucket and prefix elsewhere: a restore needs them.\n",
   ];
   return `

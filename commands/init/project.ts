@@ -30,8 +30,11 @@ type Step = (program: string, args: readonly string[], stdin?: string) => Promis
 
 export function refuseExisting(dir: string): void {
   if (fs.existsSync(path.join(dir, "Pulumi.yaml")))
-    refuse(`${dir} already has a Pulumi project, which \`init\` does not overwrite. Run \`pulumi up\` or \`pulumi config\` there, or name another folder with --dir`);
-  if (fs.lstatSync(dir, { throwIfNoEntry: false })) refuse(`${dir} already exists. Name a new folder with --dir`);
+    refuse(
+      `${dir} already has a Pulumi project, which \`init\` does not overwrite. Run \`pulumi up\` or \`pulumi config\` there, or name another folder with --dir`,
+    );
+  if (fs.lstatSync(dir, { throwIfNoEntry: false }))
+    refuse(`${dir} already exists. Name a new folder with --dir`);
 }
 
 /** After a failure or Ctrl-C, removes the folder and the Pulumi stack again. `finish` runs last. */
@@ -43,7 +46,8 @@ export function createProject(project: Project, finish: () => void): Promise<voi
     const step: Step = async (program, args, stdin) => {
       const { code, stderr } = await run(program, args, { cwd: dir, stdin, seconds: SECONDS });
       signal.throwIfAborted();
-      if (code !== 0) refuse(`\`${program} ${args[0]}\` has failed. Fix this, and run \`init\` again:\n${stderr.trim()}`);
+      if (code !== 0)
+        refuse(`\`${program} ${args[0]}\` has failed. Fix this, and run \`init\` again:\n${stderr.trim()}`);
     };
     const created = fs.mkdirSync(dir, { recursive: true }) ?? dir;
     let mayHaveStack = false;
@@ -53,7 +57,8 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       mayHaveStack = true;
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
       for (const [key, value] of Object.entries(project.secrets))
-        if (value) await step("pulumi", ["config", "set", "--stack", stack, "--secret", "--path", key], value);
+        if (value)
+          await step("pulumi", ["config", "set", "--stack", stack, "--secret", "--path", key], value);
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.
@@ -73,11 +78,15 @@ async function install(dir: string, step: Step): Promise<void> {
   fs.writeFileSync(path.join(dir, ".npmrc"), NPMRC);
   // --prefix keeps npm away from the application's own workspaces.
   const npm = (...args: string[]) => step("npm", [...args, "--prefix", dir, "--loglevel=error"]);
-  if (fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts"))) await npm("pack", "--ignore-scripts=false", PACKAGE_ROOT);
+  if (fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts")))
+    await npm("pack", "--ignore-scripts=false", PACKAGE_ROOT);
   else {
     // npm 10 runs `prepare` despite --ignore-scripts, and an installed package cannot be built again.
     const copy = path.join(dir, "package");
-    fs.cpSync(PACKAGE_ROOT, copy, { recursive: true, filter: file => path.basename(file) !== "node_modules" });
+    fs.cpSync(PACKAGE_ROOT, copy, {
+      recursive: true,
+      filter: file => path.basename(file) !== "node_modules",
+    });
     fs.writeFileSync(path.join(copy, "package.json"), JSON.stringify({ ...MANIFEST, scripts: {} }, null, 2));
     await npm("pack", copy);
     fs.rmSync(copy, { recursive: true });
@@ -91,7 +100,9 @@ function writeFiles({ dir, name, stack, config, files }: Project): void {
     ...files,
     ".gitignore": `node_modules/\n!${MANIFEST.name}-*.tgz\n!index.js\n!package-lock.json\n`,
     "index.js": template("index.js"),
-    "Pulumi.yaml": template("Pulumi.yaml").replace("${PROJECT}", JSON.stringify(name)).replace(/^template:[^]*/m, ""),
+    "Pulumi.yaml": template("Pulumi.yaml")
+      .replace("${PROJECT}", JSON.stringify(name))
+      .replace(/^template:[^]*/m, ""),
     // Pulumi reads YAML 1.1, in which `no` and `012` need quotes.
     [`Pulumi.${stack}.yaml`]: stringify({ config: Object.fromEntries(keys) }, { version: "1.1" }),
   };

@@ -29,11 +29,24 @@ export async function askBackups(questions: Questions): Promise<Backups | undefi
   const endpoint = await ask(
     "endpoint",
     { text: "Its endpoint, such as https://ams3.digitaloceanspaces.com", flag: "backupEndpoint" },
-    typed => typed.replace(/^(?!\w+:\/\/)/, "https://").replace(/\/$/, "").replace(/\/\/[^.]+\.(?=\w+\.digitaloceanspaces\.com$)/, "//"),
+    typed =>
+      typed
+        .replace(/^(?!\w+:\/\/)/, "https://")
+        .replace(/\/$/, "")
+        .replace(/\/\/[^.]+\.(?=\w+\.digitaloceanspaces\.com$)/, "//"),
   );
   await ask("accessKeyId", { text: "Access key ID", flag: "backupAccessKey" });
-  await ask("secretAccessKey", { text: "Secret access key", variable: "BACKUP_SECRET_ACCESS_KEY", isSecret: true });
-  await ask("password", { text: "New password for the backups", variable: "BACKUP_PASSWORD", isSecret: true, isNew: true });
+  await ask("secretAccessKey", {
+    text: "Secret access key",
+    variable: "BACKUP_SECRET_ACCESS_KEY",
+    isSecret: true,
+  });
+  await ask("password", {
+    text: "New password for the backups",
+    variable: "BACKUP_PASSWORD",
+    isSecret: true,
+    isNew: true,
+  });
   return { ...answers, region: /\/\/s3\.([a-z]{2}-[\w-]+)\./.exec(endpoint)?.[1] };
 }
 

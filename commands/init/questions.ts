@@ -68,7 +68,9 @@ export class Questions {
     if (given === undefined && this.isInteractive) return askUser(question);
     const source = flag ? `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : variable;
     if (!given && byDefault === undefined)
-      refuse(`"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`);
+      refuse(
+        `"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`,
+      );
     const answer = await parsed(question, given ?? "");
     return typeof answer === "string" ? answer : refuse(`${source}: ${answer.message}`);
   }

@@ -24,8 +24,13 @@ export interface Site {
 export async function askSite(questions: Questions, api: Api, compose: Compose): Promise<Site> {
   const { domain, service, port, loadBalancer } = questions.flags;
   const written = Object.keys(compose.urls);
-  if (written.length > 0 && (service ?? (domain && !written.some(url => isIn(hostOf(url), hostName(domain))))))
-    refuse(`the compose file already routes ${written.join(", ")}. Edit its \`x-ports\`, and leave out --domain and --service`);
+  if (
+    written.length > 0 &&
+    (service ?? (domain && !written.some(url => isIn(hostOf(url), hostName(domain)))))
+  )
+    refuse(
+      `the compose file already routes ${written.join(", ")}. Edit its \`x-ports\`, and leave out --domain and --service`,
+    );
   const route = written.length > 0 ? undefined : await askRoute(questions, compose);
   const urls = route ? [route.host] : written;
   if (urls.length === 0) {
@@ -34,9 +39,13 @@ export async function askSite(questions: Questions, api: Api, compose: Compose):
   }
   if (port !== undefined) refuse("--port is for a site without a domain: leave it out");
   const ingress = await askIngress(questions, api, [...new Set(urls.map(hostOf))]);
-  const taken = tcpPorts(compose).find(({ name, published = 0 }) => name !== route?.service && [80, 443].includes(published));
+  const taken = tcpPorts(compose).find(
+    ({ name, published = 0 }) => name !== route?.service && [80, 443].includes(published),
+  );
   if (taken && !ingress.loadBalancer)
-    refuse(`services.${taken.name} publishes port ${taken.published}, which the HTTPS proxy needs. Remove that port, or publish another one`);
+    refuse(
+      `services.${taken.name} publishes port ${taken.published}, which the HTTPS proxy needs. Remove that port, or publish another one`,
+    );
   return { urls: urls.map(url => `https://${url}`), ingress, route };
 }
 
@@ -46,7 +55,9 @@ const isIn = (host: string, zone: string): boolean => `.${host}`.endsWith(`.${zo
 function hostName(typed: string): string {
   const written = typed.trim().replaceAll(/^https?:\/\/|\.?\/?$/gi, "");
   const host = /[/?#\\]/.test(written) ? "" : domainToASCII(written);
-  return isHostName(host) && !/\.\d+$/.test(host) ? host : refuse(`"${typed}" is not a host name such as shop.example.com`);
+  return isHostName(host) && !/\.\d+$/.test(host)
+    ? host
+    : refuse(`"${typed}" is not a host name such as shop.example.com`);
 }
 
 /** Returns the services' TCP ports, those of built services first. */
@@ -58,12 +69,15 @@ function tcpPorts({ file, builds }: Compose): { name: string; published?: number
 }
 
 async function askRoute(questions: Questions, compose: Compose): Promise<Site["route"]> {
-  const host = questions.flags.port !== undefined && !questions.flags.domain ? "" : await questions.ask({
-    text: "Domain for HTTPS, such as shop.example.com (Enter for none)",
-    flag: "domain",
-    byDefault: "",
-    parse: hostName,
-  });
+  const host =
+    questions.flags.port !== undefined && !questions.flags.domain
+      ? ""
+      : await questions.ask({
+          text: "Domain for HTTPS, such as shop.example.com (Enter for none)",
+          flag: "domain",
+          byDefault: "",
+          parse: hostName,
+        });
   if (!host) return undefined;
   const names = Object.keys(compose.file.services);
   const [guess, other] = tcpPorts(compose).filter(({ target }) => mayBeHttp(target));
@@ -74,7 +88,9 @@ async function askRoute(questions: Questions, compose: Compose): Promise<Site["r
     parse(typed) {
       const [, name = "", port] = /^([^:]+):([1-9]\d*)$/.exec(typed) ?? [];
       if (names.includes(name) && Number(port) <= 65_535) return typed;
-      return refuse(`write a service and its port, such as ${names[0]}:8000. The services are ${names.join(", ")}`);
+      return refuse(
+        `write a service and its port, such as ${names[0]}:8000. The services are ${names.join(", ")}`,
+      );
     },
   });
   const [service = "", port] = answer.split(":");
@@ -87,10 +103,12 @@ async function askPort(questions: Questions, compose: Compose): Promise<Site> {
     say("No service publishes a port, so none is opened.");
     return { urls: [] };
   }
-  const choices = [...ports.slice(0, 10).map(({ name, published }) => `${published} (${name})`), "none"].join(", ");
+  const choices = [...ports.slice(0, 10).map(({ name, published }) => `${published} (${name})`), "none"].join(
+    ", ",
+  );
   const guess = ports.find(({ target }) => mayBeHttp(target))?.published ?? "none";
   const answer = await questions.ask({
-    text: `Port to open to everyone, of ${choices}`,
+    text: `Which port should be open to everyone: ${choices}`,
     flag: "port",
     // No port is opened that the user has not seen.
     byDefault: questions.isInteractive ? String(guess) : undefined,
@@ -103,7 +121,11 @@ async function askPort(questions: Questions, compose: Compose): Promise<Site> {
   return answer === "none" ? { urls: [] } : { urls: [urlAt("IP", Number(answer))], port: Number(answer) };
 }
 
-async function askIngress(questions: Questions, api: Api, hosts: readonly string[]): Promise<NonNullable<Site["ingress"]>> {
+async function askIngress(
+  questions: Questions,
+  api: Api,
+  hosts: readonly string[],
+): Promise<NonNullable<Site["ingress"]>> {
   const zones = await api.list<{ name: string }>("domains", "domains");
   const foreign = hosts.filter(host => !zones.some(({ name }) => isIn(host, name)));
   const hasWildcard = hosts.some(host => host.startsWith("*"));
@@ -115,7 +137,9 @@ async function askIngress(questions: Questions, api: Api, hosts: readonly string
   if (foreign.length > 0) {
     const elsewhere = `${foreign.join(", ")} is not in DigitalOcean's DNS`;
     if (hasWildcard || questions.flags.loadBalancer)
-      refuse(`${elsewhere}, which a wildcard or a load balancer needs for its certificate. Add the domain there: see docs/https.md`);
+      refuse(
+        `${elsewhere}, which a wildcard or a load balancer needs for its certificate. Add the domain there: see docs/https.md`,
+      );
     say(`${elsewhere}. \`pulumi up\` will print the records for you to create.`);
     return { ...names, dns: Dns.Elsewhere, loadBalancer: false };
   }

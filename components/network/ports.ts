@@ -66,9 +66,12 @@ export function swarmPorts(
 }
 
 /** The usual ports of mail, SSH, DNS, databases and message brokers. */
-const NOT_HTTP = [21, 22, 25, 53, 465, 587, 993, 1025, 1433, 1883, 2222, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 27017];
+const NOT_HTTP = [
+  21, 22, 25, 53, 465, 587, 993, 1025, 1433, 1883, 2222, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 27017,
+];
 
 export const mayBeHttp = (port: number): boolean => !NOT_HTTP.includes(port);
 
 /** Returns the URL of a web server at a published port. */
-export const urlAt = (address: string, port: number): string => `http${port === 443 ? "s" : ""}://${address}:${port}`;
+export const urlAt = (address: string, port: number): string =>
+  `http${port === 443 ? "s" : ""}://${address}:${port}`;

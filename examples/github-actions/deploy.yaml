@@ -6,8 +6,11 @@ on:
     branches: [main]
 permissions:
   contents: read
+defaults:
+  # The folder of the Pulumi project.
+  run: { working-directory: deploy }
 env:
-  STACK: dev
+  STACK: prod
   REGISTRY: ghcr.io
   # If Pulumi's state is in a bucket, set PULUMI_BACKEND_URL and the bucket's credentials instead of PULUMI_ACCESS_TOKEN.
   PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

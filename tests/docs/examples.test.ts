@@ -32,19 +32,18 @@ test.each(EXAMPLES)(
   "$place overwrites no nested keys when it is pasted: it has a whole cluster, or only plain values",
   ({ text }) => {
     const keys = keysOf(text);
-    const isWhole =
-      text.startsWith("# Pulumi.") || Object.keys(GOOD).every(needed => keys.some(([key]) => key === needed));
+    const isWhole = Object.keys(GOOD).every(needed => keys.some(([key]) => key === needed));
     expect(isWhole ? [] : keys.filter(([, value]) => typeof value === "object")).toEqual([]);
   },
 );
 
 /** The commands that change a part of the program's configuration, by page. The programs in `examples/` have other keys. */
 const CHANGES = [...PAGES]
-  .filter(([page]) => !page.startsWith("examples/"))
+  .filter(([page]) => !/^(examples|template)\//.test(page))
   .map(([page, text]) => ({
     page,
     changes: fencesOf(text)
-      .filter(fence => fence.language === "console" && !fence.text.includes("stack init prod"))
+      .filter(fence => fence.language === "console")
       .flatMap(fence => [
         ...fence.text.matchAll(/^pulumi config set (?:--secret )?--path (?:--secret )?(.+)$/gm),
       ])

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { scripts } from "../../package.json";
+import { scripts, version } from "../../package.json";
 import { anchorsOf, fencesOf, linksOf } from "../../tools/markdown";
 import { pageAt, PAGES, ROOT } from "./pages";
 
@@ -29,6 +29,16 @@ test("README.md links to every page of docs/", () => {
   const listed = linksOf(pageAt("README.md")).map(link => inside("README.md", link)?.file);
   const pages = [...PAGES.keys()].filter(page => /^docs\/[^/]+\.md$/.test(page));
   expect(pages.filter(page => !listed.includes(page))).toEqual([]);
+});
+
+test("the README installs this version, and the changelog begins with it", () => {
+  expect(pageAt("README.md")).toContain(`~/digitalocean-swarm-${version}.tgz`);
+  expect(/^## (.*)/m.exec(pageAt("CHANGELOG.md"))?.[1]).toBe(version);
+});
+
+test("the README, the tutorial and the checklist have at most 2,500 words", () => {
+  const text = ["README.md", "docs/first-site.md", "docs/checklist.md"].map(pageAt).join("");
+  expect(text.split(/\s+/).length).toBeLessThanOrEqual(2500);
 });
 
 /** The `console` blocks of the documentation. Those of the examples are run by their scenarios. */
@@ -61,7 +71,12 @@ test.each(COMMANDS)(
       const files = [
         file ?? "",
         ...(script === "swarm"
-          ? ["commands/volumes/commands.ts", "commands/tasks.ts", "commands/access.ts", "commands/init/command.ts"]
+          ? [
+              "commands/volumes/commands.ts",
+              "commands/tasks.ts",
+              "commands/access.ts",
+              "commands/init/command.ts",
+            ]
           : []),
       ];
       for (const word of own)
@@ -73,9 +88,7 @@ test.each(COMMANDS)(
 );
 
 test.each(
-  [...PAGES.keys()].filter(page =>
-    /^(README|CHANGELOG|docs\/(?!architecture|promises)|examples|template)/.test(page),
-  ),
+  [...PAGES.keys()].filter(page => /^(README|docs\/(?!architecture|promises)|examples|template)/.test(page)),
 )("%s names no commit, no test's file, and no command that would fetch a package", page =>
   expect(pageAt(page).match(/`[\da-f]{7}`|\btests\/\S*|npx digitalocean-swarm/g)).toBeNull(),
 );

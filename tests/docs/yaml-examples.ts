@@ -20,11 +20,7 @@ export function examplesIn(page: string, text: string): Example[] {
 
 /** Returns the program's own keys in an example. */
 export function keysOf(text: string): [string, unknown][] {
-  // A password is set by a command.
-  const example = parse(text.replace("username: me }", "username: me, password: secret }")) as Record<
-    string,
-    unknown
-  >;
+  const example = parse(text) as Record<string, unknown>;
   return Object.entries((example.config ?? example) as Record<string, unknown>)
     .filter(([key]) => key.startsWith(PREFIX))
     .map(([key, value]) => [key.slice(PREFIX.length), value]);

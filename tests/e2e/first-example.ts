@@ -50,7 +50,11 @@ export interface Choices {
 
 const textOf = (name: string) => blockOf("README.md", `# ${name}\n`).replaceAll("example.com", "example.org");
 
-export async function withFirstExample(world: World, choices: Choices, act: (example: Example) => Promise<void>): Promise<void> {
+export async function withFirstExample(
+  world: World,
+  choices: Choices,
+  act: (example: Example) => Promise<void>,
+): Promise<void> {
   await world.destroy();
   await provideProxy(world, /manager/);
   await provide(world, "postgres", "17", /manager/);
@@ -62,10 +66,17 @@ export async function withFirstExample(world: World, choices: Choices, act: (exa
     // Node.js also has to trust the lab's registry, and whatever npm needs on this machine.
     const others = [env.SSL_CERT_FILE, process.env.NODE_EXTRA_CA_CERTS].flatMap(file => file ?? []);
     const NODE_EXTRA_CA_CERTS = path.join(world.dir, "authorities.pem");
-    await writeFile(NODE_EXTRA_CA_CERTS, [ca, ...(await Promise.all(others.map(file => readFile(file, "utf8"))))].join("\n"));
+    await writeFile(
+      NODE_EXTRA_CA_CERTS,
+      [ca, ...(await Promise.all(others.map(file => readFile(file, "utf8"))))].join("\n"),
+    );
     const follow = async (reader: Reader) => {
       await followReadme(world, reader, outside, choices);
-      const site = { name: "shop.example.org", address: await reader.run("pulumi stack output ingressAddress"), ca };
+      const site = {
+        name: "shop.example.org",
+        address: await reader.run("pulumi stack output ingressAddress"),
+        ca,
+      };
       await world.eventually(120, "the site's certificate", () => pageOf(site));
       const swarm = async (line: string, status = 0) => {
         const printed = await reader.run(`set +e; digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
@@ -99,11 +110,14 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   ]);
   reader.workIn("deploy");
   const script = awaitingOnStock(...PROXY, "postgres:17") + outside.trust;
-  await reader.configure({
-    dockerMirror: world.lab.dockerMirror,
-    cloudInit: storage?.cloudInit(script) ?? script,
-    ...(!hasBalancer && { "ingress.letsEncrypt": outside.letsEncrypt }),
-  }, "prod");
+  await reader.configure(
+    {
+      dockerMirror: world.lab.dockerMirror,
+      cloudInit: storage?.cloudInit(script) ?? script,
+      ...(!hasBalancer && { "ingress.letsEncrypt": outside.letsEncrypt }),
+    },
+    "prod",
+  );
   const lastScreen = (await reader.paste(up)).split("\n").slice(-24).join("\n");
   assert.match(lastScreen, /https:\/\/shop\.example\.org/);
 }

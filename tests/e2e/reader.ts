@@ -24,7 +24,9 @@ const LONGEST = 20 * 60_000;
 
 /** Returns the first block of a page that has this text. */
 export function blockOf(page: string, text: string): string {
-  const block = fencesOf(readFileSync(path.join(ROOT, page), "utf8")).find(fence => fence.text.includes(text));
+  const block = fencesOf(readFileSync(path.join(ROOT, page), "utf8")).find(fence =>
+    fence.text.includes(text),
+  );
   assert.ok(block, `${page} has no block with ${text}`);
   return block.text;
 }
@@ -159,6 +161,7 @@ export class Reader {
       npm_config_prefix: this.dir,
       npm_config_userconfig: path.join(homedir(), ".npmrc"),
       npm_config_cache: path.join(homedir(), ".npm"),
+      npm_config_progress: "false",
       npm_config_prefer_offline: "true",
       HOME: path.join(this.dir, "home"),
       PATH: [path.join(this.dir, "bin"), process.env.PATH].join(path.delimiter),

@@ -40,7 +40,9 @@ async function makePackage(into: string): Promise<Packed> {
     { cwd: ROOT },
   );
   // npm 12 prints an object, and earlier versions print an array.
-  const [made] = Object.values(JSON.parse(stdout) as object) as [{ filename: string; size: number; files: { path: string }[] }];
+  const [made] = Object.values(JSON.parse(stdout) as object) as [
+    { filename: string; size: number; files: { path: string }[] },
+  ];
   const files = made.files.map(file => file.path).sort();
   return { file: path.join(into, made.filename), size: made.size, files };
 }

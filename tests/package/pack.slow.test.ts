@@ -6,22 +6,17 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse } from "yaml";
 
-import { version } from "../../package.json";
 import { needing } from "../needs";
 import { CLUSTER, sharedCluster } from "../unit/cluster";
 import { DROPLET } from "../unit/mocks";
 import { unwrap } from "../unit/unwrap";
-import { install, pack, type Packed, runGraph } from "./consumer";
+import { install, pack, type Packed, runGraph, TYPESCRIPT } from "./consumer";
 import { PROGRAM, PROJECTS } from "./programs";
 import type { Asked } from "./run-graph";
 import { faultsInTypes } from "./types";
 
-interface Template {
-  readonly template: { readonly config: Readonly<Record<string, unknown>> };
-}
-
 const template = path.join(__dirname, "../../template");
-const named = { PROJECT: "my-swarm", DESCRIPTION: "My own swarm" };
+const named = { PROJECT: "my-swarm" };
 /** Returns a file of the template, filled in as `pulumi new` does it. */
 const filledIn = async (file: string) =>
   Object.entries(named).reduce(
@@ -36,9 +31,8 @@ beforeAll(async () => {
   dir = await mkdtemp(path.join(tmpdir(), "consumer-"));
   packed = await pack(dir);
   const manifest = JSON.parse(await filledIn("package.json")) as { dependencies: Record<string, string> };
-  expect(manifest.dependencies).toHaveProperty("digitalocean-swarm", `^${version}`);
-  delete manifest.dependencies["digitalocean-swarm"];
-  await install(packed, dir, manifest);
+  expect(manifest.dependencies).not.toHaveProperty("digitalocean-swarm");
+  await install(packed, dir, { ...manifest, devDependencies: TYPESCRIPT });
 }, 300_000);
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
@@ -54,6 +48,7 @@ describe("the package", () => {
       /^docs\/[\w-]+\.md$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
+      /^template\/(Pulumi\.yaml|index\.js|package\.json|README\.md)$/,
       /^components\/plugin\.js$/,
       /^components\/([\w-]+\/)*[\w-]+\.ts$/,
     ];
@@ -129,32 +124,28 @@ describe("the template", () => {
   test("becomes a project that works with the package", async () => {
     const place = path.join(dir, "my-swarm");
     await mkdir(place);
-    for (const file of ["package.json", "Pulumi.yaml", "index.ts", "tsconfig.json"])
-      await writeFile(path.join(place, file), await filledIn(file));
-
-    await execa("tsc", ["--noEmit", "false"], { cwd: place, preferLocal: true, localDir: place });
-    const keys = Object.keys((parse(await filledIn("Pulumi.yaml")) as Template).template.config);
-    expect(keys).toEqual(["digitalocean:token", "sshFrom", "region"]);
+    await writeFile(path.join(place, "index.js"), await filledIn("index.js"));
+    const { config } = parse(await filledIn("Pulumi.dev.yaml")) as { config: Record<string, object> };
     const { resources, outputs } = await runGraph(dir, path.join(place, "index.js"), {
-      "consumer:sshFrom": "192.0.2.7/32",
+      "consumer:managers": JSON.stringify(config["my-swarm:managers"]),
+      "consumer:firewall": JSON.stringify({ sshFrom: ["192.0.2.7/32"] }),
       "consumer:region": "nyc3",
     });
-    const droplets = resources.filter(({ type }) => type === DROPLET);
-    expect(droplets.map(({ inputs }) => (inputs as { region: string }).region)).toEqual(
-      Array(5).fill("nyc3"),
-    );
+    expect(resources.filter(({ type }) => type === DROPLET)).toMatchObject([
+      { inputs: { region: "nyc3", image: "debian-13-x64" } },
+    ]);
     expect(outputs).toMatchObject({ controlEndpoint: "198.51.100.1", dockerHost: "ssh://root@198.51.100.1" });
   });
 
   needing("pulumi")("is accepted by `pulumi new`", async () => {
     const place = path.join(dir, "new");
-    const options = ["--name", named.PROJECT, "--description", named.DESCRIPTION, "--dir", place];
+    const options = ["--name", named.PROJECT, "--dir", place];
     await execa("pulumi", ["new", template, "--generate-only", "--yes", ...options], {
       env: { PULUMI_SKIP_UPDATE_CHECK: "true", PULUMI_BACKEND_URL: `file://${dir}` },
     });
     const text = await readFile(path.join(place, "Pulumi.yaml"), "utf8");
-    expect(text).toMatch(/^name: my-swarm\ndescription: My own swarm\n/);
-    for (const file of ["index.ts", "package.json", "tsconfig.json", "README.md"])
+    expect(text).toMatch(/^name: my-swarm\n/);
+    for (const file of ["index.js", "package.json", ".npmrc", "Pulumi.dev.yaml", "README.md"])
       expect([file, await readFile(path.join(place, file), "utf8")]).toEqual([file, await filledIn(file)]);
   });
 });

@@ -44,12 +44,14 @@ async function main(program: string): Promise<Graph> {
     "test",
   );
   const exported = (await import(pathToFileURL(path.resolve(program)).href)) as Record<string, unknown>;
+  const { default: own = exported } = exported;
+  const returned = (typeof own === "function" ? await (own as () => unknown)() : own) as object;
   for (let round = 0; round < 3; round++) {
     await pulumi.runtime.disconnect();
     await nextTurn();
   }
   const values: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries(exported.default ?? exported))
+  for (const [key, value] of Object.entries(returned))
     if (pulumi.Output.isInstance(value))
       values[key] = await (value as unknown as { promise(): Promise<unknown> }).promise();
   return { resources, outputs: values };

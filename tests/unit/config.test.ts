@@ -292,3 +292,14 @@ test.each([
     expect(world.resources).toEqual([]);
   },
 );
+
+test("a key with the manual's project name is not silently ignored in another project", async () => {
+  await configure({
+    ...Object.fromEntries(Object.entries(GOOD).map(([key, value]) => [`shop:${key}`, value])),
+    alerts: {},
+  });
+  await pulumi.runtime.setMocks({ call: () => ({}), newResource: () => ({ id: "", state: {} }) }, "shop");
+  expect(readConfig).toThrow(
+    "digitalocean-swarm:alerts: must begin with this project's name: write shop:alerts",
+  );
+});

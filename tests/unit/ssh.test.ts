@@ -8,6 +8,7 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster } from "../../components";
+import { checkMachine } from "../../commands/doctor/machine";
 import { deadAgent } from "../../components/ssh/agent";
 import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../components/ssh/silence";
 import { CLUSTER } from "./cluster";
@@ -68,6 +69,19 @@ test("nothing is made if the agent is gone", async () => {
   process.env.SSH_AUTH_SOCK = at("nowhere");
   const said = /1 error in the arguments\n {2}- SSH_AUTH_SOCK: names an SSH agent that does not respond/;
   expect(() => new SwarmCluster("demo", CLUSTER)).toThrow(said);
+  await quiet();
+  expect(world.resources).toEqual([]);
+});
+
+test("Windows is refused before anything is created", async () => {
+  const [world, { platform }] = [await startRecording(), process];
+  Object.defineProperty(process, "platform", { value: "win32" });
+  try {
+    expect(() => new SwarmCluster("demo", CLUSTER)).toThrow(/Windows is not supported.* WSL 2/);
+    expect((await checkMachine())[0]?.todo).toContain("WSL 2");
+  } finally {
+    Object.defineProperty(process, "platform", { value: platform });
+  }
   await quiet();
   expect(world.resources).toEqual([]);
 });

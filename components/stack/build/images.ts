@@ -92,7 +92,12 @@ export function repositoryErrors(repository: string): Fault[] {
 }
 
 /** Reads each build's files. Returns the content hashes by service, and the validation errors. */
-export function checkBuilds(real: Compose, masked: Compose["builds"], redeploy: string, warn: (text: string) => void): { tags: Map<string, string>; faults: Fault[] } {
+export function checkBuilds(
+  real: Compose,
+  masked: Compose["builds"],
+  redeploy: string,
+  warn: (text: string) => void,
+): { tags: Map<string, string>; faults: Fault[] } {
   const faults: Fault[] = [];
   const hasher = new Hasher(redeploy);
   const tags = new Map<string, string>();

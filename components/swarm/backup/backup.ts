@@ -4,7 +4,8 @@ import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import { snapshotValues } from "./snapshots";
 
-const NOTHING = "this step backs up nothing, because `backup` is not set. Your data has its own setting, `volumeBackups`";
+const NOTHING =
+  "this step backs up nothing, because `backup` is not set. Your data has its own setting, `volumeBackups`";
 
 /**
  * Turns scheduled backups and volume snapshots on or off. Each manager always has a Command whose input says `on` or `off`,

@@ -50,10 +50,7 @@ async function beginInClone(world: World, reader: Reader): Promise<void> {
 
 async function growToThreeManagers(world: World, reader: Reader): Promise<void> {
   const grow = () => reader.paste("pulumi config set --path managers.count 3 && pulumi up");
-  await assert.rejects(
-    grow(),
-    /droplets are in use, and the cluster needs 2 more\. Ask for a higher limit/,
-  );
+  await assert.rejects(grow(), /droplets are in use, and the cluster needs 2 more\. Ask for a higher limit/);
   await world.lab.behaveAsUsual();
   await grow();
   const managers = await reader.run(

@@ -22,25 +22,24 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
     gate: true,
     run: world =>
       Storage.with(world, storage =>
-        withFirstExample(
-          world,
-          { storage },
-          async example => {
-            const { reader, site } = example;
-            assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
-            assert.doesNotMatch(
-              await reader.run("pulumi preview --expect-no-changes 2>&1"),
-              /warning: services/,
-            );
-            await drill(example, storage);
-          },
-        ),
+        withFirstExample(world, { storage }, async example => {
+          const { reader, site } = example;
+          assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
+          assert.doesNotMatch(
+            await reader.run("pulumi preview --expect-no-changes 2>&1"),
+            /warning: services/,
+          );
+          await drill(example, storage);
+        }),
       ),
   },
   {
     name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
     gate: true,
-    run: world => Storage.with(world, storage => withHeartbeat(world, (url, pings) => tutorial(world, storage, url, pings))),
+    run: world =>
+      Storage.with(world, storage =>
+        withHeartbeat(world, (url, pings) => tutorial(world, storage, url, pings)),
+      ),
   },
   {
     name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
@@ -68,7 +67,9 @@ function tutorial(world: World, storage: Storage, url: string, pings: readonly P
   return withFirstExample(world, { source, storage, protection }, async ({ reader, site, swarm }) => {
     await reader.follow("docs/first-site.md");
     assert.match(await pageOf(site), /^VERSION$/m);
-    await world.eventually(120, "the restored table", () => swarm("exec db psql --username postgres --command 'TABLE books'"));
+    await world.eventually(120, "the restored table", () =>
+      swarm("exec db psql --username postgres --command 'TABLE books'"),
+    );
     assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
     const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
     for (const secret of [secretAccessKey, PASSPHRASE, url]) assert.ok(!saved.includes(secret), secret);

@@ -32,8 +32,14 @@ export const INSTALLED: readonly Scenario[] = [
           echo '  mine:dockerMirror: ${world.lab.dockerMirror}' >>Pulumi.dev.yaml`);
         provideBusybox(world);
         await writeFile(path.join(project.dir, "../compose.yaml"), await hello());
-        await project.follow("Create the cluster", { SOURCE: path.basename(file), "YOUR.OWN.ADDRESS/32": "198.18.0.0/15" });
-        assert.match(await project.shell("node_modules/.bin/digitalocean-swarm status"), /^1 manager[^]*app_web[^]*Nothing is wrong/);
+        await project.follow("Create the cluster", {
+          SOURCE: path.basename(file),
+          "YOUR.OWN.ADDRESS/32": "198.18.0.0/15",
+        });
+        assert.match(
+          await project.shell("node_modules/.bin/digitalocean-swarm status"),
+          /^1 manager[^]*app_web[^]*Nothing is wrong/,
+        );
         await project.shell("pulumi destroy --skip-preview");
       }),
   },
@@ -55,7 +61,12 @@ export const INSTALLED: readonly Scenario[] = [
 ];
 
 async function withoutDomain(world: World, reader: Reader): Promise<void> {
-  const init = (...answers: Answers) => reader.paste("digitalocean-swarm init", [...answers, [/API token: /, world.lab.token], [/(\]|for none\)): /, ""]]);
+  const init = (...answers: Answers) =>
+    reader.paste("digitalocean-swarm init", [
+      ...answers,
+      [/API token: /, world.lab.token],
+      [/(\]|for none\)): /, ""],
+    ]);
   await mkdir(world.dir, { recursive: true });
   await reader.enter("../hello");
   await reader.paste(`npm install --global --ignore-scripts ${(await pack(world.dir)).file}`);
@@ -63,7 +74,8 @@ async function withoutDomain(world: World, reader: Reader): Promise<void> {
 
   await reader.save("compose.yaml", await hello());
   await reader.save("package.json", JSON.stringify({ type: "module", workspaces: ["*"] }));
-  const commit = "git add --all && git -c user.name=me -c user.email=me@example.org commit --quiet --message one";
+  const commit =
+    "git add --all && git -c user.name=me -c user.email=me@example.org commit --quiet --message one";
   await reader.run(`git init --quiet && ${commit}`);
   await world.lab.setFault({ method: "GET", path: "/v2/account$", status: 401, times: 1 });
   await assert.rejects(init([/Droplet size.*: /, CTRL_C]), /refuses this token[^]*error: interrupted/);
@@ -77,7 +89,9 @@ async function withoutDomain(world: World, reader: Reader): Promise<void> {
   reader.workIn("../colleague/deploy");
   await reader.configure({ dockerMirror: world.lab.dockerMirror }, "prod");
   provideBusybox(world);
-  const log = await reader.run("npm ci --prefix . && pulumi stack select prod && pulumi up --yes --skip-preview");
+  const log = await reader.run(
+    "npm ci --prefix . && pulumi stack select prod && pulumi up --yes --skip-preview",
+  );
   assert.match(log, /this step backs up nothing/);
   const [url = ""] = /http:[\d/.]+:80/.exec(log.split("\n").slice(-24).join()) ?? [];
   assert.equal(await pageAt(url), "Hello from your swarm");

@@ -6,6 +6,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse, stringify } from "yaml";
 
+import { pack } from "../../package/consumer";
 import { limitDroplets } from "../account-api";
 import { Outside } from "../outside";
 import { ownAddress } from "../reader";
@@ -22,9 +23,12 @@ interface Step {
   readonly run?: string;
   readonly env?: Env;
 }
-const { env: ENV, jobs: JOBS } = parse(
-  fs.readFileSync(path.join(ROOT, "examples/github-actions/deploy.yaml"), "utf8"),
-) as {
+const {
+  defaults: DEFAULTS,
+  env: ENV,
+  jobs: JOBS,
+} = parse(fs.readFileSync(path.join(ROOT, "examples/github-actions/deploy.yaml"), "utf8")) as {
+  defaults: { run: { "working-directory": string } };
   env: Env;
   jobs: Record<"preview" | "up", { steps: readonly Step[] }>;
 };
@@ -76,7 +80,7 @@ async function deployFromRunners(team: Team, outside: Outside): Promise<void> {
   const builds = async () => (await outside.calls()).filter(call => call === "buildx build").length;
   assert.equal(await builds(), 1);
 
-  await team.shell("printf two >app/version && git commit --quiet --all --message two");
+  await team.shell("printf two >../app/version && git commit --quiet --all --message two");
   assert.match(await team.job("preview", "192.0.2.10", host), /~ image: .* => /);
   await team.job("up", "192.0.2.11", host);
   assert.deepEqual([await page(), await builds()], ["twomigrated one\nmigrated two\n", 1]);
@@ -88,7 +92,7 @@ async function deployFromRunners(team: Team, outside: Outside): Promise<void> {
   assert.deepEqual([await page(), await builds()], ["onemigrated one\nmigrated two\nmigrated one\n", 0]);
 }
 
-/** A repository with this project and an application, its author's machine, and its runners. */
+/** A repository with a Pulumi project and an application, its author's machine, and its runners. */
 class Team {
   public readonly dir: string;
 
@@ -109,7 +113,7 @@ class Team {
       cloudInit: `#!/bin/sh\n${outside.trust}`,
       stacks: {
         app: {
-          compose: "app/compose.yaml",
+          compose: "../app/compose.yaml",
           build: { repository: outside.repository },
           registries: [registry],
         },
@@ -120,25 +124,31 @@ class Team {
     );
     fs.mkdirSync(path.join(this.dir, "own/app/conf"), { recursive: true });
     await this.shell(
-      `git -C '${ROOT}' ls-files -z --cached --others --exclude-standard | tar -C '${ROOT}' --null -T - -c | tar -x`,
+      `pulumi new ${ROOT}/template --generate-only --yes --name digitalocean-swarm --dir deploy`,
+      path.join(this.dir, "own"),
     );
+    await pack(path.join(this.dir, "own/deploy"));
     for (const [name, text] of Object.entries(APP))
       fs.writeFileSync(path.join(this.dir, "own/app", name), text);
-    fs.writeFileSync(path.join(this.dir, "own/Pulumi.dev.yaml"), stringify({ config }));
-    await this
-      .shell(`git init --quiet && git config user.name me && git config user.email me@example.org && npm ci
-      pulumi stack init dev && echo lab | pulumi config set --secret digitalocean:token
+    fs.writeFileSync(path.join(this.dir, "own/deploy/Pulumi.prod.yaml"), stringify({ config }));
+    await this.shell(`git init --quiet .. && git config user.name me && git config user.email me@example.org
+      npm install ./*.tgz && pulumi stack init prod && echo lab | pulumi config set --secret digitalocean:token
       git add --all && git commit --quiet --message one`);
   }
 
   /** Runs a script, by default in the author's checkout. */
-  public async shell(script: string, cwd = path.join(this.dir, "own"), env: Env = {}): Promise<string> {
+  public async shell(
+    script: string,
+    cwd = path.join(this.dir, "own/deploy"),
+    env: Env = {},
+  ): Promise<string> {
     const { stdout, all = "" } = await execa("bash", ["-e", "-c", script], {
       cwd,
       env: {
         ...this.outside.env,
         PULUMI_BACKEND_URL: `file://${this.dir}`,
         PULUMI_CONFIG_PASSPHRASE: SECRETS.PULUMI_CONFIG_PASSPHRASE,
+        npm_config_ignore_scripts: "true",
         PULUMI_SKIP_UPDATE_CHECK: "true",
         DIGITALOCEAN_API_URL: this.world.lab.endpoint,
         ...env,
@@ -155,7 +165,7 @@ class Team {
   public async job(name: keyof typeof JOBS, address: string, host: string): Promise<string> {
     const runner = path.join(this.dir, address);
     const [checkout, paths] = [path.join(runner, "checkout"), path.join(runner, "paths")];
-    await this.shell(`umask 002 && git clone --quiet . '${checkout}' && echo '${runner}' >'${paths}'`);
+    await this.shell(`umask 002 && git clone --quiet .. '${checkout}' && echo '${runner}' >'${paths}'`);
     // This stands in for api.ipify.org.
     fs.writeFileSync(path.join(runner, "curl"), `#!/bin/sh\nprintf ${address}\n`, { mode: 0o755 });
     // Only the workflow's own login lets it push.
@@ -166,7 +176,11 @@ class Team {
       for (const { run, env } of JOBS[name].steps) {
         const PATH = [...fs.readFileSync(paths, "utf8").trim().split("\n"), this.outside.env.PATH].join(":");
         const own = { REGISTRY: this.outside.server, GITHUB_ACTOR: "me", GITHUB_PATH: paths, PATH };
-        if (run) output += await this.shell(run, checkout, { ...withSecrets({ ...ENV, ...env }), ...own });
+        if (run)
+          output += await this.shell(run, path.join(checkout, DEFAULTS.run["working-directory"]), {
+            ...withSecrets({ ...ENV, ...env }),
+            ...own,
+          });
       }
       await this.world.eventually(60, "SSH to be closed", async () =>
         assert.equal(await isSshOpen(host), false),
