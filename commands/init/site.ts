@@ -103,9 +103,10 @@ async function askPort(questions: Questions, compose: Compose): Promise<Site> {
     say("No service publishes a port, so none is opened.");
     return { urls: [] };
   }
-  const choices = [...ports.slice(0, 10).map(({ name, published }) => `${published} (${name})`), "none"].join(
-    ", ",
-  );
+  const choices = [
+    ...ports.slice(0, 10).map(({ name, published }) => `${published} (${name})`),
+    "or none",
+  ].join(", ");
   const guess = ports.find(({ target }) => mayBeHttp(target))?.published ?? "none";
   const answer = await questions.ask({
     text: `Which port should be open to everyone: ${choices}`,
