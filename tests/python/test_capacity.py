@@ -106,3 +106,11 @@ def test_each_placement_setting_is_an_edit_that_a_drained_node_blocks(placement)
     assert not cluster.plan(request({"web": service("files")})).refusals
     [refusal] = cluster.plan(request({"web": service("files", deploy={"placement": placement})})).refusals
     assert "whose availability is drain" in refusal
+
+
+def test_a_stopped_service_has_no_copy_of_a_volume_that_it_never_mounted():
+    cluster, web = Cluster(2), service("files", on="n0")
+    cluster.deploy(request({"web": web, "db": service("rows", on="n1")}))
+    assert not cluster.deploy(request({"web": web, "db": service("rows", "files", replicas=0)})).refusals
+    swarm = Inventory("test", cluster.swarm).record_services().swarm
+    assert [node.id for node in swarm.holders("shop_files")] == ["n0"]

@@ -32,7 +32,8 @@ class Inventory:
         for service in self.swarm.services.values():
             spec = service.spec
             for name in sorted(spec.data - spec.pins.keys()):
-                if spec.replicas <= 1 and (data_node := self.swarm.data_node(service)):
+                data_node = self.swarm.data_node(service)
+                if spec.replicas <= 1 and data_node and not service.has_not_opened(name):
                     self.record(data_node, name)
             for task in service.tasks if spec.data and not spec.is_pinned else []:
                 for name in sorted(spec.data & {mount.name or "" for mount in task.template.mounts}):

@@ -7,6 +7,7 @@ from enum import Enum
 from functools import cached_property
 from typing import Optional
 
+from model.mounts import is_path
 from model.spec import Mode, Port, Restart, ServiceSpec, TaskTemplate
 from shared.service_labels import LIFECYCLE_LABEL
 
@@ -257,6 +258,15 @@ class Service:
         """The nodes on which the service's containers run, or else the node of its last container."""
         running = [task.node_id for task in self.tasks if task.has_process and task.is_wanted]
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
+
+    def has_not_opened(self, name: str) -> bool:
+        """Returns whether the service is stopped, and nothing shows that it ever had a volume or path that
+        its spec mounts. An edit can add the mount while the service is pinned to other data."""
+        spec = self.spec
+        if spec.replicas or name not in spec.mounted or (spec.pinned_to and is_path(name)):
+            return False
+        mounts = (mount for task in self.tasks if task.has_container for mount in task.template.mounts)
+        return all(mount.name != name for mount in mounts)
 
     def exit_before(self, task: Task) -> Optional[Task]:
         """Returns the task that `task` has replaced, if that task had the same settings and has exited."""

@@ -176,6 +176,8 @@ class Swarm:
         spec = service.spec
         if name in spec.pins:
             nodes = [self.holder(name, spec.pins[name])]
+        elif service.has_not_opened(name):
+            nodes = []
         elif spec.pinned_to:
             nodes = [self.node_named(spec.pinned_to)]
         else:
