@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
+import { machineErrors } from "./ssh/machine";
 import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
 import type { Wanted } from "./guards/wanted";
 import { REPORT_PORT } from "./network/ports";
@@ -9,7 +10,6 @@ import { resolveNetwork } from "./network/resolve";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
 import { resolvePoolSoftware, resolveSoftware } from "./nodes/software";
 import type { HostSoftware } from "./nodes/user-data";
-import { machineErrors } from "./common/machine";
 import { checkSsh } from "./ssh/keys";
 import { resolveSsh } from "./ssh/resolve";
 import { resolveAlerts } from "./swarm/alerts";

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 
 import type { Check } from "../../components/account/checks";
-import { WINDOWS } from "../../components/common/machine";
+import { WINDOWS } from "../../components/ssh/machine";
 import { isIn } from "../../components/network/cidr";
 import { deadAgent } from "../../components/ssh/agent";
 import { messageOf, run } from "../process";

@@ -1,7 +1,7 @@
 /** `volumes remove`: deletes a volume that no service uses. */
 import { nodeOf } from "../cluster";
-import { confirm } from "../prompt";
 import { CommandFailed } from "../process";
+import { confirm } from "../prompt";
 import { Disk, type Session } from "./disk";
 import { Manager } from "./manager";
 

@@ -1,7 +1,7 @@
 /** `volumes restore`. Data arrives by the rules of an import, and replaces existing data only once it is verified. */
 import { nodeOf } from "../cluster";
-import { confirm } from "../prompt";
 import { CommandFailed, messageOf } from "../process";
+import { confirm } from "../prompt";
 import { type Backup, type BackupList, listBackups, sizeOf } from "./backups";
 import { Disk, type Session } from "./disk";
 import { inspectData } from "./list";

@@ -49,7 +49,7 @@ beforeEach(async () => {
   printed = "";
   jest.spyOn(process.stdout, "write").mockImplementation(text => Boolean((printed += String(text))));
   jest.spyOn(globalThis, "fetch").mockImplementation(async (input, options) => {
-    const url = new URL(input as string);
+    const url = new URL(input);
     return url.hostname === "127.0.0.1"
       ? realFetch(input, options)
       : registry(url, new Headers(options?.headers).get("authorization"));

@@ -89,7 +89,8 @@ export class Reader {
   public paste(commands: string, more: Answers = []): Promise<string> {
     const answers: Answers = [
       ...more,
-      [/Passphrase: |New passphrase.*: |Type it again: |to remember\): /, PASSPHRASE],
+      [/Passphrase: |New passphrase.*: |Type it again: /, PASSPHRASE],
+      [/to remember\): /, PASSPHRASE, "once"],
       // `read` has no prompt of its own.
       ...(commands.includes("pulumi login") ? [[/Logged in to/, PASSPHRASE] as const] : []),
       [/value: /, this.world.lab.token],

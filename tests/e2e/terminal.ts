@@ -4,8 +4,8 @@ import * as path from "node:path";
 
 import { waitFor } from "../../lab/engine/wait";
 
-/** Prompts, each with the line that is typed when the terminal shows it. */
-export type Answers = readonly (readonly [shown: RegExp, answer: string])[];
+/** Prompts, each with the line that is typed when the terminal shows it. `once` is for a prompt that is redrawn. */
+export type Answers = readonly (readonly [shown: RegExp, answer: string, times?: "once"])[];
 
 export interface TerminalOptions {
   /** The folder in which its shell begins. */
@@ -87,13 +87,15 @@ stty cols 120 rows 50
   /** Waits for the shell's next prompt. */
   private async prompt(answers: Answers, timeoutMs: number): Promise<void> {
     let answered = -1;
+    const done = new Set<RegExp>();
     const what = `prompt ${this.prompts} of the shell`;
     await waitFor({ what, timeoutMs, advice: () => `The terminal shows:\n${this.screen}` }, () => {
       if (this.shell.exitCode !== null) throw new Error(`the shell has ended:\n${this.screen}`);
       answered = Math.max(answered, this.screen.indexOf(TAKEN));
-      for (const [shown, answer] of answered < 0 ? [] : answers) {
+      for (const [shown, answer, times] of answered < 0 ? [] : answers) {
         const match = shown.exec(this.screen.slice(answered));
-        if (!match) continue;
+        if (!match || done.has(shown)) continue;
+        if (times === "once") done.add(shown);
         answered += match.index + match[0].length;
         this.write(answer === CTRL_C ? answer : `${answer}\r`);
       }

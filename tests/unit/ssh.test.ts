@@ -7,8 +7,8 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { SwarmCluster } from "../../components";
 import { checkMachine } from "../../commands/doctor/machine";
+import { SwarmCluster } from "../../components";
 import { deadAgent } from "../../components/ssh/agent";
 import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../components/ssh/silence";
 import { CLUSTER } from "./cluster";

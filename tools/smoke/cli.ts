@@ -9,10 +9,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 
 import { Api } from "../../commands/api";
-import { confirm } from "../../commands/prompt";
 import { checkMachine, ownAddress } from "../../commands/doctor/machine";
 import { wantedOf } from "../../commands/doctor/wanted";
 import { CommandFailed, interruptible, messageOf, run } from "../../commands/process";
+import { confirm } from "../../commands/prompt";
 import { redactor } from "../../commands/redact";
 import { checkLeftovers, destroy, inventory } from "./cleanup";
 import { Project, ROOT } from "./project";

@@ -1,19 +1,19 @@
 /** The README's first example: one droplet with a site and a database. */
 import * as assert from "node:assert/strict";
 import { access } from "node:fs/promises";
+import * as path from "node:path";
 
 import { quote } from "../../../components/swarm/commands/script";
 import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
+import { type Ping, withHeartbeat } from "../heartbeat";
 import { failuresDuring, pageOf } from "../https";
 import { Ledger } from "../ledger";
-import { type Ping, withHeartbeat } from "../heartbeat";
-import { PASSPHRASE } from "../reader";
-import type { Answers } from "../terminal";
-import * as path from "node:path";
 import { say } from "../make-world";
+import { PASSPHRASE } from "../reader";
 import type { Scenario } from "../scenario";
 import { Storage } from "../storage";
+import type { Answers } from "../terminal";
 import type { World } from "../world";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [

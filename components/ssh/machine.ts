@@ -1,6 +1,6 @@
 /** Refuses a machine from which `pulumi up` would create droplets and then fail to set them up. */
-import { deadAgent } from "../ssh/agent";
-import type { Fault } from "./errors";
+import type { Fault } from "../common/errors";
+import { deadAgent } from "./agent";
 
 /** Uploads from Windows get backslashes in their paths: https://github.com/pulumi/pulumi-command/issues/888 */
 export const WINDOWS = {
