@@ -13,6 +13,7 @@ import { say } from "../make-world";
 import { PASSPHRASE } from "../reader";
 import type { Scenario } from "../scenario";
 import { Storage } from "../storage";
+import { gone } from "../swarm";
 import type { Answers } from "../terminal";
 import type { World } from "../world";
 
@@ -97,7 +98,9 @@ async function drill({ world, reader, site, swarm }: Example, storage: Storage):
   assert.match(await swarm("status"), /shop_data .* \d{4}-\S+Z\n/);
   assert.equal(await containers(), before);
 
-  await world.lab.deleteDroplet(await managerOf(world));
+  const lost = await managerOf(world);
+  await world.lab.deleteDroplet(lost);
+  await gone(world, lost);
   await set({ "swarm.generation": "1" });
   const refusal = await up("--refresh").catch(String);
   assert.match(refusal.slice(refusal.indexOf("Diagnostics:")), /waits for shop_data/);
