@@ -26,7 +26,9 @@ const all = RELEASED.filter(hasReleased).flatMap(configurationsOf);
 needing("history").each(all.length > 0 ? all : [{ place: "none", text: "" }])(
   "$place is still a sound configuration",
   async ({ text }) => {
-    const given = Object.fromEntries(keysOf(text)) as Record<string, object>;
+    // The README of 0.5.0 sets the registry's password with a command.
+    const completed = text.replace("username: me }", "username: me, password: secret }");
+    const given = Object.fromEntries(keysOf(completed)) as Record<string, object>;
     // Users add their own address.
     const firewall = { sshFrom: ["203.0.113.7/32"], ...given.firewall };
     await configure({ ...GOOD, ...given, firewall });
