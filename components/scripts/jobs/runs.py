@@ -1,12 +1,12 @@
 """Starts the runs of jobs, and records their results."""
 
 import json
-import subprocess
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import Optional
 
 from client.inspect import list_objects
+from client.logs import log_tail
 from client.parse import parse_services
 from client.state import State, create_config, find_config, read_config, remove
 from model.hashing import hash_of
@@ -19,7 +19,7 @@ from shared.service_labels import JOB_LABEL, LIFECYCLE_LABEL, LOGIN_LABEL, OWNER
 # On the service of a run: its `History.started`.
 STARTED_LABEL = "digitalocean-swarm.run-started"
 # A config holds at most 500 kB.
-LOG_LINES, LOG_BYTES, LOG_SECONDS = 1000, 100_000, 10
+LOG_LINES, LOG_BYTES = 1000, 100_000
 # The status of a run whose command has returned none, as for `docker run`.
 NO_STATUS = 125
 
@@ -82,17 +82,7 @@ def finish_runs(who: str) -> None:
 def record(job: Job, run: Service, task: Task) -> None:
     if str(job.history.started) != run.spec.label(STARTED_LABEL):
         return
-    command = [
-        "timeout",
-        str(LOG_SECONDS),
-        "docker",
-        "service",
-        "logs",
-        "--raw",
-        f"--tail={LOG_LINES}",
-        run.id,
-    ]
-    log = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout[-LOG_BYTES:]
+    log = log_tail(run.id, LOG_LINES)[-LOG_BYTES:]
     log += f"{task.error}\n".encode() if task.error else b""
     try:
         job.state.write(asdict(job.history.ended(*outcome_of(task))))

@@ -6,7 +6,8 @@ from dataclasses import replace
 from threading import Lock, Thread
 from typing import IO, Optional
 
-from jobs.runs import LOG_SECONDS, ended_task, finish_runs, inspect_jobs, job_of, name_for, settled, start
+from client.logs import LOG_SECONDS
+from jobs.runs import ended_task, finish_runs, inspect_jobs, job_of, name_for, settled, start
 from model.health import last_error
 from volumes.dialog import COMMAND, Refusal, reply
 

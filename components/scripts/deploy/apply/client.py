@@ -1,6 +1,5 @@
 """Changes the objects of a stack through the Engine API."""
 
-import subprocess
 from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import Optional
@@ -11,7 +10,6 @@ from deploy.console import Console
 from deploy.model.logins import auth_header
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Action, Content, ServicePlan
-from model.service import Task
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network
 from shared.engine import EngineError, Json, ask
@@ -19,7 +17,6 @@ from shared.progress import retry, wait_until
 from shared.service_labels import CONTENT_KEY_LABEL
 from shared.swarm import labels_of
 
-LOG_LINES, LOG_SECONDS = 10, 10
 # How long a network may still be in use after its last task has stopped.
 NETWORK_SECONDS = 20
 BAD_REQUEST, NOT_FOUND = 400, 404
@@ -148,23 +145,3 @@ def remove_network(network: Network) -> bool:
         if error.status != NOT_FOUND:
             raise
     return True
-
-
-def log_tail(task: Task) -> list[str]:
-    if not task.has_container:
-        return []
-    command = [
-        "timeout",
-        str(LOG_SECONDS),
-        "docker",
-        "service",
-        "logs",
-        "--raw",
-        "--tail",
-        str(LOG_LINES),
-        task.id,
-    ]
-    result = subprocess.run(
-        command, input="", capture_output=True, encoding="utf-8", errors="replace", check=False
-    )
-    return (result.stdout + result.stderr).splitlines()

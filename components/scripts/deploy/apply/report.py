@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Optional
 
-from deploy.apply.client import LOG_LINES, log_tail
+from client.logs import log_tail
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
@@ -14,7 +14,7 @@ from model.spec import Restart
 from model.traefik import Route, urls_of
 from shared.service_labels import LIFECYCLE_LABEL
 
-LONGEST_LINE = 500
+LOG_LINES, LONGEST_LINE = 10, 500
 REASONS = {
     Reason.ONE_OFF_FAILED: "has failed",
     Reason.UPDATE_FAILED: "failed in its update",
@@ -64,7 +64,8 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
                 "  Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
                 " taken its room, let them depend on it."
             )
-        log = quoted(console, log_tail(task) if task else [])
+        tail = log_tail(task.id, LOG_LINES) if task and task.has_container else b""
+        log = quoted(console, tail.decode(errors="replace").splitlines())
         lines += ["  Its log ends with:", *log] if log and task and task.is_unhealthy else log
     return lines
 
