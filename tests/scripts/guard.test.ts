@@ -30,7 +30,7 @@ connect() {
   said=$("\${@:2}" timeout 5 bash -c "exec 3<>/dev/tcp/192.0.2.1/$1" 2>&1) || true
   [[ $said == *refused* ]] && echo "$1 \${2:-host} refused" || echo "$1 \${2:-host} dropped"
 }
-ask() { for port in 2378 7946 2379; do connect $port inside & done; connect 2378 & wait; }
+ask() { for port in 2378 7946 7947 2379; do connect $port inside & done; connect 2378 & wait; }
 `;
 const guard = `sh ${path.join(SCRIPTS, "boot/guard.sh")} 2378 7789`;
 
@@ -40,13 +40,20 @@ async function run(script: string): Promise<string[]> {
 }
 
 test("the guard keeps containers from the swarm's ports, whatever their network is called", async () => {
-  const refused = ["2378 host refused", "2378 inside refused", "2379 inside refused", "7946 inside refused"];
+  const refused = [
+    "2378 host refused",
+    "2378 inside refused",
+    "2379 inside refused",
+    "7946 inside refused",
+    "7947 inside refused",
+  ];
   expect(await run("ask | sort")).toEqual(refused);
   expect(await run(`${guard}; ${guard}; ask | sort`)).toEqual([
     "2378 host refused",
     "2378 inside dropped",
     "2379 inside refused",
     "7946 inside dropped",
+    "7947 inside dropped",
   ]);
 });
 

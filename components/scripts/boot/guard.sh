@@ -1,5 +1,5 @@
 #!/bin/sh
-# Blocks containers from reaching the swarm's ports and the metadata service. Runs at every boot, before Docker starts.
+# Blocks containers from the swarm's ports, the port of alerts and the metadata service. Runs at every boot, before Docker starts.
 # Usage: guard.sh LISTEN_PORT DATA_PATH_PORT
 #
 # A container's packets leave with the host's address, so the cloud firewall cannot tell them from the node's own packets.
@@ -13,7 +13,7 @@ table inet digitalocean-swarm
 delete table inet digitalocean-swarm
 table inet digitalocean-swarm {
   chain from-containers {
-    ct direction original tcp dport { $1, 7946 } drop
+    ct direction original tcp dport { $1, 7946, 7947 } drop
     ct direction original udp dport { $2, 7946 } drop
   }
   chain to-this-host {
