@@ -17,6 +17,8 @@ from shared.engine import EngineError, ask
 MIB = 2**20
 # The copy must leave this much of the disk to the applications.
 SPARE_BYTES = 256 * MIB
+# How often a copy is repeated because a job has started or ended in it. Both are often due at midnight.
+JOB_RETRIES = 2
 INSTEAD = (
     f"If files are only added to it, give it the label `{BACKUP_LABEL}: live`. For a large database, set that"
     " label to `off`, and back up a dump"
@@ -42,7 +44,30 @@ def frozen_copy(journal: Journal, group: Sequence[Source], limit: int) -> tuple[
     # A trial without a pause predicts the time, and fills the page cache. The first may find the cache cold.
     if not any(trial(journal, group, copies, limit) for _ in range(2)):
         raise BackupError(f"nothing was paused, because {too_slow}")
-    writers = writers_of(names)
+    retries = JOB_RETRIES
+    while True:
+        writers = writers_of(names)
+        try:
+            return copies, copy_in_pause(journal, group, copies, writers, limit)
+        except subprocess.TimeoutExpired as timeout:
+            raise BackupError(f"the pause was ended, because {too_slow}") from timeout
+        except (BackupError, EngineError):
+            changed = writers ^ writers_of(names)
+            if not (retries and changed and all(container.is_job for container in changed)):
+                raise
+        retries -= 1
+        delete_copies(journal)
+
+
+def copy_in_pause(
+    journal: Journal,
+    group: Sequence[Source],
+    copies: Sequence[Path],
+    writers: Collection[Container],
+    limit: int,
+) -> float:
+    """Returns the length of the pause in seconds."""
+    names = [source.name for source in group]
     journal.paused = [writer.id for writer in writers if writer.status == "running"]
     journal.announce(f"copying {', '.join(names)}")
     began = time.monotonic()
@@ -53,13 +78,11 @@ def frozen_copy(journal: Journal, group: Sequence[Source], limit: int) -> tuple[
         require_no_writes(
             names, {replace(writer, status="paused") if writer.has_process else writer for writer in writers}
         )
-    except subprocess.TimeoutExpired as timeout:
-        raise BackupError(f"the pause was ended, because {too_slow}") from timeout
     finally:
         resume(journal)
     if error:
         raise BackupError(f"its local copy failed: {error}")
-    return copies, time.monotonic() - began
+    return time.monotonic() - began
 
 
 def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int) -> bool:

@@ -12,6 +12,7 @@ from backups.settings import BackupError
 from model.backups import PAUSE, Target, backup_key
 from model.mounts import is_path, name_on_node, own_path
 from shared.engine import EngineError, ask
+from shared.service_labels import RUN_LABEL
 
 NOT_FOUND = 404
 MEASURE_SECONDS = 3600
@@ -36,6 +37,7 @@ class Container:
     status: str
     started_at: str
     written: frozenset[str]
+    is_job: bool = False
 
     @property
     def has_process(self) -> bool:
@@ -70,6 +72,7 @@ def containers() -> Iterator[Container]:
             state["Status"],
             state["StartedAt"],
             frozenset(filter(None, names)),
+            RUN_LABEL in (found["Config"].get("Labels") or {}),
         )
 
 

@@ -27,9 +27,23 @@ disk_problems() {
       "Delete files on that node: \`du --inodes --one-file-system $folder | sort -n | tail\` shows the folders with the most"
   done
   [[ -e /etc/digitalocean-swarm/volume-backups.json ]] || return 0
+  unhealthy_since_pause "$1"
   # See backups/journal.py.
   reason=$(grep -soP '"unreported": "\K(\\.|[^"])+' /var/lib/digitalocean-swarm/volume-backups.json) || return 0
   problem backup "the last backup of the volumes on $1 failed: $reason" "\`digitalocean-swarm volumes backup\` tries again"
+}
+
+# Docker marks a paused container as unhealthy. The swarm replaces a task only when its health changes, so it never replaces
+# one whose health check has not passed since a backup.
+unhealthy_since_pause() {
+  local failures retries name
+  timeout 3 docker ps --quiet --filter health=unhealthy --filter status=running --filter label=com.docker.swarm.task.id |
+    xargs -r timeout 3 docker inspect --format '{{.State.Health.FailingStreak}} {{or .Config.Healthcheck.Retries 3}} {{.Name}}' |
+    while read -r failures retries name; do
+      ((failures <= retries)) || problem "unhealthy $name" \
+        "the container ${name#/} on $1 is unhealthy, and the swarm does not replace a task that has been unhealthy since a backup" \
+        "Stop it, so that the swarm starts a new task: \`digitalocean-swarm ssh $1 docker stop ${name#/}\`"
+    done
 }
 
 how_to_free() {

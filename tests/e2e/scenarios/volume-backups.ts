@@ -5,7 +5,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import type { BackupList } from "../../../commands/volumes/backups";
 import { BANK_NAMES, banksOn, transactionsIn } from "../banks";
 import { swarm } from "../commands";
-import { DirectStack } from "../direct-stack";
+import { advised, DirectStack } from "../direct-stack";
 import { must } from "../faults/fault";
 import { loadImage } from "../images/images";
 import { say } from "../make-world";
@@ -181,8 +181,27 @@ async function faults(stack: DirectStack, storage: Storage): Promise<void> {
   await inPause(() => stack.deploy(shop("2")), discarded);
   await inPause(() => world.lab.act(node.hostname, "power_cycle"), interrupted);
   await stack.container("db");
-  await inPause(() => run(world, "volumes move shop_rows manager-0"), discarded);
   assert.equal((await backupsOf(world, "shop_rows")).length, 1);
+
+  // A job that starts in the pause makes the backup repeat its copy. This one also makes the paused service fail its health check.
+  await stack.deploy({
+    ...shop("2", {
+      db: mounting("rows:/data", { healthcheck: { test: "[ ! -e /data/stuck ]", interval: "1s" } }),
+    }),
+    jobs: { spoil: mounting("rows:/data", { command: "touch /data/stuck", triggers: { manual: true } }) },
+  });
+  const unhealthy = /shop_db\S+ on worker-0 is unhealthy[^]*`digitalocean-swarm (ssh .*)`/;
+  await inPause(() => run(world, "run spoil").then(() => onWorker("rm /run/hold")), unhealthy);
+  await world.eventually(120, "the repeated copy", async () =>
+    assert.equal((await backupsOf(world, "shop_rows")).length, 2),
+  );
+  const advice = advised(await run(world, "status", 1), unhealthy);
+  await onWorker("rm /var/lib/docker/volumes/shop_rows/_data/stuck");
+  await run(world, advice);
+  await stack.deploy(shop("2"));
+
+  await inPause(() => run(world, "volumes move shop_rows manager-0"), discarded);
+  assert.equal((await backupsOf(world, "shop_rows")).length, 2);
   await run(world, "volumes backup");
   await run(world, "status");
 
@@ -193,7 +212,7 @@ async function faults(stack: DirectStack, storage: Storage): Promise<void> {
   for (const { parentPath, name } of packs.filter(entry => entry.isFile()))
     await writeFile(`${parentPath}/${name}`, (await readFile(`${parentPath}/${name}`)).fill(0, 20, 30));
   await fails(/the repository is damaged/);
-  assert.equal((await backupsOf(world, "shop_rows")).length, 2);
+  assert.equal((await backupsOf(world, "shop_rows")).length, 3);
   assert.match(await run(world, "volumes restore shop_rows --yes", 2), /was not restored/);
   assert.equal(await stack.exec("db", "cat /data/file"), "yesterday");
 }
