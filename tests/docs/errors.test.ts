@@ -7,28 +7,22 @@ import { pageAt, ROOT } from "./pages";
 
 const test = needing("python");
 
-/**
- * The errors that explain themselves, each by its first fixed words. If you add an error to a script, add it here or to
- * docs/troubleshooting.md.
- */
+/** An error explains itself if it names a command to run or a setting to change. */
+const ADVICE = /pulumi up['`] again|\b(see|run) (which with )?['`]|try again|\b(raise|set) swarm\./i;
+
+/** The other errors that explain themselves, each by its first fixed words. */
 const CLEAR = [
   "the engine's swarm state is ...",
-  "could not be set to ",
   "no leader",
-  "the swarm refused the join token",
-  "the engine could not leave its swarm",
   "the address pool ",
   " was rotated, which cannot be taken back",
-  "a manager needs python3",
-  " finds no leader, though",
-  "is not restarted: without this manager",
-  "the firewall rules that keep",
   "has the node ID of",
-  "the swarm is not abandoned, because",
-  "swarm.... is ",
+  "has Docker ..., and dockerVersion asks for",
   "alerts.url does not accept",
   "alerts need the port",
   "; if the image is private",
+  "it was built, loaded or named on this node",
+  "its registry does not confirm",
 ];
 
 /** Returns the scripts that run on nodes and whose file names have this ending. */
@@ -65,7 +59,8 @@ const QUOTED = [...PROSE.matchAll(/"([^"\n]+(?:\\"[^"\n]+)*)"/g)].map(([, text =
 );
 
 function isExplained(error: readonly string[]): boolean {
-  return QUOTED.some(quoted => quoted.every(part => error.some(words => words.includes(part))));
+  const isQuoted = (quoted: string[]) => quoted.every(part => error.some(words => words.includes(part)));
+  return ADVICE.test(error.join("...")) || QUOTED.some(isQuoted);
 }
 
 test("every error that a script on a node can end with is in the manual, or clear by itself", () => {
