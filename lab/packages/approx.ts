@@ -72,7 +72,7 @@ interface Cache {
   readonly environment: Record<string, string>;
 }
 
-async function readyCache(directory: string, report: Report): Promise<Cache> {
+export async function installApprox(report: Report): Promise<void> {
   const wasInstalled = await access(PROGRAM).then(
     () => true,
     () => false,
@@ -81,6 +81,10 @@ async function readyCache(directory: string, report: Report): Promise<Cache> {
   // Installing the approx package enables a socket that listens on all interfaces. The lab does not need it, so disable it.
   if (!wasInstalled)
     await execa("systemctl", ["disable", "--now", "approx.socket"], { reject: false, timeout: 20_000 });
+}
+
+async function readyCache(directory: string, report: Report): Promise<Cache> {
+  await installApprox(report);
   const cache = path.join(directory, "cache");
   await mkdir(cache, { recursive: true, mode: 0o700 });
   const config = path.join(directory, "approx.conf");

@@ -7,6 +7,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { parseDocument } from "yaml";
 
+import { installApprox } from "../../lab/packages/approx";
 import { withCleanup } from "../../lab/with-lab";
 import { fencesOf } from "../../tools/markdown";
 import { say } from "./make-world";
@@ -56,6 +57,8 @@ export class Reader {
     act: (reader: Reader) => Promise<void>,
     env: Readonly<Record<string, string>> = {},
   ): Promise<void> {
+    // This package adds a user. Installed later, it would replace /etc/passwd, and so undo the terminal's mount of that file.
+    await installApprox(say);
     // Inside the repository, Node.js would find the repository's packages.
     const dir = await mkdtemp(path.join(tmpdir(), "reader-"));
     await settle(dir, await ownAddress(world));
