@@ -35,9 +35,8 @@ class Capacity:
                 return f"{spec.name} has more replicas than its `max_replicas_per_node`"
             for port in spec.host_ports:
                 if port in ports or spec.replicas > 1:
-                    return (
-                        f"{spec.name} needs the port {port}, as {ports.get(port, 'its other replica')} does"
-                    )
+                    other = "its other task" if ports.get(port, spec.name) == spec.name else ports[port]
+                    return f"{spec.name} needs the port {port}, as {other} does"
                 ports[port] = spec.name
         for resource, word in RESOURCES.items():
             needed, used = reservations(specs, resource), reservations(present, resource)

@@ -273,7 +273,7 @@ async function keepsFilesWhenScaled(stack: DirectStack): Promise<void> {
   await stack.deploy(file(1));
   await stack.exec("app", WRITE);
   const ports = [{ target: 80, published: 8081, mode: "host" }];
-  await stack.refuses(file(2, { ports }), /do not fit on one node: .* port 8081.*as its other replica/);
+  await stack.refuses(file(2, { ports }), /do not fit on one node: .* port 8081.*as its other task/);
   const log = await stack.deploy(file(2));
   assert.match(log.slice(0, log.indexOf(": deploys ")), /all 2 replicas of scaled-up_app run on/);
   assert.deepEqual(await stack.execInAll("app", READ), ["orders", "orders"]);
