@@ -2,7 +2,6 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
-import { machineErrors } from "./ssh/machine";
 import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
 import type { Wanted } from "./guards/wanted";
 import { REPORT_PORT } from "./network/ports";
@@ -11,6 +10,7 @@ import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
 import { resolvePoolSoftware, resolveSoftware } from "./nodes/software";
 import type { HostSoftware } from "./nodes/user-data";
 import { checkSsh } from "./ssh/keys";
+import { machineErrors } from "./ssh/machine";
 import { resolveSsh } from "./ssh/resolve";
 import { resolveAlerts } from "./swarm/alerts";
 import { type BackupSettings, resolveBackup } from "./swarm/backup/resolve";

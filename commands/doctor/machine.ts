@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
 
 import type { Check } from "../../components/account/checks";
-import { WINDOWS } from "../../components/ssh/machine";
 import { isIn } from "../../components/network/cidr";
 import { deadAgent } from "../../components/ssh/agent";
+import { WINDOWS } from "../../components/ssh/machine";
 import { messageOf, run } from "../process";
 
 /** The versions of Node.js that all dependencies support. Keep in sync with `engines` in package.json. */

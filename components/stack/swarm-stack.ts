@@ -4,11 +4,11 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
-import { machineErrors } from "../ssh/machine";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
 import { historyOf } from "../last-state/stacks";
 import { otherClusters, withOwnCluster } from "../ssh/access";
+import { machineErrors } from "../ssh/machine";
 import { resultOf } from "../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";

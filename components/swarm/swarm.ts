@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
-import { machineErrors } from "../ssh/machine";
 import { Reader } from "../common/reader";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
+import { machineErrors } from "../ssh/machine";
 import { resolveSsh } from "../ssh/resolve";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
