@@ -84,7 +84,7 @@ describe("refusals", () => {
 
   test("nothing is removed while another change holds the lock", async () => {
     const host = await new FakeHost().manager().node("gone").heldLock();
-    expect(await refused(host)).toMatch(/other membership changes have held/);
+    expect(await refused(host)).toMatch(/another change of nodes or volumes has not finished/);
     expect(host.engine.changes).toEqual(["locked update gone Availability=pause Labels"]);
   });
 

@@ -122,7 +122,7 @@ describe("nothing is promoted", () => {
 
   test("if another change holds the lock", async () => {
     const host = await replaced(member("node-1", "127.0.0.11", DEAD)).heldLock();
-    expect(await refused(host)).toMatch(/node-1: error: other membership changes have held/);
+    expect(await refused(host)).toMatch(/node-1: error: another change of nodes or volumes has not finished/);
   });
 });
 

@@ -50,7 +50,7 @@ describe("managers", () => {
       bounds: { LOCK_SECONDS: 1 },
     });
     expect(code).toBe(1);
-    expect(stderr).toMatch(/error: other membership changes have held .* for 1 s; see which with 'fuser/);
+    expect(stderr).toMatch(/error: another change of nodes or volumes has not finished after 1 s.* 'fuser/);
     expect(host.engine.changes).toEqual([]);
   });
 });

@@ -142,12 +142,13 @@ def answers_at(address: str) -> bool:
 
 @contextmanager
 def membership_lock(who: str) -> Iterator[None]:
-    """Makes membership changes run one at a time. The lock is on the control host, where all of them run."""
+    """Runs changes of nodes and volumes one at a time. The lock is on the control host, where they run."""
 
     def give_up(*_: Any) -> None:
         fail(
             who,
-            f"other membership changes have held {LOCK} for {LOCK_SECONDS} s; see which with 'fuser {LOCK}'",
+            f"another change of nodes or volumes has not finished after {LOCK_SECONDS} s. Wait for it, then"
+            f" try again. On {HERE}, 'fuser {LOCK}' shows its process",
         )
 
     with open(LOCK, "w", encoding="utf-8") as file:
