@@ -18,14 +18,14 @@ const BANKS = {
   postgres: {
     image: "postgres:17",
     start:
-      "export PGDATA=/data POSTGRES_PASSWORD=x PGUSER=postgres; /entrypoint.sh postgres -c max_wal_size=32MB >&2 & until pg_isready -qh 127.0.0.1; do sleep 1; done",
+      "export PGDATA=/data POSTGRES_PASSWORD=x PGUSER=postgres; /entrypoint.sh postgres -c max_wal_size=32MB >&2 & until pg_isready -qh 127.0.0.1; do kill -0 $! || exit 1; sleep 1; done",
     create: "pgbench -i",
     load: "pgbench -n -R 100 -T 100000",
     check: `psql -Atc 'SELECT count(*) FROM pgbench_history HAVING sum(delta) = ALL (VALUES (${sum("abalance", "accounts")}), (${sum("bbalance", "branches")}))'`,
   },
   mariadb: {
     image: "databases:1",
-    start: `mariadbd --no-defaults --user root --datadir /data --socket /tmp/s --skip-grant-tables --innodb-log-file-size 8M >&2 & until ${MARIADB} -e 'DO 1'; do sleep 1; done`,
+    start: `mariadbd --no-defaults --user root --datadir /data --socket /tmp/s --skip-grant-tables --innodb-log-file-size 8M >&2 & until ${MARIADB} -e 'DO 1'; do kill -0 $! || exit 1; sleep 1; done`,
     create: `${MARIADB} -e 'CREATE DATABASE bank; USE bank; ${TABLES} INSERT INTO accounts SELECT seq, 0 FROM seq_1_to_20000'`,
     load: `${LOAD} | ${MARIADB} bank`,
     check: `${MARIADB} bank -e '${SUMS}'`,

@@ -42,6 +42,7 @@ export class Swarm {
   public readonly manager: string;
   public drained?: string;
   private namespaces = 0;
+  private lastMove: Promise<unknown> = Promise.resolve();
 
   private constructor(
     private readonly world: World,
@@ -124,9 +125,16 @@ export class Swarm {
     );
   }
 
-  /** Runs `digitalocean-swarm volumes move`. */
+  /** Runs `digitalocean-swarm volumes move`. The seeds take turns, because a move waits only a limited time for another one. */
   public async move(name: string, hostname: string): Promise<{ failed: boolean; output: string }> {
-    const { failed, all = "" } = await execa(
+    const move = this.lastMove.then(() => this.startMove(name, hostname));
+    this.lastMove = move;
+    const { failed, all = "" } = await move;
+    return { failed, output: all };
+  }
+
+  private startMove(name: string, hostname: string): execa.ExecaChildProcess {
+    return execa(
       process.execPath,
       [...cli().slice(0, -1), this.program.cli, "--outputs", "-", "volumes", "move", name, hostname],
       {
@@ -136,7 +144,6 @@ export class Swarm {
         timeout: 3 * TIMEOUT_SECONDS * 1000,
       },
     );
-    return { failed, output: all };
   }
 
   /** Returns the state of a namespace, and the reports that its tasks have made since the last call. */
