@@ -127,7 +127,7 @@ describe("the template", () => {
     await writeFile(path.join(place, "index.js"), await filledIn("index.js"));
     const { config } = parse(await filledIn("Pulumi.dev.yaml")) as { config: Record<string, object> };
     const { resources, outputs } = await runGraph(dir, path.join(place, "index.js"), {
-      "consumer:managers": JSON.stringify(config["my-swarm:managers"]),
+      "consumer:managers": JSON.stringify(config.managers),
       "consumer:firewall": JSON.stringify({ sshFrom: ["192.0.2.7/32"] }),
       "consumer:region": "nyc3",
     });
