@@ -183,3 +183,15 @@ def test_replicas_that_do_not_fit_on_one_node_are_refused(replicas, gigabytes, h
     assert ("do not fit on one node" in said(plan)) == (
         replicas * gigabytes > 4 or (has_host_port and replicas > 1)
     )
+
+
+def test_a_refusal_for_room_starts_with_the_service_to_change():
+    def refusal(cron, web):
+        services = {
+            key: service("files", deploy={"resources": {"reservations": {"memory": str(gigabytes * GIB)}}})
+            for key, gigabytes in {"cron": cron, "web": web}.items()
+        }
+        return "".join(Cluster().plan(request(services)).refusals)
+
+    assert refusal(1, 5).startswith("services.web: the tasks that share")
+    assert refusal(3, 3).startswith("services.cron, services.web: the tasks that share")

@@ -195,15 +195,16 @@ class Obstacles:
                 )
 
     def crowded(self, group: Group) -> Iterator[Obstacle]:
-        reasons = [
-            Capacity().shortage(group.concurrent_specs, node)
-            for node in group.nodes or self.common_nodes(group)
-        ]
-        if reasons and all(reasons) and sum(draft.spec.replicas for draft in group.drafts) > 1:
+        nodes, specs = group.nodes or self.common_nodes(group), group.concurrent_specs
+        replicas = sum(draft.spec.replicas for draft in group.drafts)
+        if nodes and replicas > 1 and not Capacity().with_room(specs, nodes):
+            # A service that does not fit even without the others is the one to change.
+            too_large = [spec for spec in specs if not Capacity().with_room([spec], nodes)]
+            drafts = [draft for draft in group.drafts if draft.spec in too_large] or group.drafts
             yield Obstacle(
-                f"{listed(group.drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
-                f" {reasons[0]}. Run fewer replicas, remove the host port or lower the reservations, or use"
-                " an NFS volume"
+                f"{listed(drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
+                f" {Capacity().shortage(too_large or specs, nodes[0])}. Run fewer replicas, remove the host"
+                " port or lower the reservations, or use an NFS volume"
             )
 
     def full(self, group: Group) -> Iterator[Obstacle]:
