@@ -186,12 +186,10 @@ def test_replicas_that_do_not_fit_on_one_node_are_refused(replicas, gigabytes, h
 
 
 def test_a_refusal_for_room_starts_with_the_service_to_change():
-    def refusal(cron, web):
-        services = {
-            key: service("files", deploy={"resources": {"reservations": {"memory": str(gigabytes * GIB)}}})
-            for key, gigabytes in {"cron": cron, "web": web}.items()
-        }
-        return "".join(Cluster().plan(request(services)).refusals)
+    def refusal(replicas):
+        deploy = {"resources": {"reservations": {"memory": str(3 * GIB)}}}
+        web = service("files", replicas=replicas, deploy=deploy)
+        return Cluster().plan(request({"cron": service("files", deploy=deploy), "web": web})).refusals[0]
 
-    assert refusal(1, 5).startswith("services.web: the tasks that share")
-    assert refusal(3, 3).startswith("services.cron, services.web: the tasks that share")
+    assert refusal(2).startswith("services.web: the tasks that share")
+    assert refusal(1).startswith("services.cron, services.web: the tasks that share")
