@@ -11,6 +11,7 @@ const LOAD = `i=0; while sleep 0.05; do for j in 1 2 3 4 5; do i=$((i + 1)); ech
 const TABLES = "CREATE TABLE accounts (id int PRIMARY KEY, n int); CREATE TABLE history (n int);";
 const SUMS = "SELECT count(*) FROM history HAVING count(*) = (SELECT sum(n) FROM accounts)";
 const MARIADB = "mariadb --socket /tmp/s --skip-column-names";
+const START_MARIADB = `mariadbd --no-defaults --user root --datadir /data --socket /tmp/s --skip-grant-tables --innodb-log-file-size 8M >&2 & until ${MARIADB} -e 'DO 1'; do kill -0 $! || exit 1; sleep 1; done`;
 const sum = (column: string, table: string) => `(SELECT sum(${column}) FROM pgbench_${table})`;
 
 /** `check` prints the number of transactions, but only if the sums are equal. */
@@ -25,8 +26,9 @@ const BANKS = {
   },
   mariadb: {
     image: "databases:1",
-    start: `mariadbd --no-defaults --user root --datadir /data --socket /tmp/s --skip-grant-tables --innodb-log-file-size 8M >&2 & until ${MARIADB} -e 'DO 1'; do kill -0 $! || exit 1; sleep 1; done`,
-    create: `${MARIADB} -e 'CREATE DATABASE bank; USE bank; ${TABLES} INSERT INTO accounts SELECT seq, 0 FROM seq_1_to_20000'`,
+    start: START_MARIADB,
+    // MariaDB recovers from a crash only once its new files have been flushed, so its official image restarts it, too.
+    create: `${MARIADB} -e SHUTDOWN; wait; ${START_MARIADB}; ${MARIADB} -e 'CREATE DATABASE bank; USE bank; ${TABLES} INSERT INTO accounts SELECT seq, 0 FROM seq_1_to_20000'`,
     load: `${LOAD} | ${MARIADB} bank`,
     check: `${MARIADB} bank -e '${SUMS}'`,
   },
