@@ -26,6 +26,8 @@ export interface Graph {
 
 async function main(program: string): Promise<Graph> {
   delete process.env.SSH_AUTH_SOCK;
+  // Without an engine, Pulumi logs to stdout, which is for the result.
+  console.log = console.error;
   const resources: Asked[] = [];
   await pulumi.runtime.setMocks(
     {

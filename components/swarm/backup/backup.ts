@@ -52,6 +52,10 @@ export function backUp(
       },
       { dependsOn: [...after] },
     );
-    if (!backup && !snapshots) context.isNew.apply(isNew => isNew && void pulumi.log.info(NOTHING, command));
+    // The note waits for the step, so that it does not come before the error of a refused `up`.
+    if (!backup && !snapshots && !pulumi.runtime.isDryRun())
+      pulumi
+        .all([context.isNew, command.id])
+        .apply(([isNew]) => isNew && void pulumi.log.info(NOTHING, command));
   }
 }
