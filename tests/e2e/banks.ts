@@ -27,7 +27,7 @@ const BANKS = {
   mariadb: {
     image: "databases:1",
     start: START_MARIADB,
-    // MariaDB recovers from a crash only once its new files have been flushed, so its official image restarts it, too.
+    // A new MariaDB cannot recover from a crash until it has flushed its files. A restart flushes them, as in the official image.
     create: `${MARIADB} -e SHUTDOWN; wait; ${START_MARIADB}; ${MARIADB} -e 'CREATE DATABASE bank; USE bank; ${TABLES} INSERT INTO accounts SELECT seq, 0 FROM seq_1_to_20000'`,
     load: `${LOAD} | ${MARIADB} bank`,
     check: `${MARIADB} bank -e '${SUMS}'`,

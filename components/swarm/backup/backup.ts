@@ -52,7 +52,7 @@ export function backUp(
       },
       { dependsOn: [...after] },
     );
-    // The note waits for the step, so that it does not come before the error of a refused `up`.
+    // Logged only after the step has run, and so never in a preview or before the error of a refused `up`.
     if (!backup && !snapshots && !pulumi.runtime.isDryRun())
       pulumi
         .all([context.isNew, command.id])
