@@ -128,7 +128,10 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
         expected[spec.stack] = expected.get(spec.stack, names) & names
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
-            todo = "Change the value of `redeploy` on its `SwarmStack`, and run `pulumi up`"
+            todo = (
+                "Change the value of `redeploy` on its `SwarmStack`, and run `pulumi up`. If it is a one-off"
+                " that failed, the rollback has removed it: fix it first, because it runs again"
+            )
             yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", todo)
 
 
