@@ -15,6 +15,7 @@ from model.traefik import routes_of
 from shared import timers
 
 CRASH, KILL, REBOOT = (f"task: non-zero exit ({status})" for status in (1, 137, 255))
+EVICTED = "assigned node no longer meets constraints"
 PORTS = [{"target": 80, "published": 80, "protocol": "tcp", "mode": "ingress"}]
 
 
@@ -53,10 +54,17 @@ def test_a_crash_loop_is_reported_at_any_moment(exits, state, age):
         pytest.param([(90, REBOOT), (6, CRASH), (6, CRASH)], 15, State.RUNNING, id="a late database"),
         pytest.param([(20, "")] * 4, 1, State.READY, id="a queue worker between two runs"),
         pytest.param([(40, CRASH)] * 4, 100, State.RUNNING, id="failures that are over"),
+        pytest.param([(9000, EVICTED)], 3, State.STARTING, id="a volume that was just moved"),
+        pytest.param([(900, EVICTED)] * 4, 5, State.RUNNING, id="several exports of a volume"),
+        pytest.param([(40, CRASH), (40, EVICTED)], 5, State.RUNNING, id="one crash and an export"),
     ],
 )
 def test_no_finding(exits, age, state):
     assert findings(with_history(exits, age, state)) == ""
+
+
+def test_an_export_hides_no_crash_loop():
+    assert "keeps failing (2 times" in findings(with_history([(40, CRASH), (40, CRASH), (9, EVICTED)], 5))
 
 
 def test_a_server_may_neither_keep_exiting_with_0_nor_start_forever():
