@@ -129,7 +129,7 @@ export const LOCAL_PATHS: readonly Scenario[] = [
       await world.up({ managers: managers(1), workers: {} });
       assert.match(
         await new AppStack(world, "old").upFails(file),
-        /a subpath .* needs Docker 28, and a node has 26/,
+        /a subpath needs Docker 28, and a node has 26/,
       );
       await world.destroy();
       await world.up({
