@@ -16,7 +16,9 @@ interface Droplets {
 
 /** The ways to end a first boot, or the preparation in it. */
 const STRIKES = {
-  "power cut": (world: World, hostname: string) => world.lab.act(hostname, "power_cycle"),
+  // The API refuses actions until it reports the droplet as created, and the boot does not wait for that.
+  "power cut": (world: World, hostname: string) =>
+    world.eventually(60, `${hostname} to accept an action`, () => world.lab.act(hostname, "power_cycle")),
   reboot: (world: World, hostname: string) => inside(world, hostname, "systemctl reboot"),
   kill: (world: World, hostname: string) =>
     inside(world, hostname, "pkill --signal KILL --full /usr/local/sbin/digitalocean-swarm-prepare"),
