@@ -133,7 +133,8 @@ async function copiesWithReaders(world: World): Promise<void> {
     /warning: shop_app may write to shop_files[^]*files have changed while they were read/,
   );
   assert.match(await fileIn(live.archive, "runs"), /seed/);
-  await world.onControl("docker stack rm shop");
+  // Docker refuses to remove the stack's network until it has told all tasks to stop.
+  await world.eventually(60, "the stack to be removed", () => world.onControl("docker stack rm shop"));
 }
 
 async function importsWithoutVolume(world: World): Promise<void> {
