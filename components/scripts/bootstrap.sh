@@ -74,14 +74,15 @@ leave_lost_swarm() {
 # Fails if another manager is still running a swarm, because a new swarm would take over the nodes of that swarm.
 refuse_if_others_serve_swarm() {
   local name address
+  local how="add all lower manager numbers to managers.skip; that removes those managers, so first save their volumes with 'digitalocean-swarm volumes export --stop --from NODE NAME >data.tar'"
   while read -r -u 3 name address; do
     [[ -n $address ]] || continue
     answers "$address" || continue
     [[ $name != - ]] ||
       fail "a new swarm is not initialised while the control endpoint points to a running swarm, at $address. To keep that swarm, set swarm.generation back to its previous value; if you no longer need that swarm, copy the data off its managers' disks, and delete their droplets. Then run 'pulumi up' again"
     ! is_damaged ||
-      fail "a new swarm is not initialised while $name still runs a swarm at $address, although this host's copy of its state is damaged. If that swarm has a leader, set swarm.generation back, and swarm.reconcile to another value. Otherwise make $name the first manager (add all lower manager numbers to managers.skip). Then run 'pulumi up' again"
-    fail "a new swarm is not initialised while $name still runs a swarm at $address. To keep that swarm, make $name the first manager (add all lower manager numbers to managers.skip); if you no longer need anything on $name, replace it. Then run 'pulumi up' again"
+      fail "a new swarm is not initialised while $name still runs a swarm at $address, although this host's copy of its state is damaged. If that swarm has a leader, set swarm.generation back, and swarm.reconcile to another value. Otherwise make $name the first manager ($how). Then run 'pulumi up' again"
+    fail "a new swarm is not initialised while $name still runs a swarm at $address. To keep that swarm, make $name the first manager ($how); if you no longer need anything on $name, replace it. Then run 'pulumi up' again"
   done 3<<<"$OTHERS"
   await_others
 }
