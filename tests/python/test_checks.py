@@ -8,6 +8,7 @@ import pytest
 from cluster import Cluster, request, service
 
 from checks.swarm import check_swarm
+from model.health import is_failing
 from model.quorum import Quorum
 from model.service import State
 from model.swarm import Network, Node
@@ -65,6 +66,14 @@ def test_no_finding(exits, age, state):
 
 def test_an_export_hides_no_crash_loop():
     assert "keeps failing (2 times" in findings(with_history([(40, CRASH), (40, CRASH), (9, EVICTED)], 5))
+
+
+@pytest.mark.parametrize("state", [State.RUNNING, State.STARTING])
+@pytest.mark.parametrize(("error", "expected"), [(EVICTED, False), (CRASH, True)])
+def test_a_deployment_relies_on_a_service_after_an_export_but_not_after_a_crash(error, expected, state):
+    cluster = with_history([(900, error)], 5, state)
+    app = cluster.services["shop_app"]
+    assert is_failing(cluster.swarm, app, app.lifecycle) is expected
 
 
 def test_a_server_may_neither_keep_exiting_with_0_nor_start_forever():

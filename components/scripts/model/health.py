@@ -19,9 +19,6 @@ RECOVERY_SECONDS = 60
 RECENT_SECONDS = 3600
 # The errors that a restart of the node leaves. A program can also fail with them.
 AS_IN_A_REBOOT = re.compile(r"non-zero exit \((137|143|255)\)$|No such container")
-# The error of a task that the swarm has stopped because a label of its node changed, as when a volume is
-# moved or copied: https://github.com/moby/swarmkit/tree/master/manager/orchestrator/constraintenforcer
-EVICTED = "assigned node no longer meets constraints"
 
 
 def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
@@ -82,7 +79,7 @@ def follows_failure(swarm: Swarm, service: Service, task: Task) -> bool:
 def is_failure(swarm: Swarm, service: Service, task: Task) -> bool:
     """Returns whether a task has exited although it should not have, and not because its node restarted or
     got other labels."""
-    if task.error == EVICTED or not (task.has_failed or (task.has_exited and service.spec.has_clients)):
+    if task.is_evicted or not (task.has_failed or (task.has_exited and service.spec.has_clients)):
         return False
     if task.has_failed and not AS_IN_A_REBOOT.search(task.error):
         return True

@@ -122,6 +122,13 @@ class Task:
         return self.state in (State.FAILED, State.REJECTED)
 
     @property
+    def is_evicted(self) -> bool:
+        """Whether the swarm has rejected the task because a label of its node changed, as when a volume is
+        moved or copied: https://github.com/moby/swarmkit/tree/master/manager/orchestrator/constraintenforcer
+        """
+        return self.error == "assigned node no longer meets constraints"
+
+    @property
     def has_exited(self) -> bool:
         """Whether the task has failed or completed, as opposed to being shut down by the swarm."""
         return self.has_failed or self.state is State.COMPLETE
@@ -269,9 +276,10 @@ class Service:
         return all(mount.name != name for mount in mounts)
 
     def exit_before(self, task: Task) -> Optional[Task]:
-        """Returns the task that `task` has replaced, if that task had the same settings and has exited."""
+        """Returns the task that `task` has replaced, if that task had the same settings and has exited by
+        itself."""
         same = [other for other in self.tasks if other.replica == task.replica]
-        earlier = same[: same.index(task)][-1:]
+        earlier = (last for last in same[: same.index(task)][-1:] if not last.is_evicted)
         return next((last for last in earlier if last.has_exited and last.template == task.template), None)
 
     @property

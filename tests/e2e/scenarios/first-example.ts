@@ -151,7 +151,10 @@ async function replacement({ world, reader, outside, site, swarm }: Example): Pr
 async function quietStatus({ world, reader, site, swarm, compose }: Example): Promise<void> {
   const queue = `  queue: { image: "postgres:17", entrypoint: sleep 15, restart: always }\n`;
   await reader.save("../compose.yaml", `${compose.trimEnd()}\n${queue}`);
-  await reader.run("pulumi up --yes --skip-preview");
+  for (let i = 0; i < 2; i++)
+    await reader.run("digitalocean-swarm volumes export --stop shop_data >data.tar");
+  await swarm("status");
+  assert.doesNotMatch(await reader.run("pulumi up --yes --skip-preview 2>&1"), /already failing/);
   await swarm("status");
   await world.lab.act(await managerOf(world), "power_cycle");
   await world.eventually(60, "the site to go down", () => assert.rejects(pageOf(site)));
