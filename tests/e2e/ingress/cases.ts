@@ -66,8 +66,12 @@ export const casesWithTraffic: Cases = at => ({
       await stage.deploy(web("test", { deploy: { labels: own } }));
     });
     assert.deepEqual(failures, []);
+    // A deployment checks the first manager's proxy. The others read new labels at their next poll.
+    await prod.world.eventually(30, "all proxies to have the new labels", async () => {
+      for (let i = 0; i < 6; i++)
+        assert.match(await visit(at("test")), /^200 labels-stage_web[^]*^X-Mark: 2$/m);
+    });
     assert.match(await visit(at("live")), /^200 labels_web[^]*^X-Mark: 1$/m);
-    assert.match(await visit(at("test")), /^200 labels-stage_web[^]*^X-Mark: 2$/m);
 
     const router = (rule: string) => ({
       deploy: { labels: { "traefik.http.routers.own.rule": rule } },
