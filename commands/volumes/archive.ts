@@ -9,7 +9,7 @@ import { CONTROL } from "../ssh-files";
 import { Disk, FilesChanged, type Session } from "./disk";
 import { ANONYMOUS, findAnonymous } from "./list";
 import { awaitStop, type Hold, Manager, reportCompleted } from "./manager";
-import { transfer } from "./transfer";
+import { archiveOutput, transfer } from "./transfer";
 
 /**
  * The length of the block of zero bytes at the end of every tar archive. The import checks for that block itself, because
@@ -44,15 +44,12 @@ export async function exportData(
       report(
         `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
       );
-    const stdin = new PassThrough();
-    stdin.pipe(out, { end: false });
-    const to = { stdin, done: finished(stdin), kill: () => undefined };
     const sending = origin.start("send", name, ...paused);
     const done = sending.done.catch((error: unknown) => {
       if (stop || !(error instanceof FilesChanged)) throw error;
       report(`warning: ${error.message}, so the archive may have them in an inconsistent state`);
     });
-    await transfer({ ...sending, done }, to, bytes =>
+    await transfer({ ...sending, done }, archiveOutput(out), bytes =>
       report(`exporting ${requested} from ${origin.name}: ${bytes}`),
     );
   };

@@ -1,6 +1,8 @@
 /** Streams the content of a volume, and reports the progress. */
-import type { Readable, Writable } from "node:stream";
+import { type Readable, Writable } from "node:stream";
+import { finished } from "node:stream/promises";
 
+import { CommandFailed } from "../process";
 import { bytesText } from "../table";
 
 const REPORT_MS = 5000;
@@ -31,4 +33,29 @@ export async function transfer(
     clearInterval(timer);
   }
   report(bytesText(bytes));
+}
+
+/**
+ * Returns the end of a transfer that writes a tar archive to `out`, and leaves `out` open. If `out` is a pipe, its reader
+ * may exit before the zero bytes that pad the archive, as tar does. If it exits earlier, the transfer fails.
+ */
+export function archiveOutput(out: Writable): End & { readonly stdin: Writable } {
+  let hasReaderExited = false;
+  const stdin = new Writable({
+    write(chunk: Buffer, _encoding, next) {
+      if (!hasReaderExited)
+        out.write(chunk, (error?: NodeJS.ErrnoException | null) => {
+          hasReaderExited = error?.code === "EPIPE";
+          next(hasReaderExited ? null : error);
+        });
+      else if (chunk.every(byte => byte === 0)) next();
+      else
+        next(
+          new CommandFailed(
+            "the export is incomplete, because the program that reads it has exited. Check that program, or write to a file: `>data.tar`",
+          ),
+        );
+    },
+  });
+  return { stdin, done: finished(stdin), kill: () => undefined };
 }

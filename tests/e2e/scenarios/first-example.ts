@@ -151,8 +151,10 @@ async function replacement({ world, reader, outside, site, swarm }: Example): Pr
 async function quietStatus({ world, reader, site, swarm, compose }: Example): Promise<void> {
   const queue = `  queue: { image: "postgres:17", entrypoint: sleep 15, restart: always }\n`;
   await reader.save("../compose.yaml", `${compose.trimEnd()}\n${queue}`);
-  for (let i = 0; i < 2; i++)
-    await reader.run("digitalocean-swarm volumes export --stop shop_data >data.tar");
+  const exportInto = (program: string) =>
+    reader.run(`set -o pipefail; digitalocean-swarm volumes export --stop shop_data | ${program}`);
+  assert.match(await exportInto("tar -t"), /PG_VERSION/);
+  await assert.rejects(exportInto("head -c 1"), /the export is incomplete/);
   await swarm("status");
   assert.doesNotMatch(await reader.run("pulumi up --yes --skip-preview 2>&1"), /already failing/);
   await swarm("status");
