@@ -2,6 +2,7 @@
 import * as assert from "node:assert/strict";
 import { access } from "node:fs/promises";
 import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { quote } from "../../../components/swarm/commands/script";
 import { containersOf } from "../data";
@@ -160,7 +161,12 @@ async function quietStatus({ world, reader, site, swarm, compose }: Example): Pr
   await swarm("status");
   await world.lab.act(await managerOf(world), "power_cycle");
   await world.eventually(60, "the site to go down", () => assert.rejects(pageOf(site)));
-  await world.eventually(180, "the site to come back", () => pageOf(site));
+  // One response is not enough: a health check that began during the outage can still take the droplet out of the load
+  // balancer.
+  await world.eventually(180, "the site to come back, and to stay for three health checks", async () => {
+    await pageOf(site);
+    assert.deepEqual(await failuresDuring(site, "after the reboot", () => sleep(15_000)), []);
+  });
   for (let i = 0; i < 20; i++) await swarm("status");
 }
 
