@@ -37,7 +37,7 @@ export async function transfer(
 
 /**
  * Returns the end of a transfer that writes a tar archive to `out`, and leaves `out` open. If `out` is a pipe, its reader
- * may exit before the zero bytes that pad the archive, as tar does. If it exits earlier, the transfer fails.
+ * may exit before the zero bytes that pad the archive, as tar does. If other bytes are still to come, the transfer fails.
  */
 export function archiveOutput(out: Writable): End & { readonly stdin: Writable } {
   let hasReaderExited = false;
