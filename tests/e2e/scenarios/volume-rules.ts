@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { sleeper } from "../app-stack";
-import { command, startCommand } from "../data";
+import { command, exported } from "../data";
 import { advised, deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../direct-stack";
 import { must, seenDown } from "../faults/fault";
 import { loadImage, provideBusybox } from "../images/images";
@@ -411,11 +411,4 @@ async function nodesWith(world: World, volume: string): Promise<string[]> {
 
 function onAllNodes(world: World, line: string): Promise<string[]> {
   return Promise.all(world.nodes.map(node => must(world, node, line)));
-}
-
-async function exported(world: World, line: string): Promise<Buffer> {
-  const options = { encoding: "latin1", stripFinalNewline: false };
-  const { exitCode, stdout, stderr } = await startCommand(world, line.split(" "), options);
-  assert.equal(exitCode, 0, stderr);
-  return Buffer.from(stdout, "latin1");
 }
