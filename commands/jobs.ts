@@ -1,4 +1,4 @@
-/** Runs a job by hand, and prints the log of its last run. See components/scripts/jobs. */
+/** Runs a job or a one-off by hand, and prints the log of a job's last run. See components/scripts/jobs. */
 import type { Cluster } from "./cluster";
 import type { JobStatus, SwarmView } from "./inspect/swarm";
 import { CommandFailed } from "./process";
@@ -16,10 +16,7 @@ interface Message {
 const report = (line: string) => void process.stderr.write(`${line}\n`);
 
 /** @returns the exit status of the run. */
-export function runJob(cluster: Cluster, ssh: Ssh, { jobs, from }: SwarmView, name: string): Promise<number> {
-  const names = jobs.map(job => job.name);
-  if (!names.includes(name))
-    throw new CommandFailed(`${name} is a service; the swarm's jobs are: ${names.join(", ") || "none"}`);
+export function runJob(cluster: Cluster, ssh: Ssh, { from }: SwarmView, name: string): Promise<number> {
   const follow = async (manager: Manager): Promise<number> => {
     for (;;) {
       const { stdout = "", stderr = "", status, error } = await manager.answer<Message>();

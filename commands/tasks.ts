@@ -135,8 +135,8 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
 
   program
     .command("run")
-    .description("runs a job now, prints its output, and exits with its status")
-    .argument("<job>", "a job of a compose file, such as dump or shop_dump")
+    .description("runs a job or a one-off now, prints its output, and exits with its status")
+    .argument("<job>", "a job or a one-off of a compose file, such as dump or shop_migrate")
     .action((name: string) =>
       withSwarm((ssh, swarm, cluster) => runJob(cluster, ssh, swarm, serviceIn(swarm, name).Spec.Name)),
     );

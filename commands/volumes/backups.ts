@@ -19,6 +19,10 @@ export interface Backup {
   readonly id: string;
   /** The folder of restic's repository, below the prefix. */
   readonly repository: string;
+  /** Whether the job that writes the data had failed, or was still running. */
+  readonly isIncomplete?: boolean;
+  /** Whether the next backup is less than half as large. */
+  readonly isBeforeShrinking?: boolean;
 }
 
 export interface BackupList {
@@ -27,6 +31,15 @@ export interface BackupList {
   readonly backups: readonly Backup[];
   /** A message for each repository that could not be read. */
   readonly errors: readonly string[];
+  /** The data whose backups were turned off after its last one. */
+  readonly off: readonly string[];
+  /** The data that the user has deleted by name after its last backup. */
+  readonly deleted: readonly string[];
+}
+
+interface NodeResult {
+  readonly hasSucceeded: boolean;
+  readonly lines: readonly string[];
 }
 
 /** Takes the backups of all nodes now. @throws CommandFailed if any has failed. */
@@ -38,11 +51,9 @@ export async function backUp(session: Session): Promise<void> {
   // Nodes without data run too, which clears the error of their last run.
   const failed = await eachOf(hosts, AT_A_TIME, async ({ name, hostname }) => {
     const report = (line: string) => session.report(`${name}: ${line}`);
-    const { hasSucceeded, lines } = await Manager.request<{ hasSucceeded: boolean; lines: string[] }>(
-      { ...session, report },
-      { action: "backup" },
-      name,
-    ).catch((error: unknown) => ({ hasSucceeded: !hostnames.includes(hostname), lines: [messageOf(error)] }));
+    const { hasSucceeded, lines } = await backUpNode({ ...session, report }, name).catch(
+      (error: unknown) => ({ hasSucceeded: !hostnames.includes(hostname), lines: [messageOf(error)] }),
+    );
     lines.forEach(report);
     return hasSucceeded ? [] : name;
   });
@@ -56,9 +67,23 @@ export async function backUp(session: Session): Promise<void> {
     );
 }
 
-/** @param prefix - The prefix of another cluster's backups in the same bucket. */
-export function listBackups(session: Session, name = "", prefix = ""): Promise<BackupList> {
-  return Manager.request(session, { action: "backups", name, prefix });
+async function backUpNode(session: Session, node: string, mayWait = true): Promise<NodeResult> {
+  const result = await Manager.request<NodeResult | { wasBusy: true }>(
+    session,
+    { action: "backup", may_wait: mayWait },
+    node,
+  );
+  if (!("wasBusy" in result)) return result;
+  await Manager.request(session, { action: "publish" });
+  return backUpNode(session, node, false);
+}
+
+/**
+ * @param names - The data to list, together with the paths around it and inside it. Empty for all data.
+ * @param prefix - The prefix of another cluster's backups in the same bucket.
+ */
+export function listBackups(session: Session, names: readonly string[], prefix = ""): Promise<BackupList> {
+  return Manager.request(session, { action: "backups", names, prefix });
 }
 
 export const sizeOf = ({ size }: Backup): string => (size === 0 ? "empty" : bytesText(size));
@@ -71,6 +96,7 @@ export function backupsText({ prefix, backups }: BackupList): string {
     sizeOf(backup),
     backup.node,
     `${prefix}/${backup.repository}`,
+    backup.isIncomplete ? "incomplete" : backup.isBeforeShrinking ? "kept: the data shrank afterwards" : "",
   ]);
-  return `${table(["DATA", "TIME", "SIZE", "NODE", "REPOSITORY"], rows)}\n`;
+  return `${table(["DATA", "TIME", "SIZE", "NODE", "REPOSITORY", "NOTE"], rows)}\n`;
 }

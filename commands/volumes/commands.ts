@@ -6,11 +6,12 @@ import { CommandFailed } from "../process";
 import { Ssh } from "../ssh";
 import { exportData, type ExportOptions, importData } from "./archive";
 import { backUp, backupsText, listBackups } from "./backups";
+import { parseTime, type RestoreOptions } from "./choose-backup";
 import type { Session } from "./disk";
 import { listData, listText } from "./list";
 import { move } from "./move";
 import { removeData, type RemoveOptions } from "./remove";
-import { parseTime, restore, restoreMissing, type RestoreOptions } from "./restore";
+import { restore, restoreMissing } from "./restore";
 
 const NAME = [
   "<name>",
@@ -109,24 +110,32 @@ function addBackups(volumes: Command, clusterOf: () => Promise<Cluster>): void {
         name: string | undefined,
         { prefix, json }: { readonly prefix?: string; readonly json?: boolean },
       ) => {
-        const list = await inSession(await clusterOf(), session => listBackups(session, name, prefix));
+        const found = await inSession(await clusterOf(), session =>
+          listBackups(session, name ? [name] : [], prefix),
+        );
+        const list = {
+          ...found,
+          backups: found.backups.filter(backup => backup.name === (name ?? backup.name)),
+        };
         process.stdout.write(json ? `${JSON.stringify(list, null, 2)}\n` : backupsText(list));
         if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
       },
     );
   volumes
     .command("restore")
-    .description("restores a volume or path from a backup, and keeps its present files under another name")
-    .argument("[name]", "a volume or a path; by default all data that no node has", NAME[2])
-    .argument("[node]", "the node to restore it on")
+    .description("restores volumes or paths in one stop, and keeps their present files under other names")
+    .argument(
+      "[names...]",
+      "volumes or paths, optionally followed by their node; by default all data that no node has",
+    )
     .option("--at <time>", "use the last backup until this day or time in UTC, such as 2026-12-24", parseTime)
     .option("--as <name>", "restore into this volume or path instead", NAME[2])
     .option(FROM[0], "the node whose backups to use, if several nodes had data of this name")
     .option(...PREFIX)
     .option(...YES)
-    .action(async (name: string | undefined, node: string | undefined, options: RestoreOptions) =>
+    .action(async (words: readonly string[], options: RestoreOptions) =>
       inSession(await clusterOf(), session =>
-        name === undefined ? restoreMissing(session, options) : restore(session, name, node, options),
+        words.length === 0 ? restoreMissing(session, options) : restore(session, words.map(NAME[2]), options),
       ),
     );
 }

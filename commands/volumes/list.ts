@@ -16,7 +16,7 @@ export const ANONYMOUS = /^[\da-f]{12,64}$/;
 type Measured<Data> = Data & { readonly size: number | string };
 
 /** The result of the `volumes` command: the cluster's volumes and host paths, with their nodes and sizes. */
-export interface DataList extends Pick<DataView, "missed"> {
+export interface DataList extends Pick<DataView, "missed" | "notBackedUp"> {
   readonly copies: readonly Measured<Copy>[];
   readonly anonymous: readonly Measured<AnonymousVolume>[];
 }
@@ -48,7 +48,8 @@ export async function listData(session: Session): Promise<DataList> {
     ...data,
     size: sizes.get(data) ?? "unknown",
   });
-  return { copies: copies.map(measured), missed: view.missed, anonymous: anonymous.map(measured) };
+  const { missed, notBackedUp } = view;
+  return { copies: copies.map(measured), missed, notBackedUp, anonymous: anonymous.map(measured) };
 }
 
 /** Returns the list of Docker volumes on each host that responds, keyed by hostname. */
@@ -105,7 +106,11 @@ const STATES = { current: "", held: "being copied", old: "old copy", incomplete:
  */
 export function dataTable<Listed extends Copy>(
   nodes: Nodes,
-  { copies, missed }: { readonly copies: readonly Listed[]; readonly missed: DataView["missed"] },
+  {
+    copies,
+    missed,
+    notBackedUp = [],
+  }: { readonly copies: readonly Listed[] } & Pick<DataView, "missed" | "notBackedUp">,
   [head, measure]: readonly [string, (copy: Listed) => string],
 ): string {
   const rows = copies.map(copy => [
@@ -115,7 +120,7 @@ export function dataTable<Listed extends Copy>(
     copy.services.join(", "),
     copy.outlivesNode ? "yes" : "no",
     backupText(copy),
-    STATES[copy.state] || (copy.isPinned ? "" : "not pinned"),
+    STATES[copy.state] || (copy.isPinned ? (copy.backup?.warning ?? "") : "not pinned"),
   ]);
   const gone = missed.map(({ name, services }) => [
     name,
@@ -126,9 +131,18 @@ export function dataTable<Listed extends Copy>(
     "",
     "its node is gone",
   ]);
+  const global = notBackedUp.map(({ name, service }) => [
+    name,
+    "each",
+    "",
+    service,
+    "",
+    "not backed up",
+    "its service is global",
+  ]);
   return table(
     ["DATA", "NODE", head, "SERVICES", "SURVIVES NODE LOSS", "LAST BACKUP", "NOTE"],
-    [...rows, ...gone],
+    [...rows, ...gone, ...global],
   );
 }
 
@@ -158,7 +172,7 @@ const sizeText = (size: number | string) => (typeof size === "number" ? bytesTex
 /** Formats the result of the `volumes` command as text. */
 export function listText({ nodes }: Cluster, data: DataList): string {
   const tables = [
-    ...(data.copies.length + data.missed.length > 0
+    ...(data.copies.length + data.missed.length + (data.notBackedUp?.length ?? 0) > 0
       ? [dataTable(nodes, data, ["SIZE", ({ size }) => sizeText(size)])]
       : []),
     ...(data.anonymous.length > 0 ? [anonymousTable(nodes, data.anonymous)] : []),

@@ -25,12 +25,24 @@ const HEARTBEAT_MS = 5000;
 /** The timeout for a response of the script, which may have to wait for the deployment lock or for services to start. */
 const RESPONSE_SECONDS = 1800;
 
+/** The names of volumes and paths, by hostname. */
+export type Places = Readonly<Record<string, readonly string[]>>;
+
 /** A request to the script on the manager. */
 export type Request =
-  | { readonly action: "look" | "status" | "publish" | "backup" }
-  | { readonly action: "backups"; readonly name: string; readonly prefix: string }
-  | { readonly action: "fetch"; readonly backup: object; readonly name: string; readonly prefix: string }
-  | { readonly action: "swap"; readonly first: string; readonly second: string }
+  | { readonly action: "look" | "status" | "publish" }
+  | { readonly action: "backup"; readonly may_wait: boolean }
+  | { readonly action: "backups"; readonly names: readonly string[]; readonly prefix: string }
+  | {
+      readonly action: "fetch";
+      readonly backup: object;
+      readonly name: string;
+      readonly prefix: string;
+      readonly without: readonly string[];
+    }
+  | { readonly action: "check-restore"; readonly names: readonly string[]; readonly places: Places }
+  | { readonly action: "stop-for-swap"; readonly places: Places }
+  | { readonly action: "swap"; readonly swaps: readonly object[] }
   | { readonly action: "run"; readonly name: string }
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }

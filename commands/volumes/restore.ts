@@ -1,183 +1,231 @@
-/** `volumes restore`. Data arrives by the rules of an import, and replaces existing data only once it is verified. */
-import { nodeOf } from "../cluster";
+/** `volumes restore`: decides what goes where, and tells the user what that means for the application. */
+import { hostsOf, nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
 import { confirm } from "../prompt";
 import { type Backup, type BackupList, listBackups, sizeOf } from "./backups";
+import {
+  chooseBackup,
+  commonTime,
+  reasonToSkip,
+  restoreCommand,
+  type RestoreOptions,
+  warningsOn,
+} from "./choose-backup";
 import { Disk, type Session } from "./disk";
 import { inspectData } from "./list";
-import { awaitStop, type Hold, Manager, reportCompleted } from "./manager";
+import { Manager } from "./manager";
+import { download, isInside, placesOf, planSwap, replaceData, type Swap } from "./swap";
+import type { Copy } from "./view";
 
-const DAY_MS = 86_400_000;
-
-export interface RestoreOptions {
-  /** The latest time of the backup, as `parseTime` returns it. */
-  readonly at?: string;
-  /** The name of a new volume or path to restore into. */
-  readonly as?: string;
-  /** The node whose backups to use, if several nodes had data of this name. */
-  readonly from?: string;
-  readonly prefix?: string;
-  readonly yes?: boolean;
+/** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
+interface Item {
+  readonly backup: Backup;
+  readonly name: string;
+  readonly to: string;
 }
 
-/** Returns the last second of a day, a minute or a second in UTC, as an ISO time. */
-export function parseTime(text: string): string {
-  const [, day, minute = "23:59", second = ":59"] =
-    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?Z?)?$/i.exec(text.trim()) ?? [];
-  const time = `${day ?? ""}T${minute}${second}`;
-  if (Number.isNaN(Date.parse(`${time}Z`)) || !new Date(`${time}Z`).toISOString().startsWith(time))
-    throw new CommandFailed(`--at: "${text}" is not a time in UTC, such as 2026-12-24 or 2026-12-24T18:00`);
-  return `${time}Z`;
+/** What a restore means for the services of its data. */
+interface Effects {
+  /** Their other data, which is not restored. */
+  readonly staying: readonly string[];
+  readonly oneOffs: readonly string[];
+  readonly withPreStart: readonly string[];
 }
 
-/** Returns the newest backup that the options allow. @throws CommandFailed if there is none, or the choice is not obvious. */
-export function chooseBackup(
-  { backups, prefix }: BackupList,
-  name: string,
-  { at, from }: RestoreOptions,
-): Backup {
-  const listed = "`digitalocean-swarm volumes backups` lists the backups";
-  const found = backups.filter(
-    backup =>
-      backup.name === name && backup.node === (from ?? backup.node) && backup.time <= (at ?? backup.time),
-  );
-  const newest = found.at(-1);
-  if (!newest)
-    throw new CommandFailed(
-      `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` until ${at}` : ""} under ${prefix}; ${listed}`,
-    );
-  const nodes = new Set(new Map(found.map(({ repository, node }) => [repository, node])).values());
-  if (nodes.size > 1)
-    throw new CommandFailed(`${[...nodes].join(" and ")} each had their own ${name}: choose one with --from`);
-  const withFiles = found.findLast(({ size }) => size > 0) ?? newest;
-  if (withFiles !== newest && at === undefined)
-    throw new CommandFailed(
-      `the newest backup of ${name} is empty. To get the last one with files, run \`digitalocean-swarm volumes restore ${name} --at ${withFiles.time}\`; ${listed}`,
-    );
-  return newest;
-}
+const isCopyOf = (name: string) => (copy: Copy) =>
+  ["current", "held"].includes(copy.state) &&
+  (copy.name === name || Object.values(copy.patterns ?? {}).some(pattern => new RegExp(pattern).test(name)));
 
-/** Restores one volume or path. If it has files, asks first, and keeps them under another name. */
+/** Restores volumes and paths. @param words - Their names, and optionally a node. */
 export async function restore(
   session: Session,
-  name: string,
-  node: string | undefined,
+  words: readonly string[],
   options: RestoreOptions,
 ): Promise<void> {
-  const [list, { copies }] = await Promise.all([
-    listBackups(session, name, options.prefix),
-    inspectData(session),
-  ]);
-  if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
-  const backup = chooseBackup(list, name, options);
-  const [target, to] = [options.as ?? name, node === undefined ? "" : nodeOf(session.cluster, node).hostname];
-  const present = copies.filter(
-    copy => copy.name === target && copy.state === "current" && [copy.hostname, ""].includes(to),
+  const node = hostsOf(session.cluster).find(
+    ({ name, hostname }) => words.length > 1 && [name, hostname].includes(words.at(-1) ?? ""),
   );
-  if (present.length > 1)
-    throw new CommandFailed(`several nodes have a ${target}: name the node after the volume`);
-  // The import decides about a copy on a node that the program no longer has.
-  const holder = session.cluster.nodes.find(({ hostname }) => hostname === present[0]?.hostname);
-  const disk = holder && new Disk(session, holder.hostname);
-  if (disk && (await disk.inspect([target], false))[target]?.content !== "missing")
-    await replaceData(session, backup, target, disk, options);
-  else await download(session, backup, target, to, options);
+  const names = [...new Set(node ? words.slice(0, -1) : words)];
+  if (options.as !== undefined && names.length > 1)
+    throw new CommandFailed(`--as takes one volume, and ${names.at(-1) ?? ""} is not a node`);
+  const list = await listBackups(session, names, options.prefix);
+  if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
+  const items = names.map(name => ({
+    backup: chooseBackup(list, name, options),
+    name: options.as ?? name,
+    to: node?.hostname ?? "",
+  }));
+  await new Restore(session, list, options).run(items);
 }
 
-/** Restores all data that has a backup and that no node has. Data that shared a node does so again. */
+/** Restores all data that has a backup and that no node has. */
 export async function restoreMissing(session: Session, options: RestoreOptions): Promise<void> {
   if (options.as !== undefined) throw new CommandFailed("--as needs the name of the volume to restore");
   const [list, { copies, missed }] = await Promise.all([
-    listBackups(session, "", options.prefix),
+    listBackups(session, [], options.prefix),
     inspectData(session),
   ]);
-  const awaited = new Set(missed.map(({ name }) => name));
-  const isPresent = (name: string) =>
-    copies.some(
-      copy =>
-        ["current", "held"].includes(copy.state) &&
-        (copy.name === name ||
-          Object.values(copy.patterns ?? {}).some(pattern => new RegExp(pattern).test(name))),
-    );
-  const newest = new Map(
-    list.backups.filter(({ name }) => !isPresent(name)).map(({ name, time }) => [name, Date.parse(time)]),
-  );
-  const [errors, places] = [[...list.errors], new Map<string, string>()];
+  const awaited = missed.map(({ name }) => name);
+  const names = [...new Set([...awaited, ...list.backups.map(({ name }) => name), ...list.off])];
+  const missing = names.filter(name => awaited.includes(name) || !copies.some(isCopyOf(name)));
+  const [errors, items] = [[...list.errors], [] as Item[]];
   if (list.backups.length === 0)
     errors.push(`there is no backup under ${list.prefix}; for those of another cluster, add --prefix`);
-  else if (newest.size + awaited.size === 0)
-    session.report("no data is missing. To replace existing data, name its volume");
-  for (const name of new Set([...awaited, ...newest.keys()])) {
-    if (!awaited.has(name) && (newest.get(name) ?? 0) < Math.max(...newest.values()) - DAY_MS) {
-      session.report(
-        `${name} is skipped, because its backups ended earlier than the others. To restore it, name it`,
-      );
-      continue;
-    }
+  for (const name of names) {
+    const reason = !missing.includes(name)
+      ? "a node has it. To replace its files, name it"
+      : reasonToSkip(list, name, missing, awaited.includes(name));
     try {
-      const backup = chooseBackup(list, name, options);
-      const namesake = session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
-      const to = awaited.has(name) ? "" : (places.get(backup.node) ?? namesake ?? "");
-      places.set(backup.node, await download(session, backup, name, to, options));
+      if (reason) session.report(`${name} is skipped, because ${reason}`);
+      else items.push({ backup: chooseBackup(list, name, options), name, to: "" });
     } catch (error) {
       errors.push(messageOf(error));
     }
   }
+  if (items.length > 0)
+    await new Restore(session, list, options)
+      .run(items)
+      .catch((error: unknown) => errors.push(messageOf(error)));
+  else if (options.at !== undefined)
+    errors.push("nothing was restored: name the volumes whose files you want to replace");
+  else if (errors.length === 0) session.report("no data is missing, so nothing was restored");
   if (errors.length > 0) throw new CommandFailed(errors.join("\n"));
 }
 
-/** Imports a backup as `name`, and returns the hostname of its node. @param to - A hostname, or empty to let the manager choose. */
-function download(
-  session: Session,
-  backup: Backup,
-  name: string,
-  to: string,
-  { prefix = "" }: RestoreOptions,
-): Promise<string> {
-  return Manager.with(session, { action: "import", name, to }, async manager => {
-    const node = nodeOf(session.cluster, (await manager.answer<{ to: string }>()).to);
-    reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
-    session.report(`restoring ${backup.name} of ${backup.time} (${sizeOf(backup)})`);
-    await Manager.request(session, { action: "fetch", backup, name, prefix }, node.name).catch(
-      (error: unknown) => {
-        throw new CommandFailed(
-          `${name} was not restored: ${messageOf(error)}\nTry again, or choose an earlier backup with --at`,
-        );
-      },
+class Restore {
+  public constructor(
+    private readonly session: Session,
+    private readonly list: BackupList,
+    private readonly options: RestoreOptions,
+  ) {}
+
+  /** Existing data is replaced first, so that a service that waits for missing data starts with all of it restored. */
+  public async run(items: readonly Item[]): Promise<void> {
+    const { session, list, options } = this;
+    const { copies, missed } = await inspectData(session);
+    const swaps: Swap[] = [];
+    for (const item of items) {
+      // A service may wait for its own copy, while another node has data of the same name.
+      const isAwaited = !item.to && missed.some(({ name }) => name === item.name);
+      swaps.push(
+        ...(await this.swapFor(
+          item,
+          copies.filter(({ name }) => !isAwaited || name !== item.name),
+        )),
+      );
+    }
+    const names = items.map(({ name }) => name);
+    const effects = await Manager.request<Effects>(session, {
+      action: "check-restore",
+      names,
+      places: placesOf(swaps),
+    });
+    const warnings = [
+      ...items.flatMap(({ backup }) => warningsOn(list, backup, options)),
+      ...(await this.mixedStates(items, effects)),
+    ];
+    for (const warning of warnings) session.report(`warning: ${warning}`);
+    for (const { name, disk, backup, kept } of swaps)
+      session.report(
+        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts its services. Its present files are kept as ${kept}.`,
+      );
+    if (swaps.length > 0) {
+      if (!options.yes && !(await confirm())) throw new CommandFailed("nothing was restored");
+      await replaceData(session, swaps, options);
+    }
+    await this.addMissing(
+      items.filter(item => !swaps.some(({ name }) => name === item.name)),
+      missed.map(({ name }) => name),
     );
-    await manager.answer("done");
-    session.report(`${name} is on ${node.name}`);
-    return node.hostname;
-  });
+    reportMigrations(session, effects);
+  }
+
+  /** Returns a swap if a node has the data, or has a path that lay around it or inside it. */
+  private async swapFor({ backup, name, to }: Item, all: readonly Copy[]): Promise<Swap[]> {
+    // The import decides about a copy on a node that the program no longer has.
+    const hostnames = this.session.cluster.nodes.map(({ hostname }) => hostname);
+    const copies = all.filter(({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to));
+    const holders = new Set<string>();
+    for (const { hostname } of copies.filter(isCopyOf(name)))
+      if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
+        holders.add(hostname);
+    if (holders.size > 1)
+      throw new CommandFailed(`several nodes have a ${name}: name the node after the volume`);
+    const overlapping = copies.find(
+      copy =>
+        copy.state === "current" &&
+        (isInside(copy.name, name) || isInside(name, copy.name)) &&
+        this.list.backups.some(other => other.name === copy.name && other.node === backup.node),
+    );
+    const [hostname = overlapping?.hostname] = holders;
+    return hostname ? [await planSwap(new Disk(this.session, hostname), backup, name, copies)] : [];
+  }
+
+  /** Returns warnings if the services would get data of different times. */
+  private async mixedStates(items: readonly Item[], { staying }: Effects): Promise<string[]> {
+    const { session, options } = this;
+    const names = items.map(({ name }) => name);
+    const newest = items.map(({ backup }) => backup).reduce((a, b) => (b.time > a.time ? b : a));
+    if (staying.length === 0) {
+      const time = commonTime(this.list, newest, names);
+      return time === newest.time || options.as !== undefined || newest.isIncomplete
+        ? []
+        : [`${restoreCommand(names, time, options)} selects backups that are closer in time`];
+    }
+    const list = await listBackups(session, [...names, ...staying], options.prefix);
+    const more = staying.filter(
+      name => !list.off.includes(name) && list.backups.some(backup => backup.name === name),
+    );
+    const all = [...names, ...more];
+    const advice =
+      more.length > 0 && options.as === undefined
+        ? `. If they belong together, run this instead: ${restoreCommand(all, commonTime(list, newest, all), options)}`
+        : "";
+    return [
+      `the services of ${names.join(", ")} also write to ${staying.join(", ")}, which will stay at today's state${advice}`,
+    ];
+  }
+
+  /** Data that shared a node does so again. An inner path goes first, so that no service sees the outer one without it. */
+  private async addMissing(items: readonly Item[], awaited: readonly string[]): Promise<void> {
+    const { session, options } = this;
+    const [errors, places] = [[] as string[], new Map<string, string>()];
+    const depth = ({ name }: Item) => name.split("/").length;
+    for (const item of [...items].sort((a, b) => depth(b) - depth(a))) {
+      const { backup, name } = item;
+      const namesake = options.as
+        ? undefined
+        : session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
+      const to = item.to || (awaited.includes(name) ? "" : (places.get(backup.node) ?? namesake ?? ""));
+      try {
+        const isOuter = items.some(other => isInside(other.name, name));
+        const swaps = isOuter ? await this.swapFor(item, (await inspectData(session)).copies) : [];
+        if (swaps.length > 0) await replaceData(session, swaps, options);
+        else {
+          const hostname = await download(session, backup, name, to, options);
+          places.set(backup.node, hostname);
+          session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);
+        }
+      } catch (error) {
+        errors.push(messageOf(error));
+      }
+    }
+    if (errors.length > 0) throw new CommandFailed(errors.join("\n"));
+  }
 }
 
-async function replaceData(
-  session: Session,
-  backup: Backup,
-  name: string,
-  disk: Disk,
-  options: RestoreOptions,
-): Promise<void> {
-  const kept = `${name}-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "")}`;
-  session.report(
-    `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts its services. Its present files are kept as ${kept}.`,
-  );
-  if (!options.yes && !(await confirm())) throw new CommandFailed("nothing was restored");
-  await download(session, backup, kept, disk.hostname, options);
-  const unchanged = (error: unknown) => {
-    throw new CommandFailed(`${messageOf(error)}\n${name} is unchanged, and the backup is in ${kept}`);
-  };
-  await Manager.with(
-    session,
-    { action: "export", name, source: disk.hostname, stop: true },
-    async manager => {
-      const { hold } = await manager.answer<{ hold?: Hold }>().catch(unchanged);
-      if (hold) await awaitStop(session, disk, [name], hold).catch(unchanged);
-      await Manager.request(session, { action: "swap", first: name, second: kept }, disk.name);
-      if (hold) await manager.finish();
-    },
-  );
-  session.report(
-    `${name} is restored, and its services are starting. To delete its former files: digitalocean-swarm volumes remove ${kept}`,
-  );
+function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effects): void {
+  const steps = [
+    ...oneOffs.map(name => `digitalocean-swarm run ${name}`),
+    ...withPreStart.map(
+      name => `digitalocean-swarm exec ${name} COMMAND, for each command of its \`pre_start\``,
+    ),
+  ];
+  if (steps.length > 0)
+    report(
+      [
+        "If the backup is older than your last migration, run that again. `pulumi up` does not repeat these:",
+        ...steps,
+      ].join("\n  "),
+    );
 }

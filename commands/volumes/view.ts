@@ -24,6 +24,8 @@ export interface Copy {
   readonly backup?: {
     readonly state: "good" | "pending" | "failed" | "overdue" | "off" | "unknown";
     readonly last: string;
+    /** Why a job's files in that backup may be incomplete. */
+    readonly warning?: string;
   };
   /**
    * Set if the volume's name is a template, such as `data-{{.Task.Slot}}`. Maps each service to a regular expression that
@@ -54,5 +56,7 @@ export interface DataView {
   readonly copies: readonly Copy[];
   /** The volumes and paths that no node has, each with the services that cannot start without it. */
   readonly missed: readonly { readonly name: string; readonly services: readonly string[] }[];
+  /** The volumes and paths that only a global service writes to. */
+  readonly notBackedUp?: readonly { readonly name: string; readonly service: string }[];
   readonly services: readonly CheckedService[];
 }

@@ -24,6 +24,7 @@ from data.leaving import data_in_the_way
 from data.pins import pin_services, start_anew
 from drain.tasks import is_up
 from model import labels
+from model.backups import how_to_restore
 from model.labels import key_of, pin_to_node
 from model.mounts import name_in_report
 from model.records import at_stake, missing_data, needs_no_record
@@ -181,10 +182,7 @@ def warn_of_missed_data(inventory: Inventory) -> None:
         fix = (
             f"There are copies on {copies}. Choose one: digitalocean-swarm volumes move {name} NODE"
             if copies
-            else (
-                f"Restore it (digitalocean-swarm volumes import {name}), or add it to deleteData to start"
-                " with an empty one"
-            )
+            else f"{how_to_restore(inventory.swarm, name)}, or add it to deleteData to start empty"
         )
         names = ", ".join(service.name for service in services)
         say(inventory.who, f"warning: {names} does not run, as the node with its {name} is gone. {fix}")

@@ -8,8 +8,9 @@ AT_BOOT=digitalocean-swarm-volume-backups-boot.service
 
 main() {
   if [[ ! $SETTINGS ]]; then
-    systemctl stop digitalocean-swarm-volume-backups.service 2>/dev/null || true
+    systemctl stop digitalocean-swarm-{first,volume}-backups.service 2>/dev/null || true
     rm -f "$UNITS/$AT_BOOT" "$UNITS/multi-user.target.wants/$AT_BOOT"
+    stop_timer first-backups
     stop_timer volume-backups "backups of volumes are now off; the bucket keeps those that exist"
     return
   fi
@@ -23,8 +24,10 @@ main() {
     '[Service]' Type=oneshot "ExecStart=$clean_up" TimeoutStartSec=15min >"$UNITS/$AT_BOOT"
   enable_unit "$AT_BOOT" multi-user
   # ExecStopPost resumes the paused containers, whatever has ended the backup.
-  start_timer volume-backups take-volume-backups.py "$SCHEDULE" "$SETTINGS" \
-    "$(printf '%s\n' "ExecStopPost=$clean_up" TimeoutStartSec=1d OOMScoreAdjust=900)"
+  local -r lines=$(printf '%s\n' "ExecStopPost=$clean_up" TimeoutStartSec=1d OOMScoreAdjust=900)
+  start_timer volume-backups take-volume-backups.py "$SCHEDULE" "$SETTINGS" "$lines"
+  # Every five minutes, apart from the times at which jobs and scheduled backups usually start.
+  start_timer first-backups take-volume-backups.py '*:2/5:30' '{}' "$lines" first
   say "backs up its volumes: $SCHEDULE"
 }
 

@@ -1,5 +1,10 @@
 import type { Backup } from "../../commands/volumes/backups";
-import { chooseBackup, parseTime, type RestoreOptions } from "../../commands/volumes/restore";
+import {
+  chooseBackup,
+  commonTime,
+  parseTime,
+  type RestoreOptions,
+} from "../../commands/volumes/choose-backup";
 
 test.each([
   ["2026-12-24", "2026-12-24T23:59:59Z"],
@@ -12,6 +17,8 @@ test.each(["yesterday", "2026-02-30", "24.12.2026", "2026-12-24T18:00+01:00", ""
   text => expect(() => parseTime(text)).toThrow("is not a time in UTC"),
 );
 
+const listOf = (backups: Backup[]) => ({ prefix: "prod", backups, errors: [], off: [], deleted: [] });
+
 /** Chooses between a backup of the first day and one of the second, which has these changes. */
 function choose(changes: Partial<Backup>, options: RestoreOptions = {}): string {
   const first = {
@@ -23,7 +30,7 @@ function choose(changes: Partial<Backup>, options: RestoreOptions = {}): string 
     repository: "here",
   };
   const backups = [first, { ...first, time: "2026-12-02T00:00:00Z", id: "second", ...changes }];
-  return chooseBackup({ prefix: "prod", backups, errors: [] }, "rows", options).id;
+  return chooseBackup(listOf(backups), "rows", options).id;
 }
 
 test("the newest backup until a time is chosen, also after a move", () => {
@@ -36,4 +43,26 @@ test("the user chooses if the newest backup is empty, or if two nodes had their 
   const other = { node: "b", repository: "b" };
   expect(() => choose(other)).toThrow("choose one with --from");
   expect(choose(other, { from: "a" })).toBe("first");
+});
+
+test.each([
+  [undefined, "first"],
+  ["2026-12-02", "first"],
+  ["2026-12-02T00:00:00Z", "second"],
+])("with an incomplete second backup, --at %s chooses the %s", (at, id) =>
+  expect(choose({ isIncomplete: true }, { at: at && parseTime(at) })).toBe(id),
+);
+
+test("the advised time selects the backups of one night, though they are seconds apart", () => {
+  const backup = (name: string, time: string) => ({
+    name,
+    time,
+    size: 1,
+    node: "a",
+    id: "",
+    repository: name,
+  });
+  const rows = backup("rows", "2026-12-02T00:00:03Z");
+  const list = listOf([rows, ...[1, 2, 3].map(day => backup("uploads", `2026-12-0${day}T00:00:40Z`))]);
+  expect(commonTime(list, rows, ["rows", "uploads"])).toBe("2026-12-02T00:00:40Z");
 });

@@ -51,8 +51,11 @@ async function install(): Promise<void> {
 
 /** A storage with an S3 API over TLS, which droplets reach at the lab's gateway. Its bucket is like one with object lock. */
 export class Storage {
-  /** Makes the storage refuse uploads, or respond to nothing. */
-  public fault?: "read-only" | "hangs";
+  /** Makes the storage refuse all changes or only deletions, or respond to nothing. */
+  public fault?: "read-only" | "append-only" | "hangs";
+  /** The number of requests so far. */
+  public requests = 0;
+  private readonly writtenAt = new Map<string | undefined, number>();
   private rclone?: ChildProcess;
   private front?: Server;
 
@@ -155,8 +158,12 @@ export class Storage {
   /** Forwards a request to rclone, but refuses an upload without a checksum: object lock requires one, and rclone lacks that. */
   private pass(request: IncomingMessage, response: ServerResponse): void {
     const { method, url, headers } = request;
+    this.requests++;
     if (this.fault === "hangs") return;
-    if (this.fault === "read-only" && method !== "GET" && method !== "HEAD") {
+    if (
+      this.fault &&
+      (method === "DELETE" || (this.fault === "read-only" && method !== "GET" && method !== "HEAD"))
+    ) {
       response.writeHead(403).end("<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>");
       return;
     }
@@ -164,6 +171,12 @@ export class Storage {
       response.writeHead(400).end("<Error><Message>Content-MD5 is missing</Message></Error>");
       return;
     }
+    // Cloudflare R2 allows one write a second to an object.
+    if (method === "PUT" && Date.now() - (this.writtenAt.get(url) ?? 0) < 1000) {
+      response.writeHead(429).end();
+      return;
+    }
+    if (method === "PUT") this.writtenAt.set(url, Date.now());
     const place = { host: this.host, port: RCLONE_PORT, path: url };
     const onward = ask({ ...place, method, headers }, answer => {
       response.writeHead(answer.statusCode ?? 502, answer.headers);

@@ -8,15 +8,16 @@ HAD = frozenset({"shop_rows", "shop_logs", "/srv/rows"})
 
 @pytest.mark.parametrize("replicas", [1, 3])
 @pytest.mark.parametrize(("source", "name"), [("rows", "shop_rows"), ("/srv/rows", "/srv/rows")])
-def test_a_service_waits_until_its_data_is_found_or_given_up(source, name, replicas):
+@pytest.mark.parametrize("facts", [{"before_recovery": HAD}, {"in_bucket": HAD}])
+def test_a_service_waits_until_its_data_is_found_or_given_up(facts, source, name, replicas):
     asked = request({"db": service(source, replicas=replicas)})
     found, permitted = Cluster(), Cluster()
-    assert f"waits for {name}" in found.deploy(asked, before_recovery=HAD).refusals[0]
+    assert f"waits for {name}" in found.deploy(asked, **facts).refusals[0]
     found.record("n2", name, "here")
-    found.deploy(asked, before_recovery=HAD)
+    found.deploy(asked, **facts)
     assert found.nodes_of("shop_db") == {"n2"}
     permitted.may_be_deleted = frozenset({name})
-    assert "starts empty" in said(permitted.deploy(asked, before_recovery=HAD))
+    assert "starts empty" in said(permitted.deploy(asked, **facts))
     assert permitted.nodes_of("shop_db")
 
 
@@ -43,3 +44,12 @@ def test_a_path_on_a_block_volume_has_survived():
     cluster = Cluster()
     cluster.change("n1", assumed_persistent=["/srv"])
     assert not cluster.plan(request({"db": service("/srv/rows")}), before_recovery=HAD).refusals
+
+
+def test_an_unreadable_bucket_blocks_only_new_data_that_is_not_given_up():
+    cluster, more = Cluster(), request({"db": service("rows", "logs")})
+    cluster.deploy(request({"db": service("rows")}))
+    assert not cluster.plan(request({"db": service("rows", image="app:2")}), bucket_error="403").refusals
+    assert said(cluster.plan(more, bucket_error="403")).startswith("shop_logs would start empty")
+    cluster.may_be_deleted = frozenset({"shop_logs"})
+    assert not cluster.plan(more, bucket_error="403").refusals

@@ -140,4 +140,7 @@ remove() {
   docker volume rm "$1" >/dev/null
 }
 
+# remove_if_empty PATH: removes a folder that has only folders in it. Otherwise prints one of its files.
+remove_if_empty() { find "$1" ! -type d -print -quit | grep . || find "$1" -type d -delete; }
+
 "$@"

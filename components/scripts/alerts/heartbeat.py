@@ -27,7 +27,7 @@ REQUEST_SECONDS = 15
 def report(node: str) -> None:
     swarm = replace(take_inventory(node).swarm, networks=inspect_networks(node))
     found = [
-        *check_swarm(swarm, inspect_quorum(swarm.nodes), volume_backups(swarm)),
+        *check_swarm(swarm, inspect_quorum(swarm.nodes), volume_backups(swarm, may_cache=True)),
         *host_problems(swarm),
         *url_problems(swarm),
     ]

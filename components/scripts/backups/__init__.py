@@ -8,6 +8,8 @@ probe/             an empty repository, whose key proves the password
 plan.json          the data of each node, which the managers publish at each scheduled time
 data/KEY/          a restic repository for each volume or path, so that nodes do not compete for locks
 results/KEY.json   the outcome of its last backup, for `status`
+deleted.json       when the user has deleted data by name. Its earlier backups are kept, but not missed
+off.json           when data was last seen with its backups turned off
 
 KEY is made of the value and the name of the data's node label, so the history follows a volume that is moved.
 """

@@ -3,6 +3,7 @@
 import http.client
 import io
 import json
+import random
 import re
 import time
 from dataclasses import dataclass
@@ -12,7 +13,11 @@ from backups.settings import BackupError, Settings
 from shared.engine import Json
 from shared.storage import Storage, StorageError, request_storage
 
-NOT_FOUND, SERVER_ERROR = 404, 500
+NOT_FOUND, TOO_MANY_REQUESTS, SERVER_ERROR = 404, 429, 500
+# Cloudflare R2 allows one write a second to an object: https://developers.cloudflare.com/r2/platform/limits/
+THROTTLED_ATTEMPTS = 5
+# The limit for a request whose caller can do without the bucket.
+SHORT_SECONDS = 4
 
 
 @dataclass(frozen=True)
@@ -22,9 +27,11 @@ class Bucket:
     seconds: float = 15
 
     def request(self, method: str, key: str, body: Optional[bytes] = None, **query: str) -> bytes:
-        """Returns the response, which is empty for an object that does not exist. Retries once."""
-        for pause in (0, 1):
-            time.sleep(pause)
+        """Returns the response, which is empty for an object that does not exist. Retries once, and more
+        often if the storage asks for fewer requests."""
+        for attempt in range(THROTTLED_ATTEMPTS):
+            time.sleep(attempt * random.uniform(1, 1.5))
+            status = 0
             try:
                 content = None if body is None else io.BytesIO(body)
                 with request_storage(self.storage, method, key, content, self.seconds, **query) as response:
@@ -34,10 +41,10 @@ class Bucket:
             except StorageError as error:
                 if error.status == NOT_FOUND and method == "GET" and key:
                     return b""
-                reason = str(error)
-                if 0 < error.status < SERVER_ERROR:
-                    break
-        raise BackupError(f"{reason}. Check the bucket and the access key of `volumeBackups`")
+                reason, status = str(error), error.status
+            if status != TOO_MANY_REQUESTS and (attempt or 0 < status < SERVER_ERROR):
+                raise BackupError(f"{reason}. Check the bucket and the access key of `volumeBackups`")
+        raise BackupError(f"{reason}. The storage limits the rate of requests: try again")
 
     def read(self, name: str) -> Json:
         key = f"{self.storage.prefix}/{name}.json"
@@ -49,26 +56,30 @@ class Bucket:
     def write(self, name: str, value: Json) -> None:
         self.request("PUT", f"{self.storage.prefix}/{name}.json", json.dumps(value).encode())
 
+    def delete(self, name: str) -> None:
+        self.request("DELETE", f"{self.storage.prefix}/{name}.json")
+
     def has(self, name: str) -> bool:
         return bool(self.request("GET", f"{self.storage.prefix}/{name}"))
 
     def repositories(self) -> list[str]:
         """Returns the keys of all data that has a repository."""
         prefix = f"{self.storage.prefix}/data/"
-        query = {"list_type": "2", "prefix": prefix, "delimiter": "/"}
+        # Version 1 of this request, because Spaces documents no paging for version 2.
+        query = {"prefix": prefix, "delimiter": "/"}
         keys: list[str] = []
         while True:
             page = self.request("GET", "", None, **query).decode()
             keys += re.findall(rf"<Prefix>{re.escape(prefix)}([\w.-]+)/?</Prefix>", page)
-            token = re.search("<NextContinuationToken>([^<]+)", page)
-            if not token:
+            token = re.search("<NextMarker>([^<]+)", page)
+            if not token or "<IsTruncated>true" not in page:
                 return keys
-            query["continuation_token"] = token[1]
+            query["marker"] = token[1]
 
 
-def require_ownership(settings: Settings, may_claim: bool = False) -> None:
+def require_ownership(settings: Settings, may_claim: bool = False, seconds: float = Bucket.seconds) -> None:
     """Fails if the prefix belongs to another cluster, or to a later generation of this one."""
-    bucket = Bucket(settings.storage)
+    bucket = Bucket(settings.storage, seconds)
     found = bucket.read("owner")
     owner = found.get("id") or ("unknown" if bucket.repositories() else settings.owner)
     if owner == settings.owner and found.get("generation", 0) > settings.generation:
@@ -76,7 +87,8 @@ def require_ownership(settings: Settings, may_claim: bool = False) -> None:
     if owner != settings.owner and not (may_claim and owner == settings.take_over):
         raise BackupError(
             f"the backups under {settings.storage.prefix} belong to another cluster, so nothing is written"
-            " there. Set another `volumeBackups.prefix`; `digitalocean-swarm volumes restore --prefix"
-            f" {settings.storage.prefix}` can still read them. To continue that history instead, set"
-            f" `volumeBackups.takeOver` to {owner}"
+            " there. If this cluster replaces that one, for example after `pulumi destroy`, set"
+            f" `volumeBackups.takeOver` to {owner} and run `pulumi up`: the stacks then wait until you"
+            " restore their data. For a separate cluster, whose volumes start empty, set another"
+            " `volumeBackups.prefix`"
         )

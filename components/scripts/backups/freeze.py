@@ -11,22 +11,24 @@ from pathlib import Path
 from backups.journal import Journal
 from backups.settings import BackupError
 from backups.sources import Container, Source, disk_usage, writers_of
-from model.backups import BACKUP_LABEL
+from model.backups import BACKUP_LABEL, DUMP_RECIPE
 from shared.engine import EngineError, ask
 
 MIB = 2**20
 # The copy must leave this much of the disk to the applications.
 SPARE_BYTES = 256 * MIB
-# How often a copy is repeated because a job has started or ended in it. Both are often due at midnight.
-JOB_RETRIES = 2
 INSTEAD = (
     f"If files are only added to it, give it the label `{BACKUP_LABEL}: live`. For a large database, set that"
-    " label to `off`, and back up a dump"
+    f" label to `off`, and back up a dump: {DUMP_RECIPE}"
 )
 
 
-def frozen_copy(journal: Journal, group: Sequence[Source], limit: int) -> tuple[list[Path], float]:
-    """Returns the copies, and the length of the pause in seconds. `release` deletes the copies."""
+def too_slow(limit: int) -> str:
+    return f"a copy takes more than {limit} s. Raise `volumeBackups.maxPauseSeconds`. {INSTEAD}"
+
+
+def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[Path]:
+    """Checks that a copy fits on the disk and into the pause. Returns the paths for `frozen_copy`."""
     names, root = [source.name for source in group], Path(ask("GET", "/info")["DockerRootDir"])
     needed, free = (
         sum(disk_usage(source.path) for source in group) + SPARE_BYTES,
@@ -40,20 +42,27 @@ def frozen_copy(journal: Journal, group: Sequence[Source], limit: int) -> tuple[
     journal.staging = str(root / "volume-backups")
     journal.announce(f"measuring {', '.join(names)}")
     copies = [Path(journal.staging, str(i), source.path.name) for i, source in enumerate(group)]
-    too_slow = f"a copy takes more than {limit} s. Raise `volumeBackups.maxPauseSeconds`. {INSTEAD}"
     # A trial without a pause predicts the time, and fills the page cache. The first may find the cache cold.
     if not any(trial(journal, group, copies, limit) for _ in range(2)):
-        raise BackupError(f"nothing was paused, because {too_slow}")
-    retries = JOB_RETRIES
+        raise BackupError(f"nothing was paused, because {too_slow(limit)}")
+    return copies
+
+
+def frozen_copy(
+    journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int, retries: int
+) -> float:
+    """Returns the length of the pause in seconds. `release` deletes the copies. retries: how often the copy
+    is repeated if a job starts or ends in it."""
+    names = [source.name for source in group]
     while True:
         writers = writers_of(names)
         try:
-            return copies, copy_in_pause(journal, group, copies, writers, limit)
+            return copy_in_pause(journal, group, copies, writers, limit)
         except subprocess.TimeoutExpired as timeout:
-            raise BackupError(f"the pause was ended, because {too_slow}") from timeout
+            raise BackupError(f"the pause was ended, because {too_slow(limit)}") from timeout
         except (BackupError, EngineError):
             changed = writers ^ writers_of(names)
-            if not (retries and changed and all(container.is_job for container in changed)):
+            if not (retries and changed and all(container.job for container in changed)):
                 raise
         retries -= 1
         delete_copies(journal)

@@ -1,5 +1,6 @@
 """Records a running backup on the disk, so that another process can clean up after it was killed."""
 
+import fcntl
 import json
 import os
 from dataclasses import asdict, dataclass, field
@@ -7,6 +8,33 @@ from pathlib import Path
 
 FOLDER = Path("/var/lib/digitalocean-swarm")
 FILE = FOLDER / "volume-backups.json"
+# A reboot empties this folder.
+RUNTIME = Path("/run/digitalocean-swarm-backups")
+# Its modification time is when this node last began a backup of all data.
+STARTED = RUNTIME / "started"
+
+
+def lock(may_wait: bool) -> bool:
+    """Reserves the journal until this process exits. Returns False if another backup has it."""
+    RUNTIME.mkdir(0o700, exist_ok=True)
+    try:
+        fcntl.flock(os.open(RUNTIME, os.O_RDONLY), fcntl.LOCK_EX | (0 if may_wait else fcntl.LOCK_NB))
+    except BlockingIOError:
+        return False
+    return True
+
+
+def save_json(path: Path, value: object) -> None:
+    """Replaces a file in one step, so that a power loss leaves the old or the new value."""
+    path.parent.mkdir(exist_ok=True)
+    with open(f"{path}.new", "w") as file:
+        json.dump(value, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(file.name, path)
+    folder = os.open(path.parent, os.O_RDONLY)
+    os.fsync(folder)
+    os.close(folder)
 
 
 @dataclass
@@ -29,15 +57,7 @@ class Journal:
         return Journal(**json.loads(FILE.read_text())) if FILE.exists() else Journal()
 
     def save(self) -> None:
-        FOLDER.mkdir(exist_ok=True)
-        with open(f"{FILE}.new", "w") as file:
-            json.dump(asdict(self), file)
-            file.flush()
-            os.fsync(file.fileno())
-        os.replace(file.name, FILE)
-        folder = os.open(FOLDER, os.O_RDONLY)
-        os.fsync(folder)
-        os.close(folder)
+        save_json(FILE, asdict(self))
 
     def announce(self, step: str) -> None:
         self.step = step

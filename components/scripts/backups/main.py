@@ -1,12 +1,16 @@
-"""The command line has the node's name, and then `set-up`, `clean-up`, or nothing to take the backups."""
+"""The command line has the node's name, and then `set-up`, `clean-up`, `first`, or nothing to back up all."""
 
-import re
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from backups.bucket import Bucket, require_ownership
+from backups.first import COVERED, HANDLED, awaited_plan, changed_plan, without_backup
 from backups.freeze import release
-from backups.journal import Journal
+from backups.journal import STARTED, Journal, lock
+from backups.plan import current_plan, swarm_if_manager
 from backups.restic import Repository
+from backups.results import CACHE
 from backups.settings import BackupError, Settings, load_settings, parse_settings
 from backups.take import ERRORS, Run
 from shared.progress import fail
@@ -19,28 +23,29 @@ def main() -> None:
     node, *action = sys.argv[1:]
     try:
         if action == ["set-up"]:
-            set_up(parse_settings(sys.stdin.read()))
+            set_up(node, parse_settings(sys.stdin.read()))
         elif action == ["clean-up"]:
             clean_up(node)
+        elif action == ["first"]:
+            take_first(node)
         else:
             take(node)
     except ERRORS as error:
         fail(node, f"volumeBackups: {error}")
 
 
-def set_up(settings: Settings) -> None:
+def set_up(node: str, settings: Settings) -> None:
     """Proves that this node can use the bucket and the password, and claims the prefix."""
     probe, bucket = Repository(settings, "probe"), Bucket(settings.storage)
-    version = probe.run("version").split()[1]
-    if tuple(map(int, re.findall(r"\d+", version)[:2])) < OLDEST_RESTIC:
-        raise BackupError(f"restic {version} is too old: use Debian 12, Ubuntu 24.04 or a newer `image`")
+    if probe.version < OLDEST_RESTIC:
+        raise BackupError("this node's restic is too old: use Debian 12, Ubuntu 24.04 or a newer `image`")
     require_ownership(settings, may_claim=True)
+    # restic would create a missing bucket, retry a refusal for minutes, and ignore a failed deletion.
+    bucket.write(f"probe-{node}", {})
+    bucket.delete(f"probe-{node}")
     try:
         if not probe.exists:
-            # restic would create a missing bucket, and retry a refusal for minutes.
-            bucket.write("plan", {})
             probe.run("init")
-        # This also writes and deletes a lock.
         probe.run("list", "keys")
     except BackupError as error:
         if "wrong password" not in str(error):
@@ -49,26 +54,58 @@ def set_up(settings: Settings) -> None:
             f"the backups under {settings.storage.prefix} have another password, which cannot be changed."
             " Set that password again, or set another `volumeBackups.prefix` for the new one"
         ) from error
-    bucket.write("owner", {"id": settings.owner, "generation": settings.generation})
+    owner = {"id": settings.owner, "generation": settings.generation}
+    if bucket.read("owner") != owner:
+        bucket.write("owner", owner)
+    # These files describe the bucket and the prefix that were set before.
+    for file in (CACHE, COVERED, HANDLED):
+        file.unlink(missing_ok=True)
 
 
 def take(node: str) -> None:
+    # The time limit of the other unit bounds this wait.
+    lock(may_wait=True)
+    STARTED.touch()
+    with journalled(node) as run:
+        require_ownership(run.settings)
+        run.take_all(*current_plan(node, run.bucket))
+    sys.exit(bool(run.errors))
+
+
+def take_first(node: str) -> None:
+    if not lock(may_wait=False):
+        return
+    settings, swarm = load_settings(), swarm_if_manager(node)
+    bucket = Bucket(settings.storage)
+    with changed_plan(node, settings, swarm) if swarm else awaited_plan(bucket) as plan:
+        if plan and (keys := without_backup(bucket, plan)):
+            require_ownership(settings)
+            with journalled(node) as run:
+                run.take_all(plan, swarm is not None, keys)
+
+
+@contextmanager
+def journalled(node: str) -> Iterator[Run]:
+    """Records an error that the bucket cannot be told in the journal, and exits."""
     journal = Journal.load()
     release(journal)
     run = Run(node, load_settings(), Journal(paths=journal.paths, unreported=journal.unreported))
     try:
         run.journal.announce("starting")
-        run.take_all()
+        yield run
         run.journal.unreported = ""
     except ERRORS as error:
         run.journal.unreported = str(error)
         run.log(f"error: {error}")
     run.journal.announce("")
-    sys.exit(bool(run.errors or run.journal.unreported))
+    if run.journal.unreported:
+        sys.exit(1)
 
 
 def clean_up(node: str) -> None:
     """Resumes the containers of a backup that was killed, deletes its copies, and reports it."""
+    if not lock(may_wait=False):
+        return
     journal = Journal.load()
     release(journal)
     if not journal.step:
@@ -79,7 +116,7 @@ def clean_up(node: str) -> None:
     journal.announce("")
     run.errors = dict.fromkeys(journal.pending, INTERRUPTED)
     for key in run.errors:
-        run.report(key, 0)
+        run.report(key)
     if run.errors:
         journal.unreported = ""
         journal.save()

@@ -1,12 +1,19 @@
-"""Tells each node which data it has."""
+"""Tells each node which data it has, and which jobs write to it."""
 
 import time
-from dataclasses import asdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
+from typing import Optional
 
 from backups.bucket import Bucket
+from backups.history import save_times
 from backups.settings import BackupError
+from checks.jobs import jobs_with_histories
+from data.history import deletions, undeployed_data
 from data.inventory import take_inventory
 from model.backups import OFF, Target, backup_targets
+from model.service import Lifecycle
+from model.swarm import Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import WAIT_SECONDS, say
 
@@ -15,30 +22,100 @@ SKEW_SECONDS = 30
 POLL_SECONDS = 3
 
 
-def publish_plan(who: str, bucket: Bucket) -> Json:
-    """Runs on a manager. `since` says when each copy was first due for a backup."""
-    swarm = take_inventory(who).swarm
-    targets = [target for target in backup_targets(swarm) if target.mode != OFF]
+@dataclass(frozen=True)
+class WritingJob:
+    name: str
+    data: Sequence[str]
+    # Whether its last run has failed, or was stopped.
+    has_failed: bool
+    # Whether a run is in progress, or about to start.
+    is_due: bool
+    has_run: bool
+
+
+@dataclass(frozen=True)
+class BackupPlan:
+    """Nodes with an earlier version of the scripts read this too, so `Target` must not get more fields."""
+
+    time: float = 0
+    targets: Sequence[Target] = ()
+    # When each copy was first due for a backup, by its key.
+    since: Mapping[str, float] = field(default_factory=dict)
+    jobs: Sequence[WritingJob] = ()
+    # The data that a long-running service writes to.
+    served: Sequence[str] = ()
+    # The data that is not ready for its first backup, because no deployment or job has filled it yet.
+    unready: Sequence[str] = ()
+    off: Sequence[str] = ()
+
+    @staticmethod
+    def parse(value: Json) -> "BackupPlan":
+        return replace(
+            BackupPlan(**{key: value[key] for key in asdict(BackupPlan()) if key in value}),
+            targets=[Target(**entry) for entry in value.get("targets", [])],
+            jobs=[WritingJob(**entry) for entry in value.get("jobs", [])],
+        )
+
+    def own_targets(self) -> list[Target]:
+        hostname = ask("GET", "/info")["Name"]
+        return [target for target in self.targets if target.hostname == hostname]
+
+
+def make_plan(who: str, swarm: Swarm) -> BackupPlan:
+    targets, jobs = list(backup_targets(swarm)), list(writing_jobs(swarm))
+    servers = (service for service in swarm.services.values() if service.lifecycle is not Lifecycle.ONE_OFF)
+    served = {name for service in servers if service.spec.replicas for name in service.spec.data}
+    filled = served | {name for job in jobs if job.has_run for name in job.data}
+    unready = undeployed_data(who) | ({name for job in jobs for name in job.data} - filled)
+    return BackupPlan(
+        swarm.now,
+        [target for target in targets if target.mode != OFF],
+        jobs=jobs,
+        served=sorted(served),
+        unready=sorted(unready),
+        off=sorted({target.name for target in targets if target.mode == OFF} - unready),
+    )
+
+
+def writing_jobs(swarm: Swarm) -> Iterator[WritingJob]:
+    for job, history in jobs_with_histories(swarm):
+        if data := sorted(job.definition.spec.data):
+            has_failed = bool(history.error or (history.started and not job.run))
+            is_due = bool(history.at(job.triggers, swarm.now).started)
+            yield WritingJob(job.name, data, has_failed, is_due, bool(history.last_started))
+
+
+def publish_plan(who: str, bucket: Bucket, plan: BackupPlan) -> None:
     known = bucket.read("plan").get("since", {})
-    since = {target.key: known.get(target.key, swarm.now) for target in targets}
-    plan = {"time": swarm.now, "targets": list(map(asdict, targets)), "since": since}
-    bucket.write("plan", plan)
-    return plan
+    since = {target.key: known.get(target.key, plan.time) for target in plan.targets}
+    bucket.write("plan", asdict(replace(plan, since=since)))
+    save_times(bucket, "off", dict.fromkeys(plan.off, plan.time))
+    save_times(bucket, "deleted", deletions(who))
 
 
-def own_targets(who: str, bucket: Bucket) -> tuple[list[Target], bool]:
-    """Returns this node's data, and whether that list comes from the swarm itself."""
-    info, plan = ask("GET", "/info"), None
-    if info["Swarm"]["ControlAvailable"]:
+def swarm_if_manager(who: str) -> Optional[Swarm]:
+    if ask("GET", "/info")["Swarm"]["ControlAvailable"]:
         try:
-            plan = publish_plan(who, bucket)
+            return take_inventory(who).swarm
         except EngineError as error:
             say(who, f"warning: the swarm does not respond: {error}")
-    targets = (Target(**entry) for entry in (plan or await_plan(who, bucket))["targets"])
-    return [target for target in targets if target.hostname == info["Name"]], plan is not None
+    return None
 
 
-def await_plan(who: str, bucket: Bucket) -> Json:
+def current_plan(who: str, bucket: Bucket) -> tuple[BackupPlan, bool]:
+    """Returns the plan, and whether it comes from the swarm itself."""
+    swarm = swarm_if_manager(who)
+    if not swarm:
+        return await_plan(who, bucket), False
+    plan = make_plan(who, swarm)
+    try:
+        publish_plan(who, bucket, plan)
+    except BackupError as error:
+        say(who, f"warning: the list of data was not published for the workers: {error}")
+    return plan, True
+
+
+def await_plan(who: str, bucket: Bucket) -> BackupPlan:
     """Falls back to the last plan, so that backups continue while the managers are down."""
     began = time.time()
     while (plan := bucket.read("plan")).get("time", 0) < began - SKEW_SECONDS:
@@ -48,4 +125,4 @@ def await_plan(who: str, bucket: Bucket) -> Json:
         time.sleep(POLL_SECONDS)
     if not plan:
         raise BackupError("no manager has published the list of data: run `digitalocean-swarm status`")
-    return plan
+    return BackupPlan.parse(plan)

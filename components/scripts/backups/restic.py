@@ -2,9 +2,10 @@
 
 import json
 import os
+import re
 import subprocess
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
@@ -12,28 +13,17 @@ from typing import Optional
 from backups.bucket import Bucket
 from backups.settings import BackupError, Settings
 from client.parse import parse_time
+from model.snapshots import Snapshot
 from shared.engine import Json
 
 CACHE = "/var/cache/digitalocean-swarm-restic"
 # restic waits forever for a storage that hangs. Each call gets this long, and a second for each MB of data.
 BASE_SECONDS = int(os.environ.get("RESTIC_SECONDS", "900"))
-PROGRESS_SECONDS = 5
-# The tag of a snapshot that has passed all checks.
-GOOD = "good"
-# This many backups with files are kept, however old they are.
-KEEP_LAST = 3
-
-
-@dataclass(frozen=True)
-class Snapshot:
-    id: str
-    time: float
-    node: str
-    # The cluster that took the snapshot. Empty for one that somebody took by hand.
-    owner: str
-    # The disk usage in bytes, or 0 if there were no files.
-    size: int
-    is_good: bool
+POLL_SECONDS = 0.1
+# The tag of a snapshot that has passed all checks, and of one that may have only a part of a job's output.
+GOOD, INCOMPLETE = "good", "incomplete"
+# restic's exit status for a snapshot that lacks some files.
+FILES_SKIPPED = 3
 
 
 @dataclass(frozen=True)
@@ -42,13 +32,15 @@ class Repository:
     # The repository's folder below the prefix.
     folder: str
     size: int = 0
+    seconds: int = BASE_SECONDS
 
-    def run(self, *args: str, cwd: Optional[Path] = None, progress: Callable[[], None] = lambda: None) -> str:
-        """Returns restic's output. Any exit status but 0 is an error, also that of an incomplete backup."""
-        seconds, began = BASE_SECONDS + self.size // 10**6, time.monotonic()
+    def run(self, *args: str, cwd: Optional[Path] = None, poll: Callable[[], None] = lambda: None) -> str:
+        """Returns restic's output. poll: is called while restic runs, and stops it by raising an error."""
+        seconds, began = self.seconds + self.size // 10**6, time.monotonic()
         pipe = subprocess.PIPE
         with subprocess.Popen(
-            ["restic", *args],
+            # Spaces documents no paging for version 2 of the listing.
+            ["restic", "--option", "s3.list-objects-v1=true", *args],
             cwd=cwd,
             env=self.environment,
             stdin=subprocess.DEVNULL,
@@ -60,13 +52,13 @@ class Repository:
             try:
                 while time.monotonic() - began < seconds:
                     try:
-                        output, errors = process.communicate(timeout=PROGRESS_SECONDS)
+                        output, errors = process.communicate(timeout=POLL_SECONDS)
                     except subprocess.TimeoutExpired:
-                        progress()
+                        poll()
                         continue
-                    if process.returncode:
-                        reason = " ".join(errors.strip().splitlines()[-2:])[-400:]
-                        raise BackupError(f"`restic {args[0]}` exited with {process.returncode}: {reason}")
+                    status = process.returncode
+                    if status and not (status == FILES_SKIPPED and only_lacks_deleted_files(errors)):
+                        raise BackupError(f"`restic {args[0]}` exited with {status}: {cause_in(errors)}")
                     return output
             finally:
                 process.kill()
@@ -90,6 +82,10 @@ class Repository:
         }
 
     @property
+    def version(self) -> tuple[int, ...]:
+        return tuple(map(int, re.findall(r"\d+", self.run("version"))[:2]))
+
+    @property
     def exists(self) -> bool:
         return Bucket(self.settings.storage).has(f"{self.folder}/config")
 
@@ -106,17 +102,18 @@ class Repository:
 def parse_snapshot(entry: Json) -> Snapshot:
     tags = dict(tag.partition("=")[::2] for tag in entry.get("tags") or [])
     taken = parse_time(entry["time"][:19])
-    return Snapshot(
-        entry["id"], taken, entry["hostname"], tags.get("owner", ""), int(tags.get("size", 0)), GOOD in tags
-    )
+    owner, size = tags.get("owner", ""), int(tags.get("size", 0))
+    return Snapshot(entry["id"], taken, entry["hostname"], owner, size, GOOD in tags, INCOMPLETE in tags)
 
 
-def expired(snapshots: Sequence[Snapshot], keep_days: int) -> list[Snapshot]:
-    """Returns the snapshots to delete, given all of them, oldest first. The days count from the newest good
-    one. Each cluster's last backups with files stay, so neither an emptied volume nor a new cluster that
-    started empty displaces them."""
-    good = [snapshot for snapshot in snapshots if snapshot.is_good]
-    kept = {snapshot for snapshot in good if good[-1].time - snapshot.time <= keep_days * 86400}
-    for owner in {snapshot.owner for snapshot in good}:
-        kept.update([snapshot for snapshot in good if snapshot.owner == owner and snapshot.size][-KEEP_LAST:])
-    return [snapshot for snapshot in snapshots if good and snapshot.owner and snapshot not in kept]
+def only_lacks_deleted_files(errors: str) -> bool:
+    """Before version 0.18, restic fails if a file is deleted while it reads the folder."""
+    lines = re.findall(r"^error: .*", errors, re.MULTILINE)
+    return bool(lines) and all(line.endswith("no such file or directory") for line in lines)
+
+
+def cause_in(errors: str) -> str:
+    """Returns restic's first and last message. The last is often a summary, followed by a stack trace."""
+    without_trace = re.sub(r"^\S+\n\t.*:\d+$", "", errors, flags=re.MULTILINE)
+    lines = [line.strip()[:300] for line in without_trace.splitlines() if line.strip()]
+    return " ".join(dict.fromkeys(lines[:1] + lines[-1:]))

@@ -2,24 +2,43 @@
 
 import ctypes
 import fcntl
+import json
 import os
 import shutil
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass
 from pathlib import Path
 
 from backups.freeze import MIB, SPARE_BYTES
 from backups.restic import Repository
 from backups.settings import BackupError
-from backups.sources import disk_usage, path_of, writers_of
+from backups.sources import path_of, writers_of
 from model.mounts import is_path
 from shared.engine import ask
 
 # See `man 2 renameat2`.
 AT_FDCWD, RENAME_EXCHANGE = -100, 2
+# The first version of restic that restores the holes of a sparse file.
+SPARSE_VERSION = (0, 15)
+PROGRESS_SECONDS = 5
 
 
-def restore(repository: Repository, snapshot: str, name: str, progress: Callable[[int], None]) -> None:
-    """Fills a volume or path that the manager has reserved for an import. progress: gets the bytes so far."""
+@dataclass(frozen=True)
+class Swap:
+    name: str
+    # The volume or path that has the backup before the swap, and the former files afterwards.
+    kept: str
+    # The folders of other data inside the path, relative to it. They keep their files.
+    inner: Sequence[str]
+
+
+def restore(
+    repository: Repository, snapshot: str, name: str, without: Sequence[str], progress: Callable[[int], None]
+) -> None:
+    """Fills a volume or path that the manager has reserved for an import.
+    without: the folders in it to leave out. progress: gets the bytes so far."""
     if is_path(name):
         os.makedirs(name, exist_ok=True)
     else:
@@ -30,26 +49,58 @@ def restore(repository: Repository, snapshot: str, name: str, progress: Callable
     except BlockingIOError as error:
         raise BackupError(f"another restore of {name} is still running: try again in a minute") from error
     empty(folder)
-    needed, free = repository.size + min(repository.size, SPARE_BYTES), shutil.disk_usage(folder).free
-    if needed > free:
-        raise BackupError(f"{name} needs {needed // MIB} MiB, and its disk has {free // MIB} MiB free")
     staging = folder / f".restore-{snapshot}"
     try:
-        flags = ["--no-lock", "--no-cache", "--verify", "--target", str(staging)]
-        repository.run("restore", snapshot, *flags, progress=lambda: progress(disk_usage(staging)))
+        download(repository, snapshot, name, staging, progress)
     except BaseException:
         empty(folder)
         raise
     move_up(next(staging.iterdir()), folder)
+    for inner in (folder / relative for relative in without):
+        if inner.parent.resolve() != inner.parent:
+            raise BackupError(f"{inner.parent} is a symbolic link in the backup. Restore it with --as")
+        delete(inner)
     os.sync()
+
+
+def download(
+    repository: Repository, snapshot: str, name: str, staging: Path, progress: Callable[[int], None]
+) -> None:
+    flags, size = ["--no-lock", "--no-cache"], repository.size
+    if repository.version >= SPARSE_VERSION:
+        flags.append("--sparse")
+    else:
+        size = max(size, json.loads(repository.run("stats", "--json", *flags, snapshot))["total_size"])
+    needed, free = size + min(size, SPARE_BYTES), shutil.disk_usage(staging.parent).free
+    if needed > free:
+        raise BackupError(
+            f"{name} needs {needed // MIB} MiB, and its disk has {free // MIB} MiB free. Make room there"
+        )
+    # The size is an estimate, and the applications use the disk too.
+    reserve, shown = min(SPARE_BYTES, (free - size) // 2), time.monotonic()
+
+    def poll() -> None:
+        nonlocal shown
+        if shutil.disk_usage(staging.parent).free < reserve:
+            raise BackupError(f"the disk of {name} was about to become full. Make room there")
+        if time.monotonic() - shown > PROGRESS_SECONDS:
+            progress(free - shutil.disk_usage(staging.parent).free)
+            shown = time.monotonic()
+
+    repository.run("restore", snapshot, *flags, "--verify", "--target", str(staging), poll=poll)
+    poll()
 
 
 def empty(folder: Path) -> None:
     for entry in folder.iterdir():
-        if entry.is_dir() and not entry.is_symlink():
-            shutil.rmtree(entry)
-        else:
-            entry.unlink()
+        delete(entry)
+
+
+def delete(entry: Path) -> None:
+    if entry.is_dir() and not entry.is_symlink():
+        shutil.rmtree(entry)
+    else:
+        entry.unlink(missing_ok=True)
 
 
 def move_up(restored: Path, folder: Path) -> None:
@@ -66,12 +117,27 @@ def move_up(restored: Path, folder: Path) -> None:
     shutil.rmtree(restored.parent)
 
 
-def exchange(first: str, second: str) -> None:
-    """Swaps the contents of two volumes or paths in one step, so that an interruption cannot mix them."""
-    for writer in writers_of([first, second]):
+def swap_all(swaps: Sequence[Swap]) -> None:
+    """Swaps the contents of volumes or paths: all, or after an error none. A second call undoes that."""
+    for writer in writers_of([name for swap in swaps for name in (swap.name, swap.kept)]):
         if writer.has_process:
-            raise BackupError(f"the container {writer.name} writes to {first}: stop it first")
-    libc = ctypes.CDLL(None, use_errno=True)
-    if libc.renameat2(AT_FDCWD, bytes(path_of(first)), AT_FDCWD, bytes(path_of(second)), RENAME_EXCHANGE):
-        raise BackupError(f"{first} cannot be swapped with {second}: {os.strerror(ctypes.get_errno())}")
+            raise BackupError(f"the container {writer.name} writes to the data: stop it first")
+    folders = [(path_of(swap.name), path_of(swap.kept), swap.inner) for swap in swaps]
+    with ExitStack() as undo:
+        for folder, kept, inner in folders:
+            folder.mkdir(parents=True, exist_ok=True)
+            exchange(folder, kept)
+            undo.callback(exchange, folder, kept)
+            for relative in (relative for relative in inner if os.path.lexists(kept / relative)):
+                (folder / relative).parent.mkdir(parents=True, exist_ok=True)
+                (kept / relative).rename(folder / relative)
+                undo.callback((folder / relative).rename, kept / relative)
+        undo.pop_all()
     os.sync()
+
+
+def exchange(first: Path, second: Path) -> None:
+    """Swaps two folders in one step, so that an interruption cannot mix them."""
+    libc = ctypes.CDLL(None, use_errno=True)
+    if libc.renameat2(AT_FDCWD, bytes(first), AT_FDCWD, bytes(second), RENAME_EXCHANGE):
+        raise BackupError(f"{first} cannot be swapped with {second}: {os.strerror(ctypes.get_errno())}")

@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 from backups.settings import BackupError
 from model.backups import PAUSE, Target, backup_key
-from model.mounts import is_path, name_on_node, own_path
+from model.mounts import is_path, name_on_node, overlaps, own_path
 from shared.engine import EngineError, ask
 from shared.service_labels import RUN_LABEL
 
@@ -37,15 +37,15 @@ class Container:
     status: str
     started_at: str
     written: frozenset[str]
-    is_job: bool = False
+    # The name of the job, if the container is a run of one.
+    job: str = ""
 
     @property
     def has_process(self) -> bool:
         return self.status in ("running", "paused", "restarting")
 
     def writes(self, name: str) -> bool:
-        """Also true for a folder above or below a host path."""
-        return any(f"{own}/".startswith(f"{name}/") or name.startswith(f"{own}/") for own in self.written)
+        return any(overlaps(own, name) for own in self.written)
 
 
 def containers() -> Iterator[Container]:
@@ -72,7 +72,7 @@ def containers() -> Iterator[Container]:
             state["Status"],
             state["StartedAt"],
             frozenset(filter(None, names)),
-            RUN_LABEL in (found["Config"].get("Labels") or {}),
+            (found["Config"].get("Labels") or {}).get(RUN_LABEL, ""),
         )
 
 

@@ -1,29 +1,47 @@
 """Takes the backups of one node, and reports each result to the bucket."""
 
-import json
 import math
+import re
 import subprocess
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
+from typing import Optional
 
 from backups.bucket import Bucket, require_ownership
-from backups.freeze import MIB, frozen_copy, release, require_no_writes
+from backups.freeze import MIB, frozen_copy, prepare_copy, release, require_no_writes
+from backups.job_runs import JobRuns, JobStarted, between_runs, following_runs
 from backups.journal import Journal
-from backups.plan import own_targets
-from backups.restic import GOOD, Repository, expired
+from backups.plan import BackupPlan
+from backups.restic import GOOD, INCOMPLETE, Repository
 from backups.settings import BackupError, Settings
 from backups.sources import Source, containers, disk_usage, groups_of, has_files, sources_of, writers_of
+from client.parse import iso_time
 from model.backups import PAUSE, Target
 from model.mounts import is_path
+from model.snapshots import expired, shrinkages
 from shared.engine import EngineError
 from shared.progress import say
+from shared.timers import next_runs
 
 ERRORS = (BackupError, EngineError, OSError, subprocess.SubprocessError)
 # Each backup reads a part of the repository back, and all parts in turn: one part for each CHECKED_BYTES of
 # data, up to MOST_PARTS.
 CHECKED_BYTES, MOST_PARTS = 128 * MIB, 30
+# A backup waits for a gap between the runs of a job until the next backup is due, within these limits.
+SHORTEST_WAIT, LONGEST_WAIT = 60, 3600
+# How many copies are discarded because a run has started during them.
+JOB_RETRIES = 2
+
+
+@dataclass(eq=False)
+class Group:
+    """Data that is copied at the same moment."""
+
+    sources: Sequence[Source]
+    retries: int = JOB_RETRIES
 
 
 class Run:
@@ -34,12 +52,13 @@ class Run:
         self.bucket = Bucket(settings.storage)
         # By the key of a target.
         self.errors: dict[str, str] = {}
+        self.warnings: dict[str, str] = {}
+        self.taken: dict[str, int] = {}
 
-    def take_all(self) -> None:
-        require_ownership(self.settings)
-        targets, is_trusted = own_targets(self.node, self.bucket)
-        journal, found = self.journal, list(containers())
-        journal.pending = [target.key for target in targets]
+    def take_all(self, plan: BackupPlan, is_trusted: bool, only: Optional[Collection[str]] = None) -> None:
+        """only: the keys of the data to back up, with the data that is copied in the same pause."""
+        targets, journal, found = plan.own_targets(), self.journal, list(containers())
+        journal.pending = [target.key for target in targets if only is None or target.key in only]
         journal.paths = sorted(
             {*journal.paths, *(name for own in found for name in own.written if is_path(name))}
         )
@@ -47,18 +66,42 @@ class Run:
         for target in targets:
             with self.catching([target]):
                 sources += self.sources(target, is_trusted)
-            if all(source.target is not target for source in sources):
-                self.report(target.key, 0)
-        for group in groups_of(sources, [container for container in found if container.has_process]):
-            began = time.time()
-            with self.catching([source.target for source in group]):
+            if target.key in journal.pending and all(source.target is not target for source in sources):
+                self.report(target.key)
+        groups = groups_of(sources, [container for container in found if container.has_process])
+        with following_runs(plan) as runs:
+            self.take_between_runs(
+                [Group(some) for some in groups if any(own.target.key in journal.pending for own in some)],
+                runs,
+            )
+
+    def take_between_runs(self, groups: list[Group], runs: JobRuns) -> None:
+        """Data that a job is writing to goes last, so that it delays no other data."""
+        now = time.time()
+        deadline = max(now + SHORTEST_WAIT, min([now + LONGEST_WAIT, *next_runs("volume-backups", now)]))
+        while groups:
+            is_late = time.time() > deadline
+            group = next(
+                (own for own in groups if not runs.awaited(own.sources)), groups[0] if is_late else None
+            )
+            if group is None:
+                names = ", ".join(source.name for own in groups for source in own.sources)
+                step = f"waiting until {iso_time(deadline)} at most for the jobs that write to {names}"
+                if step != self.journal.step:
+                    self.journal.announce(step)
+                time.sleep(1)
+                continue
+            groups.remove(group)
+            with self.catching([source.target for source in group.sources]):
                 try:
-                    self.take(group)
+                    self.take(group.sources, runs, may_retry=group.retries > 0 and not is_late)
+                except JobStarted:
+                    groups.append(Group(group.sources, group.retries - 1))
                 finally:
-                    release(journal)
-            sources = [source for source in sources if source not in group]
-            for key in {source.target.key for source in group} - {source.target.key for source in sources}:
-                self.report(key, began)
+                    release(self.journal)
+            left = {source.target.key for own in groups for source in own.sources}
+            for key in {source.target.key for source in group.sources} - left:
+                self.report(key)
 
     def sources(self, target: Target, is_trusted: bool) -> list[Source]:
         # Any node can write the plan, and must not get at another node's files that way.
@@ -71,33 +114,51 @@ class Run:
             )
         return sources
 
-    def take(self, group: Sequence[Source]) -> None:
-        names = [source.name for source in group]
+    def take(self, group: Sequence[Source], runs: JobRuns, may_retry: bool) -> None:
+        names, limit = [source.name for source in group], self.settings.max_pause_seconds
         self.journal.announce(f"preparing {', '.join(names)}")
         for source in group:
             Repository(self.settings, source.folder).open()
-        writers, paths, note = writers_of(names), [source.path for source in group], ""
+        writers, note = writers_of(names), ""
         # Data that nothing uses is uploaded without a local copy.
         is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
         if group[0].target.mode == PAUSE and not is_idle:
-            paths, seconds = frozen_copy(self.journal, group, self.settings.max_pause_seconds)
-            note = f", paused for {seconds:.2f} s"
-        taken = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime())
-        uploads = [self.upload(source, path, taken) for source, path in zip(group, paths)]
-        if group[0].target.mode == PAUSE and is_idle:
-            require_no_writes(names, writers)
+            copies = prepare_copy(self.journal, group, limit)
+            with between_runs(runs, group, may_retry) as doubts:
+                seconds = frozen_copy(self.journal, group, copies, limit, 0 if may_retry else JOB_RETRIES)
+            note, taken = f", paused for {seconds:.2f} s", int(time.time())
+            uploads = [self.upload(source, path, taken) for source, path in zip(group, copies)]
+        else:
+            with between_runs(runs, group, may_retry) as doubts:
+                taken = int(time.time())
+                uploads = [self.upload(source, source.path, taken) for source in group]
+            if group[0].target.mode == PAUSE:
+                require_no_writes(names, writers)
         release(self.journal)
         for source, (repository, _) in zip(group, uploads):
             self.check(source, repository)
         require_ownership(self.settings)
         for source, (repository, snapshot) in zip(group, uploads):
+            doubt = doubts[source]
+            if doubt and not runs.has_server(source):
+                repository.run("tag", "--add", INCOMPLETE, snapshot)
+                self.fail(
+                    source.target,
+                    f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete. Take a backup after"
+                    " a successful run. If a run takes long, set `volumeBackups.schedule` to a later time",
+                )
+                continue
             repository.run("tag", "--add", GOOD, snapshot)
+            self.taken[source.target.key] = taken
             self.log(f"{source.name} is backed up ({math.ceil(repository.size / MIB)} MiB{note})")
+            if doubt:
+                self.warnings[source.target.key] = doubt
+                self.log(f"warning: {doubt}, so that job's files in {source.name} may be incomplete")
         for source, (repository, _) in zip(group, uploads):
             with self.catching([source.target]):
-                self.prune(repository)
+                self.prune(source, repository, taken)
 
-    def upload(self, source: Source, path: Path, taken: str) -> tuple[Repository, str]:
+    def upload(self, source: Source, path: Path, taken: int) -> tuple[Repository, str]:
         self.journal.announce(f"uploading {source.name}")
         repository = Repository(
             self.settings, source.folder, max(1, disk_usage(path)) if has_files(path) else 0
@@ -105,10 +166,10 @@ class Run:
         tags = f"owner={self.settings.owner},size={repository.size}"
         # A write through mmap may change no timestamp, so only `live` data is compared by timestamps.
         flags = ["--force"] if source.target.mode == PAUSE else []
-        flags += ["--json", "--quiet", "--host", self.node, "--tag", tags, "--time", taken]
+        flags += ["--host", self.node, "--tag", tags, "--time", time.strftime("%F %T", time.gmtime(taken))]
         # A relative path gives the same layout on every node, with the owner and mode of the folder itself.
         printed = repository.run("backup", *flags, "--", path.name, cwd=path.parent)
-        return repository, json.loads(printed.splitlines()[-1])["snapshot_id"]
+        return repository, re.findall(r"^snapshot (\w+) saved", printed, re.MULTILINE)[-1]
 
     def check(self, source: Source, repository: Repository) -> None:
         self.journal.announce(f"checking {source.name}")
@@ -122,12 +183,19 @@ class Run:
                 f"{error}. If this repeats, the repository is damaged: set another `volumeBackups.prefix`"
             ) from error
 
-    def prune(self, repository: Repository) -> None:
-        snapshots = repository.snapshots()
-        if old := expired(snapshots, self.settings.keep_days):
+    def prune(self, source: Source, repository: Repository, taken: int) -> None:
+        snapshots, deleted_at = repository.snapshots(), self.bucket.read("deleted").get(source.name, 0)
+        if old := expired(snapshots, self.settings.keep_days, deleted_at):
             repository.run("forget", "--prune", *(snapshot.id for snapshot in old))
-        if [bool(snapshot.size) for snapshot in snapshots if snapshot.is_good][-2:] == [True, False]:
-            raise BackupError("it has become empty. Its last backups with files are kept")
+        for before, after in shrinkages(snapshots)[:1]:
+            if after.time != taken or before.time <= deleted_at:
+                return
+            if not after.size:
+                raise BackupError("it has become empty. Its last backups with files are kept")
+            self.log(
+                f"warning: {source.name} has shrunk by more than half, so its backup of"
+                f" {iso_time(before.time)} is kept"
+            )
 
     @contextmanager
     def catching(self, targets: Sequence[Target]) -> Iterator[None]:
@@ -136,18 +204,21 @@ class Run:
             yield
         except ERRORS as error:
             for target in targets:
-                self.errors[target.key] = str(error)
-                self.log(f"error: the backup of {target.name} failed: {error}")
+                self.fail(target, str(error))
 
-    def report(self, key: str, good: float) -> None:
-        """good: the time of the backup, or 0 if no task has created the data yet."""
+    def fail(self, target: Target, reason: str) -> None:
+        self.errors[target.key] = reason
+        self.log(f"error: the backup of {target.name} failed: {reason}")
+
+    def report(self, key: str) -> None:
         result = {
             **self.bucket.read(f"results/{key}"),
             "error": self.errors.get(key, ""),
+            "warning": self.warnings.get(key, ""),
             "time": time.time(),
         }
-        if good and key not in self.errors:
-            result |= {"good": good, "successes": result.get("successes", 0) + 1}
+        if key in self.taken and key not in self.errors:
+            result |= {"good": self.taken[key], "successes": result.get("successes", 0) + 1}
         self.bucket.write(f"results/{key}", result)
         self.journal.pending = [other for other in self.journal.pending if other != key]
 

@@ -2,20 +2,18 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from itertools import takewhile
 
-from backups.bucket import Bucket
+from backups.bucket import SHORT_SECONDS, Bucket
+from backups.results import Results
 from backups.settings import BackupError, load_settings
 from checks.violation import Rule, Violation
 from client.parse import iso_time, parse_time
 from model.backups import OFF, Target, backup_targets
 from model.swarm import Swarm
-from shared.timers import is_overdue, timer_of
+from shared.timers import has_volume_backups, is_overdue
 
-# `status` must not wait long for a bucket that hangs.
-BUCKET_SECONDS = 4
 MISSED = {
     "backup": "the last two scheduled backups were missed",
     "snapshots": "the last two scheduled runs did not take a snapshot of each volume",
@@ -40,20 +38,22 @@ class BackupState:
     # The ISO time of the last good backup, if there is one.
     last: str = ""
     error: str = ""
+    # Why a job's files in the last backup may be incomplete.
+    warning: str = ""
 
 
-def volume_backups(swarm: Swarm) -> list[BackupState]:
+def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     """Compares the swarm's data with the results in the bucket, so data that no node backs up is noticed."""
-    if not timer_of("volume-backups").exists():
+    if not has_volume_backups():
         return []
     every = list(backup_targets(swarm))
     targets = [target for target in every if target.mode != OFF]
     states = [BackupState(target, OFF) for target in every if target.mode == OFF]
+    cache = Results(swarm.now, may_cache)
     try:
-        bucket = Bucket(load_settings().storage, BUCKET_SECONDS)
-        plan = bucket.read("plan")
-        with ThreadPoolExecutor(8) as pool:
-            results = list(pool.map(bucket.read, (f"results/{target.key}" for target in targets)))
+        bucket = Bucket(load_settings().storage, SHORT_SECONDS)
+        [plan] = cache.read(bucket, ["plan"])
+        results = cache.read(bucket, [f"results/{target.key}" for target in targets])
     except BackupError as failure:
         return states + [BackupState(target, "unknown", error=str(failure)) for target in targets]
     times = [
@@ -64,7 +64,12 @@ def volume_backups(swarm: Swarm) -> list[BackupState]:
     for target, result, since in zip(targets, results, times):
         error, good = result.get("error", ""), result.get("good", 0)
         state = "failed" if error else "overdue" if since in overdue else "good" if good else "pending"
-        states.append(BackupState(target, state, iso_time(good), error))
+        if good and not error and "warning" not in result:
+            # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
+            good = result["time"]
+        states.append(BackupState(target, state, iso_time(good), error, result.get("warning", "")))
+    fine = [f"results/{found.target.key}" for found in states if found.state in ("good", "pending")]
+    cache.keep(fine if overdue else ["plan", *fine])
     return states
 
 

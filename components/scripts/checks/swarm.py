@@ -9,6 +9,7 @@ from checks.backups import BackupState, failed_volume_backups, overdue_backups
 from checks.jobs import failed_jobs
 from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
+from model.backups import how_to_restore
 from model.health import task_counts
 from model.labels import MEMORY
 from model.quorum import REMOVE_VOTER, Quorum
@@ -85,8 +86,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
             f"If a copy on {titles(swarm.holders(name))} is the correct data, select it by its node:"
             f" `digitalocean-swarm volumes move {word} NODE`"
             if swarm.holders(name)
-            else f"Run `digitalocean-swarm volumes restore` or `digitalocean-swarm volumes import {word}`, or"
-            " add it to `deleteData` to start with an empty volume"
+            else f"{how_to_restore(swarm, name)}, or add it to `deleteData` to start with an empty volume"
         )
         names = ", ".join(service.name for service in waiting)
         yield Violation(Rule.DATA, name, f"{names} waits for {name}, whose node is gone", todo)

@@ -8,7 +8,7 @@ from typing import Optional
 from client.inspect import inspect_swarm
 from client.update import Change, update_service
 from model.labels import HERE, key_of
-from model.records import unused_mark
+from model.records import missing_data, unused_mark
 from model.service import Service
 from model.swarm import Node, Swarm
 from shared.swarm import change_node, with_labels
@@ -47,6 +47,13 @@ class Inventory:
         is_first: whether the value may be HERE, which is meant for the first node that has `name`."""
         if not self.current(node).mark(name):
             self.set_records(node, {name: unused_mark(self.swarm, node, name, () if is_first else (HERE,))})
+
+    def record_import(self, node: Node, name: str) -> None:
+        """Records a copy that has arrived on a node, with the value that the waiting services require."""
+        waiting = [mark for other, mark in missing_data(self.swarm) if other == name]
+        if len(waiting) == 1:
+            self.label(node, key_of(name), waiting[0])
+        self.record(node, name)
 
     def set_records(self, node: Node, values: Mapping[str, Optional[str]]) -> "Inventory":
         for name, value in values.items():

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from typing import Optional
 
+from backups.history import record_deletions
 from data.inventory import Inventory, take_inventory
 from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
@@ -101,6 +102,8 @@ def with_data(swarm: Swarm, node_ids: Optional[set[str]]) -> list[Service]:
 def start_anew(inventory: Inventory) -> Inventory:
     """Gives services a new, empty volume in place of a volume that was lost with its node, once the inventory
     is saved. Applies only to volumes listed in `deleteData`, and to tmpfs volumes."""
+    swarm = inventory.swarm
+    record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.holders(name)])
     for (name, mark), waiting in missing_data(inventory.swarm).items():
         swarm = inventory.swarm
         if mark != MEMORY and name not in swarm.may_be_deleted:

@@ -9,9 +9,11 @@ import sys
 from collections.abc import Mapping
 from dataclasses import replace
 
+from backups.history import record_deletions
 from checks.proxy import Proxy
 from client.inspect import list_of_stack
 from client.parse import parse_services
+from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
@@ -23,6 +25,7 @@ from deploy.apply.recovery import find_templated, track_mounts
 from deploy.apply.report import routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
+from deploy.inspect.backups import with_bucket_facts
 from deploy.inspect.images import look_up_tags, read_images
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
@@ -36,11 +39,13 @@ from deploy.plan.planner import plan_deployment
 from deploy.plan.routes import ingress_of
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
+from model.backups import OFF, mode_of, not_backed_up
 from model.labels import MEMORY
+from model.mounts import DISPOSABLE_LABEL
 from model.swarm import Swarm
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged
-from shared.timers import timer_of
+from shared.timers import has_volume_backups, timer_of
 
 
 def main() -> None:
@@ -58,9 +63,10 @@ def main() -> None:
         swarm, facts, plan = Preparation(client, lock).run()
         specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
         images = read_images((spec.template.image for spec in specs), request.registries)
-        show(console, facts, plan, images)
+        show(console, swarm, facts, plan, images)
         plan = with_logins(client, with_early_checks(plan, swarm, images), swarm.created_at)
         services = Deployment(client, lock, swarm, facts, plan).run()
+        record_deployment(console.who, request.name)
         if (ingress := ingress_of(swarm)) and any(service["urls"] for service in services):
             print(json.dumps(routes_output(Proxy(ingress).address, plan.routes)))
         print(json.dumps(services))
@@ -113,6 +119,8 @@ class Preparation:
         )
         fallback = list((self.lock.inherited or {}).values())
         plan = plan_deployment(request, swarm, facts, fallback)
+        if (known := with_bucket_facts(who, request, swarm, facts, plan)) != facts:
+            facts, plan = known, plan_deployment(request, swarm, known, fallback)
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
             plan = plan_deployment(request, swarm, facts, fallback)
@@ -128,12 +136,15 @@ class Preparation:
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
         # include the pins, so the services stay on the nodes that have their data.
         pin_running_services(inventory, self.request.name)
+        new = plan.new_data | {record.name for record in plan.records if record.is_new and record.mark}
+        record_new_data(self.client.who, self.request.name, new)
+        record_deletions(self.client.who, new & swarm.may_be_deleted)
         save_records(inventory, plan.records)
 
 
 def without_backup(plan: Plan) -> list[str]:
     """Returns the new data that neither backups nor snapshots cover."""
-    if timer_of("volume-backups").exists():
+    if has_volume_backups():
         return []
     new = (record for record in plan.records if record.is_new and record.mark not in (None, MEMORY))
     has_snapshots = timer_of("snapshots").exists()
@@ -142,13 +153,21 @@ def without_backup(plan: Plan) -> list[str]:
     )
 
 
-def show(console: Console, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]) -> None:
+def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]) -> None:
     for line in summarize(plan):
         console.say(f"plan: {line}")
     if names := without_backup(plan):
         console.say(
             f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/volume-backups.md"
         )
+    for spec in (service.spec for service in plan.services.values()):
+        for name in not_backed_up(swarm, spec):
+            if name not in plan.locations and mode_of([spec], name) != OFF:
+                console.say(
+                    f"note: {name} is not backed up, because {spec.name} is global. If its files matter,"
+                    f" remove `mode: {spec.mode.in_compose}`. Otherwise give the service the label"
+                    f" {DISPOSABLE_LABEL}=true"
+                )
     for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):
         console.say(
             f"no registry has returned {tag}; only nodes that have this image can run it"

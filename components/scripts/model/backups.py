@@ -1,10 +1,13 @@
 """Decides which data is backed up, and how."""
 
+import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from model.labels import MEMORY, PREFIX, key_of, name_in
+from model.mounts import has_disposable_label
 from model.records import is_disposable
+from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.volume_templates import is_template, patterns_of
 
@@ -12,6 +15,7 @@ from model.volume_templates import is_template, patterns_of
 BACKUP_LABEL = "digitalocean-swarm.backup"
 # Its values, the safest first.
 MODES = PAUSE, LIVE, OFF = ("pause", "live", "off")
+DUMP_RECIPE = 'see "A large database" in docs/volume-backups.md'
 
 
 @dataclass(frozen=True)
@@ -45,14 +49,20 @@ def backup_targets(swarm: Swarm) -> Iterator[Target]:
         for name in sorted(node.records):
             if (mark := node.mark(name)) and mark != MEMORY and not is_disposable(swarm, name):
                 patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
-                yield Target(
-                    name, mark, node.hostname, mode_of(swarm, name), patterns, bool(swarm.writers(name))
-                )
+                specs = [service.spec for service in swarm.writers(name)]
+                yield Target(name, mark, node.hostname, mode_of(specs, name), patterns, bool(specs))
 
 
-def mode_of(swarm: Swarm, name: str) -> str:
+def not_backed_up(swarm: Swarm, spec: ServiceSpec) -> list[str]:
+    """Returns what only a global service writes to, unless a label says that it may be lost."""
+    if not spec.mode.is_global or has_disposable_label(spec.body):
+        return []
+    return sorted(name for name in spec.disposable - spec.marked_disposable if not swarm.holders(name))
+
+
+def mode_of(writers: Sequence[ServiceSpec], name: str) -> str:
     """A volume's label overrides those of its writers. If they disagree, the safest mode applies."""
-    specs = [service.spec for service in swarm.writers(name) if not service.spec.is_run]
+    specs = [spec for spec in writers if not spec.is_run]
     mounts = (mount for spec in specs for mount in spec.template.mounts if mount.name == name)
     values = [mount.labels[BACKUP_LABEL] for mount in mounts if BACKUP_LABEL in mount.labels] or [
         spec.label(BACKUP_LABEL) or (spec.template.container.get("Labels") or {}).get(BACKUP_LABEL, "")
@@ -60,3 +70,11 @@ def mode_of(swarm: Swarm, name: str) -> str:
     ]
     words = (value.strip().lower() for value in values)
     return min((word if word in MODES else PAUSE for word in words), key=MODES.index, default=PAUSE)
+
+
+def how_to_restore(swarm: Swarm, name: str) -> str:
+    """Returns the advice for data whose node is gone."""
+    importing = f"`digitalocean-swarm volumes import {shlex.quote(name)}`"
+    if mode_of([service.spec for service in swarm.writers(name)], name) == OFF:
+        return f"Its backups are `off`, so load its dump ({DUMP_RECIPE}), or run {importing}"
+    return f"Run `digitalocean-swarm volumes restore` or {importing}"

@@ -31,6 +31,10 @@ DELETE_LABEL = f"{PREFIX}delete"
 FORMER_LABEL = f"{PREFIX}former"
 # Swarm label, followed by a stack's name: the stack's volumes and paths that are new since the last recovery.
 NEW_LABEL = f"{PREFIX}new."
+# Swarm label, followed by a stack's name: the stack's new data, until a deployment succeeds.
+UNDEPLOYED_LABEL = f"{PREFIX}undeployed."
+# Swarm label, followed by the name of a volume or path: the Unix time at which the user deleted it.
+DELETED_LABEL = f"{PREFIX}deleted."
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 

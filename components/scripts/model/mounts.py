@@ -10,6 +10,8 @@ from shared.service_labels import OWNER_LABEL
 
 # A label for a volume or a service, which says that its files may be lost, like those of a cache.
 DISPOSABLE_LABEL = "digitalocean-swarm.disposable"
+# Matches the name that Docker gives an anonymous volume.
+ANONYMOUS = re.compile("[0-9a-f]{64}")
 # Matches the host paths that belong to the operating system. Bind mounts of these paths do not count as data.
 SYSTEM = re.compile(
     r"/|/(etc|usr|var|var/lib)"
@@ -45,8 +47,11 @@ def marked_disposable(spec: Json) -> set[str]:
 
 
 def may_have_data(spec: Json) -> bool:
-    container = spec["TaskTemplate"].get("ContainerSpec") or {}
-    return not is_global(spec) and not is_disposable(spec) and not is_disposable(container)
+    return not is_global(spec) and not has_disposable_label(spec)
+
+
+def has_disposable_label(spec: Json) -> bool:
+    return is_disposable(spec) or is_disposable(spec["TaskTemplate"].get("ContainerSpec") or {})
 
 
 def is_global(spec: Json) -> bool:
@@ -55,6 +60,15 @@ def is_global(spec: Json) -> bool:
 
 def is_path(name: str) -> bool:
     return name.startswith("/")
+
+
+def is_inside(name: str, folder: str) -> bool:
+    return name.startswith(f"{folder}/")
+
+
+def overlaps(first: str, second: str) -> bool:
+    """Returns whether two names are the same, or one is a host path inside the other."""
+    return first == second or is_inside(first, second) or is_inside(second, first)
 
 
 def mounts_of(spec: Json) -> list[Json]:

@@ -302,6 +302,12 @@ class Service:
         return Lifecycle.ONE_OFF if not label and self.has_completed_quickly else Lifecycle.UNDECIDED
 
     @property
+    def is_one_off_of_a_file(self) -> bool:
+        """Whether the service is a one-off such as a migration, and neither a job nor a temporary service."""
+        spec = self.spec
+        return self.lifecycle is Lifecycle.ONE_OFF and not (spec.defines_job or spec.is_run or spec.is_step)
+
+    @property
     def has_completed_quickly(self) -> bool:
         """Whether the service completed quickly, as a script would. A service with a health check never
         counts, because it may be a server."""

@@ -332,7 +332,7 @@ class ServiceSpec:
         """The label values (marks) that the service's constraints require, keyed by volume name or path."""
         texts = (text.replace(" ", "").removeprefix("node.labels.") for text in self.template.constraints)
         parts = (text.partition("==") for text in texts)
-        return {name: mark for key, _, mark in parts if (name := records.name_in(key))}
+        return {name: mark for key, equals, mark in parts if equals and (name := records.name_in(key))}
 
     @property
     def pinned_to(self) -> str:

@@ -23,6 +23,8 @@ SCALE_LABEL = "digitalocean-swarm.scale"
 LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle"
 # Present if the compose file has a `deploy.restart_policy` that can leave a long-running service stopped.
 EXPLICIT_RESTART_LABEL = "digitalocean-swarm.explicit-restart-policy"
+# Present if the service has `pre_start` steps.
+PRE_START_LABEL = "digitalocean-swarm.pre-start"
 # Present while the service's `pre_start` steps have not run for its current version, because the service has
 # no replicas.
 PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"

@@ -97,7 +97,7 @@ def request_storage(
             # The storage may refuse before it has read everything. Its answer says why.
             pass
         answer = connection.getresponse()
-        if answer.status == 200:
+        if answer.status in (200, 204):
             return answer
         status = answer.status
         said = re.search("<Message>([^<]+)", answer.read().decode(errors="replace"))

@@ -14,16 +14,23 @@ def timer_of(kind: str) -> Path:
     return UNITS / f"digitalocean-swarm-{kind}.timer"
 
 
+def has_volume_backups() -> bool:
+    return timer_of("volume-backups").exists()
+
+
 def is_overdue(kind: str, last: float, now: float) -> bool:
     """Returns whether this host's timer has been due twice since the last success, and since its schedule
     was set."""
     timer = timer_of(kind)
-    if not timer.exists():
-        return False
-    schedule = re.findall(r"^OnCalendar=(.*)", timer.read_text(), re.MULTILINE)[0]
-    since = int(max(last, timer.stat().st_mtime))
-    command = ["systemd-analyze", "calendar", f"--base-time=@{since}", "--iterations=2", schedule]
+    runs = next_runs(kind, max(last, timer.stat().st_mtime)) if timer.exists() else []
+    return len(runs) > 1 and now > runs[1]
+
+
+def next_runs(kind: str, since: float) -> list[float]:
+    """Returns the next two times at which this host's timer is due, or fewer if its schedule ends."""
+    schedule = re.findall(r"^OnCalendar=(.*)", timer_of(kind).read_text(), re.MULTILINE)[0]
+    command = ["systemd-analyze", "calendar", f"--base-time=@{int(since)}", "--iterations=2", schedule]
     printed = subprocess.run(command, capture_output=True, text=True, timeout=30, check=True).stdout
     # Each run is printed in UTC, whatever the host's time zone is. Lines with "form:" repeat the schedule.
     runs = re.findall(r"^(?!.*form:).* ([-\d]+) ([:\d]+) UTC$", printed, re.MULTILINE)
-    return len(runs) > 1 and now > parse_time("T".join(runs[1]))
+    return [parse_time("T".join(run)) for run in runs]

@@ -17,8 +17,8 @@ require_schedule() {
   systemd-analyze calendar "$2" >/dev/null 2>&1 || fail "$1: \"$2\" is not a time that systemd knows; see 'man systemd.time'"
 }
 
-# start_timer NAME SCRIPT SCHEDULE INPUT [LINE]: installs a timer that runs the Python script SCRIPT with INPUT on stdin.
-# LINE is an extra line for the service unit.
+# start_timer NAME SCRIPT SCHEDULE INPUT [LINE [ARGUMENT]]: installs a timer that runs the Python script SCRIPT with INPUT on
+# stdin. LINE is an extra line for the service unit. ARGUMENT follows the node's name in the script's command line.
 start_timer() {
   local -r unit=digitalocean-swarm-$1 input=$TIMER_INPUTS/$1.json
   local was_there='' timer
@@ -29,7 +29,7 @@ start_timer() {
 After=docker.service network-online.target
 [Service]
 Type=oneshot
-ExecStart=python3 -ES $PWD/$2 $NODE
+ExecStart=python3 -ES $PWD/$2 $NODE${6:+ $6}
 StandardInput=file:$input
 PrivateTmp=yes
 TimeoutStartSec=1h
@@ -45,14 +45,14 @@ UNIT
   systemctl restart "$unit.timer"
 }
 
-# stop_timer NAME MESSAGE: removes the timer and its input file. Prints MESSAGE if either existed.
+# stop_timer NAME [MESSAGE]: removes the timer and its input file. Prints MESSAGE if either existed.
 stop_timer() {
   local -r unit=digitalocean-swarm-$1 input=$TIMER_INPUTS/$1.json
   [[ -e $UNITS/$unit.timer || -e $input ]] || return 0
   [[ ! -e $UNITS/$unit.timer ]] || systemctl --quiet disable --now "$unit.timer"
   rm -f "$UNITS/$unit.timer" "$UNITS/$unit.service" "$input"
   systemctl daemon-reload
-  say "$2"
+  [[ ! ${2-} ]] || say "$2"
 }
 
 # schedule_cleanup DAYS: turns the hourly removal of old images on, or off if DAYS is 0. Each host picks a random minute, to

@@ -1,13 +1,12 @@
 """Runs the preflight checks of `volumes export` and `volumes import`, and updates the nodes' data labels."""
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Optional
 
 from data.inventory import take_inventory
 from data.pins import pin_services
 from model.labels import INCOMING, MOVED, key_of
-from model.mounts import is_path
+from model.mounts import ANONYMOUS, is_path
 from model.records import missing_data, node_for_missing
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, template_of
@@ -48,7 +47,7 @@ def export(name: str, source: str, stop: bool) -> None:
 
 def against_stop(node: Node, name: str, found: OnDisk) -> Iterator[str]:
     for service in (writer.service for writer in found.writers if writer.service):
-        if re.fullmatch("[0-9a-f]{64}", name):
+        if ANONYMOUS.fullmatch(name):
             yield (
                 f"{name[:12]} is an anonymous volume, so {service} would start again with an empty one."
                 " Export it without --stop, or make a dump"
@@ -102,11 +101,10 @@ def receive(name: str, to: str) -> None:
             refuse_tmpfs(swarm, name)
         replaced = replaced_records(swarm, name)
         # Change the node labels of the copies that the import replaces, but only in memory until the import
-        # is complete. `missing_data` below then includes the services that used those copies, so that they
+        # is complete. `missing_data` then includes the services that used those copies, so that they
         # are pinned to the imported data.
         for node, value in replaced.items():
             inventory.label(node, key_of(name), value)
-        waiting = [mark for other, mark in missing_data(inventory.swarm) if other == name]
         target = find_node(swarm, to) if to else choose_node(swarm, inventory.swarm, name)
         found = inspect_disk(target, [name])[name]
         is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
@@ -126,9 +124,7 @@ def receive(name: str, to: str) -> None:
         inventory.label(target, key_of(name), INCOMING)
         reply({"completed": completed})
         expect("done")
-        if len(waiting) == 1:
-            inventory.label(target, key_of(name), waiting[0])
-        inventory.record(target, name)
+        inventory.record_import(target, name)
         pin_services(inventory)
         restart([service for group in groups for service in group.due])
         reply({})

@@ -3,16 +3,20 @@
 import json
 import subprocess
 import time
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Sequence
 
 from backups.bucket import Bucket, require_ownership
+from backups.history import read_history
 from backups.journal import Journal
-from backups.plan import publish_plan
+from backups.plan import make_plan, publish_plan
 from backups.restic import Repository
-from backups.restore import exchange, restore
-from backups.settings import BackupError, load_settings
+from backups.restore import Swap, restore, swap_all
+from backups.settings import load_settings
 from client.parse import iso_time
+from data.inventory import take_inventory
 from model.backups import name_in_key
+from model.mounts import overlaps
+from model.snapshots import shrinkages
 from shared.engine import Json
 from volumes.dialog import COMMAND, reply
 
@@ -25,16 +29,20 @@ def publish() -> None:
     """Publishes the list of data, and reports the hosts that have any."""
     settings = load_settings()
     require_ownership(settings)
-    targets = publish_plan(COMMAND, Bucket(settings.storage))["targets"]
-    reply({"hostnames": sorted({target["hostname"] for target in targets})})
+    plan = make_plan(COMMAND, take_inventory(COMMAND).swarm)
+    publish_plan(COMMAND, Bucket(settings.storage), plan)
+    reply({"hostnames": sorted({target.hostname for target in plan.targets})})
 
 
-def back_up() -> None:
-    """Takes this node's backups in the timer's unit, which has the time limit and the clean-up."""
+def back_up(may_wait: bool) -> None:
+    """Takes this node's backups in the timer's unit, which has the time limit and the clean-up. may_wait:
+    whether to wait for a backup that is running instead, after which the plan must be published again."""
     load_settings()
-    if Journal.load().step:
+    if may_wait and Journal.load().step:
         reply({"progress": "waiting for the backup that is running"})
         follow_unit()
+        reply({"wasBusy": True})
+        return
     has_succeeded = follow_unit()
     reply({"hasSucceeded": has_succeeded, "lines": Journal.load().lines})
 
@@ -51,48 +59,49 @@ def follow_unit() -> bool:
     return process.returncode == 0
 
 
-def list_backups(name: str, prefix: str) -> None:
-    settings = load_settings().with_prefix(prefix)
-    errors = []
-
-    def backups_in(key: str) -> list[Json]:
-        repository = Repository(settings, f"data/{key}")
-        try:
-            snapshots = repository.snapshots() if repository.exists else []
-        except BackupError as error:
-            errors.append(f"the backups of {name_in_key(key)} cannot be read: {error}")
-            return []
-        return [
+def list_backups(names: Sequence[str], prefix: str) -> None:
+    """Lists the backups of this data and of the paths around it and inside it, or else of all data."""
+    history = read_history(
+        COMMAND, lambda found: not names or any(overlaps(found, own) for own in names), prefix
+    )
+    backups: list[Json] = []
+    for key, snapshots in history.snapshots.items():
+        larger = [before for before, _ in shrinkages(snapshots)]
+        backups += (
             {
                 "name": name_in_key(key),
                 "time": iso_time(snapshot.time),
                 "size": snapshot.size,
                 "node": snapshot.node,
                 "id": snapshot.id[:8],
-                "repository": repository.folder,
+                "repository": f"data/{key}",
+                "isIncomplete": snapshot.is_incomplete,
+                "isBeforeShrinking": snapshot in larger,
             }
             for snapshot in snapshots
-            if snapshot.is_good
-        ]
+        )
+    reply(
+        {
+            "prefix": load_settings().with_prefix(prefix).storage.prefix,
+            "backups": sorted(backups, key=lambda backup: (backup["name"], backup["time"])),
+            "errors": history.errors,
+            "off": list(filter(history.is_off, history.names)),
+            "deleted": [name for name in history.names if not (history.of(name) or history.is_off(name))],
+        }
+    )
 
-    keys = [key for key in Bucket(settings.storage).repositories() if name in ("", name_in_key(key))]
-    with ThreadPoolExecutor(2) as pool:
-        backups = [backup for found in pool.map(backups_in, keys) for backup in found]
-    backups.sort(key=lambda backup: (backup["name"], backup["time"]))
-    reply({"prefix": settings.storage.prefix, "backups": backups, "errors": errors})
 
-
-def fetch(backup: Json, name: str, prefix: str) -> None:
+def fetch(backup: Json, name: str, prefix: str, without: Sequence[str]) -> None:
     def progress(done: int) -> None:
         # Unlike `reply`, this raises an error if the CLI has exited, which stops the restore.
-        percent = min(100, 100 * done // max(1, backup["size"]))
+        percent = min(100, 100 * max(0, done) // max(1, backup["size"]))
         print(json.dumps({"progress": f"restoring {name}: {percent} %"}), flush=True)
 
     repository = Repository(load_settings().with_prefix(prefix), backup["repository"], backup["size"])
-    restore(repository, backup["id"], name, progress)
+    restore(repository, backup["id"], name, without, progress)
     reply({})
 
 
-def swap(first: str, second: str) -> None:
-    exchange(first, second)
+def swap(swaps: Sequence[Json]) -> None:
+    swap_all([Swap(**entry) for entry in swaps])
     reply({})

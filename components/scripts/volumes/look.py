@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from checks.backups import BackupState, volume_backups
 from data.inventory import take_inventory
 from model import records
+from model.backups import not_backed_up
 from model.health import task_counts
 from model.labels import INCOMING, MEMORY, MOVED
-from model.mounts import is_disposable
+from model.mounts import has_disposable_label
 from model.service import Lifecycle, Service
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, patterns_of
@@ -23,7 +24,9 @@ def look() -> None:
 
 def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
     states = {
-        (found.target.hostname, found.target.name): {"backup": {"state": found.state, "last": found.last}}
+        (found.target.hostname, found.target.name): {
+            "backup": {"state": found.state, "last": found.last, "warning": found.warning}
+        }
         for found in backups
     }
     copies = [
@@ -38,6 +41,11 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
             {"name": name, "services": [service.name for service in waiting]}
             for (name, mark), waiting in records.missing_data(swarm).items()
             if mark != MEMORY
+        ],
+        "notBackedUp": [
+            {"name": name, "service": service.name}
+            for _, service in sorted(swarm.services.items())
+            for name in not_backed_up(swarm, service.spec)
         ],
         "services": [describe_service(swarm, service) for _, service in sorted(swarm.services.items())],
     }
@@ -63,13 +71,12 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
 def describe_service(swarm: Swarm, service: Service) -> Json:
     spec = service.spec
     running, desired = task_counts(swarm, service)
-    is_cache = is_disposable(spec.body) or is_disposable(spec.template.container)
     mounts = [(posixpath.normpath(mount.target), mount) for mount in spec.template.mounts]
     return {
         "name": spec.name,
         "running": running,
         "desired": desired,
-        "keepsFiles": service.lifecycle is not Lifecycle.ONE_OFF and not is_cache,
+        "keepsFiles": service.lifecycle is not Lifecycle.ONE_OFF and not has_disposable_label(spec.body),
         "namedPaths": [path for path, mount in mounts if mount.source],
         "disposablePaths": [path for path, mount in mounts if mount.is_disposable or mount.kind == "tmpfs"],
     }

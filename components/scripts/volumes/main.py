@@ -8,7 +8,7 @@ from collections.abc import Callable
 from backups.settings import BackupError
 from shared.engine import EngineError, Json
 from shared.progress import fail
-from volumes import backups
+from volumes import backups, replace
 from volumes.archive import export, receive
 from volumes.dialog import COMMAND, Refusal
 from volumes.look import look
@@ -30,6 +30,8 @@ ACTIONS: dict[str, Callable[..., None]] = {
     "backup": backups.back_up,
     "backups": backups.list_backups,
     "fetch": backups.fetch,
+    "check-restore": replace.check,
+    "stop-for-swap": replace.stop_for_swap,
     "swap": backups.swap,
 }
 
@@ -38,5 +40,5 @@ def main() -> None:
     request: Json = json.loads(sys.stdin.readline())
     try:
         ACTIONS[request.pop("action")](**request)
-    except (BackupError, EngineError, Refusal) as error:
+    except (BackupError, EngineError, OSError, Refusal) as error:
         fail(COMMAND, str(error))

@@ -1,5 +1,6 @@
 """The manager's part of `volumes remove`."""
 
+from backups.history import record_deletions
 from data.inventory import take_inventory
 from model.swarm import titles
 from shared.swarm import membership_lock
@@ -26,3 +27,5 @@ def remove(name: str, source: str) -> None:
         reply({"from": node.hostname})
         expect("done")
         inventory.set_records(node, {name: None}).save()
+        if node.mark(name) and not inventory.swarm.holders(name):
+            record_deletions(COMMAND, [name])

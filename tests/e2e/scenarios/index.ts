@@ -71,6 +71,8 @@ import { UNATTENDED } from "./unattended";
 import { UPGRADE } from "./upgrade";
 import { VOLUME_BACKUPS } from "./volume-backups";
 import { VOLUME_COMMANDS } from "./volume-commands";
+import { DUMPS } from "./volume-dumps";
+import { VOLUME_RESTORES } from "./volume-restores";
 import { VOLUME_RULES } from "./volume-rules";
 import { VOLUME_SNAPSHOTS } from "./volume-snapshots";
 import { WALKS } from "./walks";
@@ -99,7 +101,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(LEDGERS, 1),
   MESH,
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
-  ...inParts([...UNATTENDED, ...RECOVERY, ...VOLUME_BACKUPS], 1),
+  ...inParts([...UNATTENDED, ...RECOVERY, ...VOLUME_BACKUPS, VOLUME_RESTORES, DUMPS], 1),
   STRUCK,
   ERRORS,
   CHANGES,

@@ -41,6 +41,7 @@ export const VOLUME_BACKUPS: readonly Scenario[] = [
     "each fault is reported, resumes the application, and leaves no bad copy",
     async (world, storage) => {
       await world.up(configOf(storage));
+      await withoutFirstBackups(world);
       const stack = new DirectStack(world, "shop");
       await restores(stack, storage);
       await faults(stack, storage);
@@ -54,12 +55,19 @@ async function run(world: World, line: string, status = 0): Promise<string> {
   return stdout + stderr;
 }
 
+/** These scenarios count the backups that they take. */
+const withoutFirstBackups = (world: World) =>
+  Promise.all(
+    world.nodes.map(node => must(world, node, "systemctl stop digitalocean-swarm-first-backups.timer")),
+  );
+
 const backupsOf = async (world: World, name: string) =>
   (JSON.parse(await run(world, `volumes backups --json ${name}`)) as BackupList).backups;
 
 async function databases(world: World, storage: Storage): Promise<void> {
   await world.up({ ...configOf(storage), workers: {} });
   const { log } = await world.up(configOf(storage));
+  await withoutFirstBackups(world);
   const worker = [world.node("worker-0")];
   await loadImage(world, "postgres", "17", worker);
   await loadImage(world, "databases", "1", worker);
@@ -85,6 +93,9 @@ async function settings(world: World, storage: Storage): Promise<void> {
   await world.unchanged(configOf(storage));
   assert.match(await world.upFails(configOf(storage, { password: "new" })), /have another password/);
   assert.match(await world.upFails(configOf(storage, { bucket: "absent" })), /404 .* Check the bucket/);
+  storage.fault = "append-only";
+  assert.match(await world.upFails(configOf(storage)), /refused DELETE/);
+  storage.fault = undefined;
   await world.up({ ...configOf(storage), volumeBackups: undefined });
   await must(
     world,

@@ -54,5 +54,9 @@ class Facts:
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)
     # The volumes and paths that the stack mounted before the swarm was last recovered.
     before_recovery: frozenset[str] = frozenset()
+    # The data that no node has, but that the bucket of the backups remembers.
+    in_bucket: frozenset[str] = frozenset()
+    # Why the bucket could not be asked about new data.
+    bucket_error: str = ""
     # The one-offs of failed deployments. A rollback may have removed them, and with them their label.
     failed_one_offs: frozenset[str] = frozenset()

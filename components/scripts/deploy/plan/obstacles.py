@@ -10,6 +10,7 @@ from deploy.model.request import Request
 from deploy.plan.copies import Copy, Whereabouts
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group
+from model.backups import how_to_restore
 from model.capacity import Capacity
 from model.labels import HERE, MEMORY, key_of
 from model.mounts import DISPOSABLE_LABEL
@@ -56,9 +57,9 @@ class Obstacles:
             name, word, at = copy.name, shlex.quote(copy.name), f"services.{group.user_of(copy).key}"
             if copy.whereabouts is Whereabouts.LOST:
                 yield Obstacle(
-                    f"{at}: the node with its {name} is gone. Restore the data: digitalocean-swarm volumes"
-                    f" import {word}. If `digitalocean-swarm volumes` lists a copy, choose it with `volumes"
-                    f" move`. {give_up(name)}",
+                    f"{at}: the node with its {name} is gone. {how_to_restore(self.swarm, name)}. If"
+                    " `digitalocean-swarm volumes` lists a copy, choose it with `volumes move`."
+                    f" {give_up(name)}",
                     copy,
                 )
             elif name in self.searches and copy.node is None:

@@ -146,6 +146,8 @@ class Plan:
     # The host paths whose location is unknown, and must be searched for on the nodes. After the search, the
     # deployment is planned again.
     paths_to_search: frozenset[str] = frozenset()
+    # The volumes and paths that would start empty. The bucket is asked whether it has their backups.
+    new_data: frozenset[str] = frozenset()
     # The aliases to remove from running services before anything else. After that, the deployment is planned
     # again.
     alias_removals: Sequence[AliasRemoval] = ()

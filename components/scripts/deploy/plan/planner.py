@@ -19,7 +19,7 @@ from deploy.plan.order import extra_seconds, order_of
 from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
 from deploy.plan.placement import Placement, place
 from deploy.plan.pre_start import has_pending_steps, plan_steps
-from deploy.plan.recovery import lost_data, recovery_refusals, recovery_warnings
+from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
 from deploy.plan.routes import ingress_of, label_warnings, route_refusals, withdrawn_definitions
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
@@ -28,7 +28,7 @@ from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routes_of
-from shared.service_labels import PRE_START_PENDING_LABEL, STEP_LABEL
+from shared.service_labels import PRE_START_LABEL, PRE_START_PENDING_LABEL, STEP_LABEL
 
 
 def plan_deployment(
@@ -39,7 +39,9 @@ def plan_deployment(
     foreign = list(foreign_services(request, swarm))
     if foreign:
         return Plan(refusals=foreign)
-    request, kept_volumes = keep_volumes(request, swarm, facts.before_recovery - swarm.may_be_deleted)
+    request, kept_volumes = keep_volumes(
+        request, swarm, (facts.before_recovery | facts.in_bucket) - swarm.may_be_deleted
+    )
     resolved = resolve(request, swarm, facts.lookups)
     facts = replace(facts, lookups=resolved.lookups)
     written = written_specs(request, resolved.file)
@@ -68,9 +70,10 @@ def plan_deployment(
     left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
     removals = sorted(spec.name for spec in left if request.prune or spec.is_step)
     serving = [draft for draft in drafts if is_expected_to_serve(services[draft.name])]
-    lost = lost_data(swarm, drafts, facts)
+    lost, new = lost_data(swarm, drafts, facts), new_data(swarm, drafts, facts)
     refusals = [
-        *recovery_refusals(swarm, lost, placement),
+        *recovery_refusals(swarm, drafts, facts, lost, placement),
+        *unchecked_data(new - swarm.may_be_deleted, facts),
         *resolved.refusals,
         *route_refusals(request, swarm, written, others),
         *withdrawn_definitions(request, exposures, running, others),
@@ -113,6 +116,7 @@ def plan_deployment(
         records=placement.records,
         locations=dict(placement.locations),
         paths_to_search=frozenset(placement.paths_to_search),
+        new_data=new,
         alias_removals=isolation.removals,
         exposures=exposures,
         routes=[
@@ -138,6 +142,8 @@ def plan_services(
         service = plan_service(
             request, swarm, facts, draft, placement, needs[draft.name], draft.name in needed
         )
+        if file["services"][draft.key].get("pre_start"):
+            service = replace(service, spec=service.spec.with_labels({PRE_START_LABEL: "true"}))
         if has_pending_steps(file, draft) and service.spec.replicas == 0:
             service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: "true"}))
         elif has_pending_steps(file, draft):

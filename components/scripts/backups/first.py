@@ -1,0 +1,79 @@
+"""Finds the data that needs its first backup. A timer asks every few minutes, so a node uses the bucket only
+after something has changed: a manager's list of data, or a worker's volumes and paths."""
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+from typing import Optional
+
+from backups.bucket import Bucket, require_ownership
+from backups.journal import FOLDER, RUNTIME, save_json
+from backups.plan import BackupPlan, make_plan, publish_plan
+from backups.settings import Settings
+from backups.sources import containers, sources_of
+from client.parse import parse_time
+from data.history import deletions
+from model.hashing import hash_of
+from model.mounts import ANONYMOUS
+from model.swarm import Swarm
+from shared.engine import ask
+
+# On a manager: a hash of the last plan that it has handled.
+HANDLED = RUNTIME / "handled"
+# On a worker: its data that a plan has covered, and the time of the last plan that it has handled.
+COVERED = FOLDER / "first-backups.json"
+
+
+@contextmanager
+def changed_plan(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optional[BackupPlan]]:
+    """On a manager, publishes and yields the plan if it has changed."""
+    plan = make_plan(who, swarm)
+    # A new mount that is not data needs a new plan too, because its worker waits for one.
+    mounted = sorted({name for service in swarm.services.values() for name in service.spec.mounted})
+    current = hash_of([repr(plan.targets), plan.unready, plan.off, mounted, deletions(who)])
+    if HANDLED.exists() and HANDLED.read_text() == current:
+        yield None
+        return
+    require_ownership(settings)
+    publish_plan(who, Bucket(settings.storage), plan)
+    yield plan
+    HANDLED.write_text(current)
+
+
+@contextmanager
+def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
+    """On a worker with data that no plan has covered yet, yields the plan if there is a new one."""
+    covered, handled = json.loads(COVERED.read_text()) if COVERED.exists() else ([], 0)
+    new = {identity: since for identity, since in local_data() if identity not in covered}
+    if not new:
+        yield None
+        return
+    plan = BackupPlan.parse(bucket.read("plan"))
+    yield plan if plan.time != handled else None
+    if not any(target.name in plan.unready and sources_of(target) for target in plan.own_targets()):
+        covered += [identity for identity, since in new.items() if since < plan.time]
+    save_json(COVERED, [covered, plan.time])
+
+
+def local_data() -> Iterator[tuple[str, float]]:
+    """Yields each named volume with its creation time, and each mount with the start of its container."""
+    for volume in ask("GET", "/volumes")["Volumes"] or []:
+        if (created := volume.get("CreatedAt")) and not ANONYMOUS.fullmatch(volume["Name"]):
+            yield f"{volume['Name']} {created}", datetime.strptime(created, "%Y-%m-%dT%H:%M:%S%z").timestamp()
+    for container in containers():
+        for name in container.written if container.status != "created" else ():
+            if not ANONYMOUS.fullmatch(name):
+                yield name, parse_time(container.started_at)
+
+
+def without_backup(bucket: Bucket, plan: BackupPlan) -> list[str]:
+    """Returns the keys of this node's data that is ready, and whose backup has never been tried."""
+    targets = [target for target in plan.own_targets() if target.is_used and target.name not in plan.unready]
+    deleted = bucket.read("deleted") if targets else {}
+    results = ((target, bucket.read(f"results/{target.key}")) for target in targets)
+    return [
+        target.key
+        for target, result in results
+        if result.get("time" if result.get("error") else "good", 0) <= deleted.get(target.name, 0)
+    ]

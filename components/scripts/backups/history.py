@@ -1,0 +1,90 @@
+"""Reads and writes what the bucket remembers of data, beyond the life of a swarm. Runs on managers."""
+
+import time
+from collections.abc import Callable, Collection, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+
+from backups.bucket import SHORT_SECONDS, Bucket, require_ownership
+from backups.restic import Repository
+from backups.settings import BackupError, load_settings
+from data.history import deletions
+from model.backups import name_in_key
+from model.labels import DELETED_LABEL
+from model.snapshots import Snapshot
+from shared.progress import say
+from shared.settings import label_swarm
+from shared.timers import has_volume_backups
+
+LIST_SECONDS = 300
+
+
+@dataclass(frozen=True)
+class BackupHistory:
+    # The backups that can be restored, by the key of their repository.
+    snapshots: Mapping[str, Sequence[Snapshot]]
+    # A message for each repository that could not be read.
+    errors: Sequence[str]
+    # Unix times by the name of a volume or path, as backups/__init__.py describes them.
+    deleted: Mapping[str, float]
+    off: Mapping[str, float]
+
+    def of(self, name: str) -> list[Snapshot]:
+        """Returns the backups since the user last deleted data of this name."""
+        found = (own for key, some in self.snapshots.items() if name_in_key(key) == name for own in some)
+        return [snapshot for snapshot in found if snapshot.time > self.deleted.get(name, 0)]
+
+    @property
+    def names(self) -> list[str]:
+        return sorted({*(name_in_key(key) for key, some in self.snapshots.items() if some), *self.off})
+
+    def is_off(self, name: str) -> bool:
+        """Returns whether the data was last seen with its backups turned off."""
+        times = [self.deleted.get(name, 0), *(snapshot.time for snapshot in self.of(name))]
+        return self.off.get(name, 0) > max(times)
+
+
+def read_history(who: str, is_wanted: Callable[[str], bool], prefix: str = "") -> BackupHistory:
+    """is_wanted: selects data by its name. prefix: that of another cluster."""
+    own = load_settings()
+    settings = own.with_prefix(prefix)
+    bucket, errors = Bucket(settings.storage), []
+
+    def backups_in(key: str) -> list[Snapshot]:
+        repository = Repository(settings, f"data/{key}", seconds=LIST_SECONDS)
+        try:
+            snapshots = repository.snapshots() if repository.exists else []
+        except BackupError as error:
+            errors.append(f"the backups of {name_in_key(key)} cannot be read: {error}")
+            return []
+        return [snapshot for snapshot in snapshots if snapshot.is_good or snapshot.is_incomplete]
+
+    keys = [key for key in bucket.repositories() if is_wanted(name_in_key(key))]
+    with ThreadPoolExecutor(2) as pool:
+        snapshots = dict(zip(keys, pool.map(backups_in, keys)))
+    deleted = latest(bucket.read("deleted"), deletions(who) if settings == own else {})
+    off = {name: moment for name, moment in bucket.read("off").items() if is_wanted(name)}
+    return BackupHistory(snapshots, errors, deleted, off)
+
+
+def latest(first: Mapping[str, float], second: Mapping[str, float]) -> dict[str, float]:
+    return {name: max(first.get(name, 0), second.get(name, 0)) for name in {*first, *second}}
+
+
+def save_times(bucket: Bucket, name: str, times: Mapping[str, float]) -> None:
+    if times and latest(saved := bucket.read(name), times) != saved:
+        bucket.write(name, latest(saved, times))
+
+
+def record_deletions(who: str, names: Collection[str]) -> None:
+    """Records data that the user has deleted by name, so that its backups are not taken for lost data. The
+    swarm has the record too, and each plan repeats it, so the bucket need not respond now."""
+    if not (names and has_volume_backups()):
+        return
+    label_swarm(who, {DELETED_LABEL + name: str(time.time()) for name in names})
+    try:
+        settings = load_settings()
+        require_ownership(settings, seconds=SHORT_SECONDS)
+        save_times(Bucket(settings.storage, SHORT_SECONDS), "deleted", deletions(who))
+    except BackupError as error:
+        say(who, f"warning: the deletion will be recorded in the bucket later: {error}")

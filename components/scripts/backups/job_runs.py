@@ -1,0 +1,142 @@
+"""Follows the runs of jobs on this node, so that their output is copied between two runs.
+
+The managers remove a run's container soon after it has ended. So the plan says how each job's last run
+ended, and the engine's events show what has happened since.
+"""
+
+import subprocess
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from threading import Thread
+
+from backups.plan import SKEW_SECONDS, BackupPlan, WritingJob
+from backups.settings import BackupError
+from backups.sources import Source, writers_of
+from model.mounts import overlaps
+from shared.engine import EngineError
+from shared.service_labels import RUN_LABEL
+
+# How long a run that is due may take to start.
+START_SECONDS = 60
+# The engine keeps only its latest events, so an older plan says nothing about a job's last run.
+PLAN_SECONDS = 900
+
+
+class JobStarted(Exception):
+    """A job has written to the data during its copy, which must be repeated."""
+
+
+@dataclass(frozen=True)
+class Event:
+    time: float
+    job: str
+    # `start`, `kill` or `die`.
+    action: str
+    exit_code: str = ""
+
+
+@dataclass
+class JobRuns:
+    plan: BackupPlan
+    began: float
+    events: list[Event] = field(default_factory=list)
+    is_following: bool = True
+
+    def jobs_of(self, group: Sequence[Source]) -> list[WritingJob]:
+        names = [source.target.name for source in group]
+        return [
+            job for job in self.plan.jobs if any(overlaps(own, name) for own in job.data for name in names)
+        ]
+
+    def events_of(self, job: WritingJob, since: float = 0) -> list[Event]:
+        if not self.is_following:
+            raise BackupError("Docker stopped reporting on the jobs. Run `digitalocean-swarm volumes backup`")
+        return [event for event in self.events if event.job == job.name and event.time >= since]
+
+    def active(self, group: Sequence[Source], since: float) -> list[str]:
+        """Returns the jobs that write to this data, and are running or have been since that time."""
+        writers = writers_of([source.name for source in group])
+        running = {writer.job for writer in writers if writer.job and writer.has_process}
+        for job in self.jobs_of(group):
+            # The event of an exit may arrive after the engine lists the container as stopped.
+            actions = [event.action for event in self.events_of(job) if event.action != "kill"]
+            if self.events_of(job, since) or actions[-1:] == ["start"]:
+                running.add(job.name)
+        return sorted(running)
+
+    def awaited(self, group: Sequence[Source]) -> list[str]:
+        """Returns the jobs that are running, or about to start."""
+        now = time.time()
+        due = [job for job in self.jobs_of(group) if job.is_due and now < self.plan.time + START_SECONDS]
+        starting = [job.name for job in due if not self.events_of(job, self.plan.time)]
+        return self.active(group, now) or starting
+
+    def has_server(self, source: Source) -> bool:
+        return any(overlaps(name, source.target.name) for name in self.plan.served)
+
+    def failure(self, source: Source) -> str:
+        """Returns why the output of the last runs may be incomplete, if it may."""
+        for job in self.jobs_of([source]):
+            events = self.events_of(job)
+            if not events and self.began - self.plan.time > PLAN_SECONDS:
+                return f"no manager has reported how the last run of {job.name} ended"
+            # A run that is stopped may exit with 0.
+            is_stopped = any(event.action == "kill" for event in events[-2:])
+            if (is_stopped or events[-1].exit_code != "0") if events else job.has_failed:
+                return f"the last run of {job.name} has failed"
+        return ""
+
+
+@contextmanager
+def between_runs(runs: JobRuns, group: Sequence[Source], may_retry: bool) -> Iterator[dict[Source, str]]:
+    """Watches a copy. Afterwards, the result says for each source why a job's output may be incomplete."""
+    began = time.time()
+    doubts: dict[Source, str] = {}
+
+    def require_gap() -> None:
+        if may_retry and runs.active(group, began):
+            raise JobStarted
+
+    require_gap()
+    try:
+        yield doubts
+    except (BackupError, EngineError):
+        require_gap()
+        raise
+    for source in group:
+        active = " and ".join(runs.active([source], began))
+        doubts[source] = f"{active} was running during the copy" if active else runs.failure(source)
+    require_gap()
+
+
+@contextmanager
+def following_runs(plan: BackupPlan) -> Iterator[JobRuns]:
+    runs = JobRuns(plan, time.time())
+    if not plan.jobs:
+        yield runs
+        return
+    fields = [
+        ".TimeNano",
+        f'index .Actor.Attributes "{RUN_LABEL}"',
+        ".Action",
+        'index .Actor.Attributes "exitCode"',
+    ]
+    filters = ["type=container", f"label={RUN_LABEL}", "event=start", "event=kill", "event=die"]
+    command = ["docker", "events", f"--since={int(plan.time - SKEW_SECONDS)}"]
+    command += ["--format", " ".join("{{" + name + "}}" for name in fields)]
+    command += [f"--filter={text}" for text in filters]
+    process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+
+    def read() -> None:
+        for line in process.stdout or []:
+            nanoseconds, *words = line.split()
+            runs.events.append(Event(int(nanoseconds) / 10**9, *words))
+        runs.is_following = False
+
+    Thread(target=read, daemon=True).start()
+    try:
+        yield runs
+    finally:
+        process.kill()

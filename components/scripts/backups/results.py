@@ -1,0 +1,40 @@
+"""Reads the plan and the results of backups for the checks. Alerts check each minute, and providers charge
+for requests, so they reuse what showed no problem."""
+
+import json
+from collections.abc import Collection, Sequence
+from concurrent.futures import ThreadPoolExecutor
+
+from backups.bucket import Bucket
+from backups.journal import RUNTIME, STARTED, save_json
+from shared.engine import Json
+
+CACHE = RUNTIME / "results.json"
+CACHE_SECONDS = 900
+
+
+class Results:
+    def __init__(self, now: float, may_cache: bool) -> None:
+        self.now = now
+        self.may_cache = may_cache
+        saved = json.loads(CACHE.read_text()) if may_cache and CACHE.exists() else {}
+        started = STARTED.stat().st_mtime if saved and STARTED.exists() else 0
+        # By the name of an object: when it was read, and its value.
+        self.entries: dict[str, tuple[float, Json]] = {
+            name: (read_at, value)
+            for name, (read_at, value) in saved.items()
+            if max(started, now - CACHE_SECONDS) < read_at <= now
+            # While a backup is in progress, each check looks for its result.
+            if value.get("time", 0) >= started or now - started > CACHE_SECONDS
+        }
+
+    def read(self, bucket: Bucket, names: Sequence[str]) -> list[Json]:
+        missing = [name for name in names if name not in self.entries]
+        with ThreadPoolExecutor(8) as pool:
+            for name, value in zip(missing, pool.map(bucket.read, missing)):
+                self.entries[name] = self.now, value
+        return [self.entries[name][1] for name in names]
+
+    def keep(self, names: Collection[str]) -> None:
+        if self.may_cache:
+            save_json(CACHE, {name: self.entries[name] for name in names})

@@ -1,0 +1,44 @@
+"""Decides which backups of a volume or path are kept. Functions take all its snapshots, oldest first."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+# This many backups with files are kept, however old they are.
+KEEP_LAST = 3
+DAY_SECONDS = 86400
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    id: str
+    time: float
+    node: str
+    # The cluster that took the snapshot. Empty for one that somebody took by hand.
+    owner: str
+    # The disk usage in bytes, or 0 if there were no files.
+    size: int
+    is_good: bool
+    # Whether it has passed the checks, but may have only a part of a job's output.
+    is_incomplete: bool = False
+
+
+def shrinkages(snapshots: Sequence[Snapshot]) -> list[tuple[Snapshot, Snapshot]]:
+    """Returns the backups before and after the data last shrank by more than half. Also returns those around
+    its largest such loss, so that a second loss does not displace the real data."""
+    good = [snapshot for snapshot in snapshots if snapshot.is_good]
+    pairs = [(before, after) for before, after in zip(good, good[1:]) if 2 * after.size < before.size]
+    return pairs[-1:] + sorted(pairs, key=lambda pair: pair[0].size)[-1:]
+
+
+def expired(snapshots: Sequence[Snapshot], keep_days: int, deleted_at: float = 0) -> list[Snapshot]:
+    """Returns the snapshots to delete. The days count from the newest good one. Each cluster's last backups
+    with files stay, so a new cluster that started empty does not displace them. deleted_at: when the user
+    deleted earlier data of this name, whose backups all stay."""
+    good = [snapshot for snapshot in snapshots if snapshot.is_good]
+    listed = [snapshot for snapshot in snapshots if snapshot.is_good or snapshot.is_incomplete]
+    kept = {snapshot for snapshot in listed if snapshot.time < deleted_at}.union(*shrinkages(snapshots))
+    for some in (good, listed):
+        kept.update(snapshot for snapshot in some if some[-1].time - snapshot.time <= keep_days * DAY_SECONDS)
+    for owner in {snapshot.owner for snapshot in good}:
+        kept.update([snapshot for snapshot in good if snapshot.owner == owner and snapshot.size][-KEEP_LAST:])
+    return [snapshot for snapshot in snapshots if listed and snapshot.owner and snapshot not in kept]

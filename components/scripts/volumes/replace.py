@@ -1,0 +1,153 @@
+"""The manager's part of a restore that replaces files: it stops all their services at once for the swap."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, replace
+
+from client.update import update_service
+from data.inventory import Inventory, take_inventory
+from data.pins import pin_services
+from model.labels import HELD, key_of
+from model.mounts import is_inside, is_path, overlaps
+from model.service import Lifecycle, Service
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
+from model.volume_templates import template_of
+from shared.service_labels import PRE_START_LABEL
+from shared.swarm import membership_lock
+from volumes import obstacles
+from volumes.dialog import COMMAND, Content, expect, inspect_disk, reply
+from volumes.group import Group, users_of
+from volumes.hold import held, restart
+from volumes.records import find_node
+
+# The names of the volumes and paths to replace, by hostname.
+Places = Mapping[str, Sequence[str]]
+
+
+@dataclass(frozen=True)
+class Users:
+    """The services that mount some data of one node, or a path around it or inside it."""
+
+    # Those that the node's data labels stop, because they are pinned or can be.
+    group: Group
+    # Those that cannot leave the node, but have no pin to a data label.
+    tied: Sequence[Service]
+    # The others, which only get new tasks afterwards.
+    readers: Sequence[Service]
+
+
+def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
+    records = [name if name in node.records else template_of(swarm, node, name) or name for name in names]
+
+    def is_affected(name: str) -> bool:
+        return any(overlaps(name, record) for record in records)
+
+    marks = {name: mark for name in node.records if is_affected(name) and (mark := node.mark(name))}
+    pinned = {
+        user.name: user
+        for name in marks
+        for user in users_of(swarm, node, name)
+        if name in user.spec.pins or (name in user.spec.data and user.live_tasks)
+    }
+    running = [
+        service
+        for service in swarm.services.values()
+        if any(map(is_affected, service.spec.mounted)) and service.lifecycle is not Lifecycle.ONE_OFF
+        if any(task.node_id == node.id for task in service.live_tasks)
+    ]
+    tied = [service for service in running if service.spec.mode.is_global or service.spec.pinned_to]
+    readers = [service for service in running if service not in tied and service.name not in pinned]
+    return Users(Group(node, marks, list(pinned.values())), tied, readers)
+
+
+def against_swapping(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterator[str]:
+    group = users.group
+    disk = inspect_disk(group.node, names)
+    yield from obstacles.against_stopping(swarm, group)
+    for name, found in disk.items():
+        if found.content in (Content.SINGLE_FILE, Content.DEVICE) or found.file_system == name:
+            yield f"{name} is a single file or a mount point, which cannot be swapped. Restore it with --as"
+            return
+    yield from obstacles.against_a_stopped_copy(replace(group, services=[*group.services, *users.tied]), disk)
+
+
+def checked_users(swarm: Swarm, places: Places) -> list[Users]:
+    found = [users_on(swarm, find_node(swarm, hostname), names) for hostname, names in places.items()]
+    obstacles.refuse(*(against_swapping(swarm, users, names) for users, names in zip(found, places.values())))
+    return found
+
+
+def check(names: Sequence[str], places: Places) -> None:
+    """Refuses a restore that is bound to fail, and reports what else it affects. names: all its data."""
+    swarm = take_inventory(COMMAND).swarm
+    checked_users(swarm, places)
+    writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
+    stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
+    services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
+    staying = {
+        other
+        for service in writers
+        for node in swarm.nodes
+        for other in filter(node.mark, node.records)
+        if other in service.spec.data or any(is_inside(other, name) for name in places.get(node.hostname, []))
+    }
+    reply(
+        {
+            "staying": sorted(staying - set(names)),
+            "oneOffs": [service.name for service in services if service.is_one_off_of_a_file],
+            "withPreStart": [service.name for service in services if service.spec.label(PRE_START_LABEL)],
+        }
+    )
+
+
+def stop_for_swap(places: Places) -> None:
+    with membership_lock(COMMAND):
+        inventory = take_inventory(COMMAND)
+        found, holds = checked_users(inventory.swarm, places), {}
+        with ExitStack() as stack:
+            for users in found:
+                hold = stack.enter_context(held(inventory, users.group)).announcement
+                stack.enter_context(kept_off(users))
+                stopped = sorted({*hold["stopped"], *(service.name for service in users.tied)})
+                holds[users.group.node.hostname] = {**hold, "stopped": stopped}
+            reply(holds)
+            try:
+                expect("done")
+            finally:
+                # A container keeps the folder that it has mounted. An interrupted CLI may have swapped it.
+                for service in {own.id: own for users in found for own in users.readers}.values():
+                    update_service(COMMAND, service.id, ServiceSpec.forced)
+        for users, names in zip(found, places.values()):
+            record_missing(inventory, users.group.node, names)
+
+
+@contextmanager
+def kept_off(users: Users) -> Iterator[None]:
+    """Stops the tied services on the node. Their constraint has no effect once the data is released."""
+    added = [f"node.labels.{key_of(name)}!={HELD}{mark}" for name, mark in users.group.marks.items()]
+
+    def constrain(more: Sequence[str]) -> None:
+        for service in users.tied:
+            update_service(
+                COMMAND,
+                service.id,
+                lambda spec: spec.with_constraints(
+                    [*(text for text in spec.template.constraints if text not in added), *more]
+                ),
+            )
+
+    try:
+        constrain(added)
+        yield
+    finally:
+        constrain([])
+        restart(users.tied)
+
+
+def record_missing(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
+    """A path that no node had is swapped in too, if it overlaps other data. Its services now start."""
+    for name in names:
+        if is_path(name) and not node.mark(name):
+            inventory.record_import(node, name)
+    pin_services(inventory)
