@@ -37,7 +37,10 @@ export const VOLUME_RESTORES = withStacks(
 
 /** Does what a timer of each node does next, the manager's first. */
 async function tick(world: World, timer = "first-backups", nodes = world.nodes): Promise<void> {
-  for (const node of nodes) await must(world, node, `systemctl start digitalocean-swarm-${timer}`);
+  const unit = `digitalocean-swarm-${timer}`;
+  // systemd limits how often a unit starts, until it is reset.
+  for (const node of nodes)
+    await must(world, node, `systemctl reset-failed ${unit}; systemctl start ${unit}`);
 }
 
 async function deletions(stack: DirectStack, storage: Storage): Promise<void> {
