@@ -7,7 +7,7 @@ import { stacksIn } from "../components/last-state/stacks";
 import type { NodeOutput } from "../components/nodes/node";
 import { type Cluster, readCluster } from "./cluster";
 import { readOutputs, type Source } from "./outputs";
-import { DROPLET, readState, type StateResource } from "./state";
+import { DROPLET, readOutputsOf, readState, type StateResource } from "./state";
 
 /** Reads the cluster and the stack's state. With `--outputs` there is no state, so the cluster is that of the outputs. */
 export async function currentCluster(
@@ -17,7 +17,13 @@ export async function currentCluster(
   const resources = source.outputs === undefined ? readState(source) : Promise.resolve([]);
   // If both fail, always report the error about the outputs.
   await Promise.allSettled([outputs, resources]);
-  const [cluster, state] = [readCluster(await outputs), await resources];
+  const [exported, state] = [await outputs, await resources];
+  // A stack has no outputs until its first `pulumi up` succeeds, which may wait for data that a command must restore.
+  const [only, ...others] = state.filter(
+    resource => resource.type.endsWith(":SwarmCluster") && resource.outputs?.managers,
+  );
+  const isUnfinished = only && others.length === 0 && Object.keys(exported).length === 0;
+  const cluster = readCluster(isUnfinished ? await readOutputsOf(source, only) : exported);
   return { cluster: withUnlisted(upToDate(cluster, state), state), state };
 }
 

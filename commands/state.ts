@@ -24,6 +24,21 @@ export async function readState(source: Source): Promise<readonly StateResource[
   return resourcesOf(await pulumi(source, ["stack", "export"]));
 }
 
+/** Reads the outputs of one resource, with its secrets in clear text. */
+export async function readOutputsOf(
+  source: Source,
+  { urn }: StateResource,
+): Promise<Readonly<Record<string, unknown>>> {
+  const resources = resourcesOf(await pulumi(source, ["stack", "export", "--show-secrets"]));
+  const outputs = resources.find(resource => resource.urn === urn)?.outputs ?? {};
+  return JSON.parse(JSON.stringify(outputs), revealed) as Record<string, unknown>;
+}
+
+/** In a state, a secret is an object whose `plaintext` is the value as JSON. */
+function revealed(_key: string, value: { readonly plaintext?: unknown } | null): unknown {
+  return typeof value?.plaintext === "string" ? JSON.parse(value.plaintext, revealed) : value;
+}
+
 export function resourcesOf(state: string): readonly StateResource[] {
   const { deployment } = JSON.parse(state) as { deployment?: { resources?: readonly StateResource[] } };
   return deployment?.resources ?? [];
