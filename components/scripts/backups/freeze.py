@@ -82,7 +82,7 @@ def copy_in_pause(
     began = time.monotonic()
     try:
         for container in journal.paused:
-            ask("POST", f"/containers/{container}/pause")
+            pause(container, began + limit)
         error = copy(group, copies, began + limit)
         require_no_writes(
             names, {replace(writer, status="paused") if writer.has_process else writer for writer in writers}
@@ -92,6 +92,17 @@ def copy_in_pause(
     if error:
         raise BackupError(f"its local copy failed: {error}")
     return time.monotonic() - began
+
+
+def pause(container: str, deadline: float) -> None:
+    """On a busy node, runc may give up before the kernel has frozen all processes."""
+    while True:
+        try:
+            ask("POST", f"/containers/{container}/pause")
+            return
+        except EngineError as error:
+            if "unable to freeze" not in str(error) or time.monotonic() > deadline:
+                raise
 
 
 def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int) -> bool:
