@@ -78,6 +78,13 @@ describe("a host without age", () => {
     ).toMatch(/ install .* age$/);
   });
 
+  test("installs it although a third-party source has an invalid signature", async () => {
+    const here = host().uninstall("age").install("apt-get", "apt-get");
+    here.write("etc/apt/sources.list", "deb [signed-by=/missing.gpg] https://agent.example/apt main main\n");
+    expect(await run(here)).toMatchObject({ code: 0 });
+    expect(here.calls()).toContainEqual(expect.stringMatching(/^apt-get .* install .* age$/));
+  });
+
   test("says why it could not be installed", async () => {
     const here = host().uninstall("age").install("apt-get");
     here.write("fail-apt-get", "E: Unable to locate package age\n");

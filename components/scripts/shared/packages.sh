@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Installs the programs that only some clusters need, from the distribution's packages.
 . shared/lib.sh
+. shared/apt.sh
 
 require_age() { require_package age "encrypts backups"; }
 
@@ -15,8 +16,13 @@ require_package() {
 
 # Makes one attempt. The caller retries, because another process may hold apt's locks, or a mirror may be down briefly.
 install_package() {
-  local -r apt=(apt-get -q -y -o DPkg::Lock::Timeout=60)
-  reason=$({ "${apt[@]}" update && "${apt[@]}" install --no-install-recommends "$1"; } 2>&1) && return
+  # update_lists writes $LOG.lists. These packages are not Docker's, so its repository may be unsigned too.
+  reason=$(
+    exec 2>&1
+    LOG=$(mktemp) DOCKER_MIRROR=none
+    trap 'rm -f "$LOG" "$LOG.lists"' EXIT
+    update_lists && apt install -o DPkg::Lock::Timeout=60 --no-install-recommends "$1"
+  ) && return
   reason=$(grep '^E:' <<<"$reason" | tail -n 2 | tr '\n' ' ')
   sleep 5
   return 1
