@@ -21,9 +21,9 @@ export interface RestoreOptions {
  * @change applied
  */
 export interface BackupOptions {
-  /** URL of the storage's S3 API: https, without a path, e.g. `https://fra1.digitaloceanspaces.com`. */
+  /** Address of the storage's S3 API, such as `https://fra1.digitaloceanspaces.com`. It must support https. */
   readonly endpoint: pulumi.Input<string>;
-  /** Name of the storage's region, which is part of the signature of each request. @default "us-east-1" */
+  /** Name of the storage's region, for which requests are signed. @default the region in a known provider's `endpoint`, or else us-east-1 */
   readonly region?: pulumi.Input<string>;
   /** Name of a private bucket, which must exist already. */
   readonly bucket: pulumi.Input<string>;
@@ -41,7 +41,7 @@ export interface BackupOptions {
    * read the backups.
    */
   readonly recipient: pulumi.Input<string>;
-  /** When to take a backup, in systemd's `OnCalendar` format and according to the managers' clocks. @default "daily" */
+  /** When to take a backup, as a cron expression or in systemd's `OnCalendar` format, by the managers' clocks. @default "daily" */
   readonly schedule?: pulumi.Input<string>;
   /**
    * Restores a backup instead of initialising an empty swarm. The restore happens in a new Pulumi stack, or after you
@@ -64,7 +64,7 @@ export interface VolumeSnapshotOptions {
    * managers, only root can read the token.
    */
   readonly token: pulumi.Input<string>;
-  /** When to take snapshots, in systemd's `OnCalendar` format and according to the managers' clocks. @default "daily" */
+  /** When to take snapshots, as a cron expression or in systemd's `OnCalendar` format, by the managers' clocks. @default "daily" */
   readonly schedule?: pulumi.Input<string>;
   /**
    * How many snapshots of each volume to retain, 1 to 24. Snapshots that you took manually are never deleted, but count
@@ -81,9 +81,9 @@ export interface VolumeSnapshotOptions {
  * @change applied
  */
 export interface VolumeBackupOptions {
-  /** URL of the storage's S3 API: https, without a path, e.g. `https://fra1.digitaloceanspaces.com`. */
+  /** Address of the storage's S3 API, such as `https://fra1.digitaloceanspaces.com`. It must support https. */
   readonly endpoint: pulumi.Input<string>;
-  /** Name of the storage's region, which is part of the signature of each request. @default "us-east-1" */
+  /** Name of the storage's region, for which requests are signed. @default the region in a known provider's `endpoint`, or else us-east-1 */
   readonly region?: pulumi.Input<string>;
   /** Name of a private bucket, which must exist already. It must not expire objects, and must not be the bucket of `backup`. */
   readonly bucket: pulumi.Input<string>;
@@ -95,7 +95,7 @@ export interface VolumeBackupOptions {
   readonly secretAccessKey: pulumi.Input<string>;
   /** The password that encrypts the backups. Secret. Store it outside the cluster too. A new password needs a new `prefix`. */
   readonly password: pulumi.Input<string>;
-  /** When to take backups, in systemd's `OnCalendar` format and according to the nodes' clocks. @default "daily" */
+  /** When to take backups, as a cron expression or in systemd's `OnCalendar` format, by the nodes' clocks. @default "daily" */
   readonly schedule?: pulumi.Input<string>;
   /** For how many days backups are kept, 1 to 3650. The last three backups with files are always kept. @default 14 */
   readonly keepDays?: number;

@@ -35,7 +35,7 @@ export function resolveBackup(
     );
   const read = stringsOf(reader, "backup");
   const { restore } = backup;
-  const { storage, schedule } = resolveStorage(read, name, backup);
+  const { storage, schedule } = resolveStorage(reader, "backup", name, backup);
   const wanted = { storage, schedule, recipient: read("recipient", backup.recipient, checkRecipient) };
   if (!restore) return wanted;
   return {

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { integer, type Reader } from "../../common/reader";
 import { input, type Inputs } from "../commands/script";
 import type { VolumeSnapshotOptions } from "./args";
+import { readSchedule } from "./schedule";
 
 /** The `volumeSnapshots` argument with its defaults filled in. */
 export type SnapshotSettings = Required<VolumeSnapshotOptions>;
@@ -19,11 +20,7 @@ const MAX_SNAPSHOTS = 24;
 /** Validates `volumeSnapshots`, and fills in its defaults. */
 export function resolveSnapshots(reader: Reader, options: VolumeSnapshotOptions): SnapshotSettings {
   const given = { schedule: "daily", keep: 7, apiEndpoint: "https://api.digitalocean.com", ...options };
-  const read = (
-    key: "token" | "schedule" | "apiEndpoint",
-    form: RegExp,
-    reason: string,
-  ): pulumi.Input<string> =>
+  const read = (key: "token" | "apiEndpoint", form: RegExp, reason: string): pulumi.Input<string> =>
     reader.read(`volumeSnapshots.${key}`, given[key], (text, report) => {
       if (!form.test(text.trim())) report(reason);
       return text.trim();
@@ -32,7 +29,7 @@ export function resolveSnapshots(reader: Reader, options: VolumeSnapshotOptions)
   return {
     keep: given.keep,
     token: pulumi.secret(read("token", /^[\w-]+$/, "is not an API token such as `dop_v1_...`")),
-    schedule: read("schedule", /^.+$/, "is not a schedule such as `daily` or `*-*-* 03:30:00`"),
+    schedule: reader.read("volumeSnapshots.schedule", given.schedule, readSchedule),
     apiEndpoint: read(
       "apiEndpoint",
       /^https?:\/\/[^\s/]+$/,

@@ -3,6 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { Reader, Report } from "../../common/reader";
 import type { BackupOptions } from "./args";
+import { DEFAULT_REGION, readEndpoint } from "./endpoint";
+import { readSchedule } from "./schedule";
 
 type StorageOptions = Omit<BackupOptions, "recipient" | "restore">;
 
@@ -27,15 +29,23 @@ export const stringsOf =
  * @param name - The cluster's name.
  */
 export function resolveStorage(
-  read: ReturnType<typeof stringsOf>,
+  reader: Reader,
+  path: string,
   name: string,
   backup: StorageOptions,
 ): { storage: pulumi.Output<string>; schedule: pulumi.Input<string> } {
   const own = `${pulumi.getProject()}/${pulumi.getStack()}/${name}`;
+  const read = stringsOf(reader, path);
+  const { endpoint, bucket } = backup;
+  const region =
+    backup.region === undefined
+      ? undefined
+      : read("region", backup.region, like(/^[\w-]+$/, "a region's name"));
+  const api = pulumi.output(reader.read(`${path}.endpoint`, { endpoint, bucket, region }, readEndpoint));
   const words = pulumi.all({
-    endpoint: read("endpoint", backup.endpoint, like(/^https:\/\/([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?$/i, URL)),
-    region: read("region", backup.region ?? "us-east-1", like(/^[\w-]+$/, "a region's name")),
-    bucket: read("bucket", backup.bucket, like(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "a bucket's name")),
+    endpoint: api.endpoint,
+    region: api.apply(known => known.region ?? DEFAULT_REGION),
+    bucket: read("bucket", bucket, like(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "a bucket's name")),
     prefix: read(
       "prefix",
       backup.prefix ?? own,
@@ -45,17 +55,8 @@ export function resolveStorage(
     secret_access_key: read("secretAccessKey", backup.secretAccessKey, needed),
   });
   const storage = pulumi.secret(words.apply(known => JSON.stringify(known)));
-  return {
-    storage,
-    schedule: read(
-      "schedule",
-      backup.schedule ?? "daily",
-      like(/^[\w*:,./~+ -]+$/, "a schedule in systemd's `OnCalendar` format"),
-    ),
-  };
+  return { storage, schedule: reader.read(`${path}.schedule`, backup.schedule ?? "daily", readSchedule) };
 }
-
-const URL = "the https URL of an S3 API, without a path";
 
 export function like(pattern: RegExp, what: string) {
   return (text: string, report: Report): void => {

@@ -33,7 +33,7 @@ export function resolveVolumeBackups(
         );
     }),
   ) as pulumi.Input<string>;
-  const { storage, schedule } = resolveStorage(read, name, { ...options, bucket });
+  const { storage, schedule } = resolveStorage(reader, "volumeBackups", name, { ...options, bucket });
   const password = read("password", options.password, (text, report) => {
     if (!/^\S(.*\S)?$/.test(text)) report("must be one line, without spaces at its ends");
   });

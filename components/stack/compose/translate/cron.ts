@@ -13,7 +13,7 @@ const LEAP_YEAR = 2024;
 export function cronError(cron: string): string | undefined {
   const fields = cron.trim().split(/\s+/);
   if (fields.length !== FIELDS.length) return `"${cron}" does not have five fields, as "0 3 * * *" has`;
-  const values = FIELDS.map(([, least, most], i) => valuesOf(fields[i] ?? "", least, most));
+  const values = cronValues(fields);
   for (const [i, [name, least, most]] of FIELDS.entries())
     if (!values[i])
       return `its ${name}, "${fields[i]}", must be \`*\` or numbers from ${least} to ${most}, with lists, ranges and steps`;
@@ -22,6 +22,11 @@ export function cronError(cron: string): string | undefined {
   return hasDay || !/(^|,)\*(\/1)?(,|$)/.test(fields[4] ?? "")
     ? undefined
     : "is never due, because its months do not have that day";
+}
+
+/** Returns the numbers that each of the five fields matches, or `undefined` for an invalid field. */
+export function cronValues(fields: readonly string[]): (number[] | undefined)[] {
+  return FIELDS.map(([, least, most], i) => valuesOf(fields[i] ?? "", least, most));
 }
 
 function valuesOf(field: string, least: number, most: number): number[] | undefined {

@@ -1,0 +1,54 @@
+/** Reads the address of an S3 API in the forms that providers' control panels show. */
+import type { Report } from "../../common/reader";
+
+/** The region that a storage without regions accepts. */
+export const DEFAULT_REGION = "us-east-1";
+/** Serves only buckets in us-east-1: https://docs.aws.amazon.com/AmazonS3/latest/userguide/VirtualHosting.html */
+export const AWS_GLOBAL = "https://s3.amazonaws.com";
+
+/**
+ * The hosts of known providers. Those without the group `region` accept the default region. Other hosts are not
+ * interpreted, because `backups.example.com` may well be a server with the bucket `backups`.
+ */
+const PROVIDERS = [
+  /s3(-fips)?(\.dualstack)?([.-](?<region>[a-z]{2}(-[a-z]+)+-\d+))?\.amazonaws\.com(\.cn)?/,
+  /s3(\.(?<region>[a-z]{2}-[a-z]+-\d+))?\.wasabisys\.com/,
+  /s3\.(?<region>[\w-]+)\.(backblazeb2\.com|scw\.cloud|((io|perf)\.)?cloud\.ovh\.(net|us))/,
+  /(?<region>\w+)\.your-objectstorage\.com/,
+  /sos-(?<region>[\w-]+)\.exo\.io/,
+  /[\w-]+\.(digitaloceanspaces|linodeobjects|vultrobjects)\.com/,
+  /[\da-f]{32}(\.\w+)?\.r2\.cloudflarestorage\.com/,
+  /storage\.googleapis\.com/,
+].map(({ source }) => new RegExp(`^((?<inHost>.+)\\.)?(?<api>${source})$`));
+
+const ADDRESS = /^(?:https:\/\/)?([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?(?:\/+(.*?)\/*)?$/;
+
+export interface Endpoint {
+  /** An https URL without a bucket or a path. */
+  readonly endpoint: string;
+  /** The region for which requests are signed; `undefined` if it is neither given nor implied by the host. */
+  readonly region?: string;
+}
+
+/** Normalizes an endpoint, and derives its region unless one is given. */
+export function readEndpoint(given: Endpoint & { readonly bucket: string }, report: Report): Endpoint {
+  const written = given.endpoint.trim();
+  const address = written.toLowerCase().replace(".cdn.digitaloceanspaces.com", ".digitaloceanspaces.com");
+  const [, host, port = "", path] = ADDRESS.exec(address) ?? [];
+  if (!host) {
+    report(`"${written}" is not the https URL of an S3 API, such as https://ams3.digitaloceanspaces.com`);
+    return { endpoint: written };
+  }
+  const provider = PROVIDERS.map(pattern => pattern.exec(host)?.groups).find(Boolean);
+  const endpoint = `https://${provider?.api ?? host}${port}`;
+  const other = [provider?.inHost, path].find(name => name && name !== given.bucket);
+  if (other)
+    report(
+      `"${written}" contains "${other}", but the bucket is "${given.bucket}". Write ${endpoint}, and name the bucket in \`bucket\` and any folder in \`prefix\``,
+    );
+  const { region } = given;
+  if (endpoint !== AWS_GLOBAL)
+    return { endpoint, region: region ?? (provider && (provider.region ?? DEFAULT_REGION)) };
+  const isElsewhere = region !== undefined && region !== DEFAULT_REGION;
+  return { endpoint: isElsewhere ? `https://s3.${region}.amazonaws.com` : endpoint, region };
+}
