@@ -10,11 +10,11 @@ const CLI = path.resolve(__dirname, "../../commands/cli.ts");
 const LONGEST_MS = 300_000;
 
 /** Returns the arguments with which Node.js runs `digitalocean-swarm`. A run of all scenarios starts it as it starts the program. */
-export function cli(): string[] {
+export function cli(entry = CLI): string[] {
   const loader = process.env.SWARM_QUICK_START
     ? "../../lab/drivers/quick-start.js"
     : "ts-node/register/transpile-only";
-  return ["--require", require.resolve(loader), CLI];
+  return ["--require", require.resolve(loader), entry];
 }
 
 /** The exit code and the output of a command. */

@@ -26,6 +26,8 @@ const RUNS_LATER = [
 ];
 /** The Command that may be replaced, which only reads. No pool is reconciled, because one of its nodes may be off. */
 const RUNS_ANEW = ["unlock-key"];
+/** The Commands that point the nodes' timers to the new scripts. */
+const TIMERS = [...NODES, "db-0"].flatMap(node => [`${node}-alerts`, `${node}-volume-backups`]);
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
@@ -162,7 +164,9 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
       .map(({ urn }) => nameOf(urn))
       .filter(name => title.includes("fc6bd78") && PROXY.includes(name));
     expect(Object.values(others).flat()).toEqual(expect.arrayContaining(proxy));
-    expect([...RUNS_ANEW, ...COPIES, ...proxy]).toEqual(expect.arrayContaining(Object.values(others).flat()));
+    expect([...RUNS_ANEW, ...TIMERS, ...COPIES, ...proxy]).toEqual(
+      expect.arrayContaining(Object.values(others).flat()),
+    );
     expect(GONE).toEqual(expect.arrayContaining(gone));
     // No deletion may run a script: 6a7ebbe's would turn the Docker API off, or refuse the deletion of a rotation.
     const runAtDeletion = resources.filter(({ inputs }) => inputs?.delete).map(({ urn }) => nameOf(urn));

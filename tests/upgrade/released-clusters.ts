@@ -1,12 +1,20 @@
 /** The clusters that upgrades from released commits are tested with. */
 import * as assert from "node:assert/strict";
+import * as path from "node:path";
 
+import execa from "execa";
+
+import { CliDriver } from "../../lab/drivers/cli";
 import { ask } from "../e2e/account-api";
+import { cli } from "../e2e/commands";
+import { command, hasFile, inContainer, write } from "../e2e/data";
+import { withHeartbeat } from "../e2e/heartbeat";
 import { labAuthority, pageOf, provideProxy, PROXY } from "../e2e/https";
 import { awaiting } from "../e2e/images/images";
 import { Outside } from "../e2e/outside";
 import { BASE, managers, workers } from "../e2e/scenarios/configs";
 import { operatorAddress } from "../e2e/security/hosts";
+import { Storage } from "../e2e/storage";
 import type { World } from "../e2e/world";
 import { BUILD_CONTEXT, withData } from "./released-program";
 
@@ -20,6 +28,8 @@ export interface Recipe {
   readonly env?: Readonly<Record<string, string>>;
   /** How to deploy its stacks again without a change of their services: a configuration, and the Commands to replace. */
   readonly redeploy?: { readonly config: Config; readonly replace?: readonly string[] };
+  /** Runs before an upgrade, with the folder of the released program. */
+  readonly prepare?: (released: string) => Promise<void>;
   /** Asserts what only this cluster promises, after an upgrade. */
   readonly check?: () => Promise<void>;
 }
@@ -101,6 +111,49 @@ const withIngress: Cluster = async (world, use) => {
   });
 };
 
+/** The job is due only on 29 February, so that no run looks like a restart. */
+const JOBS = {
+  report: {
+    image: "lab/workload:1",
+    command: "echo reported",
+    triggers: { schedule: [{ cron: "0 3 29 2 *" }] },
+  },
+};
+
+/** With data, volume backups, alerts and a job. The released commit takes a backup, and the current code restores it. */
+const withBackups: Cluster = (world, use) =>
+  Storage.with(world, storage =>
+    withHeartbeat(world, (url, pings) => {
+      const config = (more: object = {}) => ({
+        ...withData(more, JOBS),
+        cloudInit: storage.cloudInit(),
+        volumeBackups: { ...storage.forVolumes, schedule: "2099-01-01" },
+        alerts: { url },
+      });
+      return use({
+        configs: [config()],
+        redeploy: { config: config(OTHER_TIMEOUT) },
+        async prepare(released) {
+          await write(world, "shop_plain");
+          assert.ok(world.driver instanceof CliDriver);
+          const args = [...cli(path.join(released, "commands/cli.ts")), "volumes", "backup"];
+          await execa(process.execPath, args, { ...world.driver.place, timeout: 300_000 * world.labs });
+          // No later backup can contain the file.
+          await inContainer(world, "shop_plain", "rm /data/file");
+        },
+        async check() {
+          pings.length = 0;
+          await command(world, "volumes restore shop_rows --yes");
+          await world.eventually(60, "the restored file", () => hasFile(world, "shop_plain"));
+          assert.match(await command(world, "run report"), /reported/);
+          await world.eventually(180, "a heartbeat without a problem", () =>
+            Promise.resolve(assert.equal(pings.at(-1)?.isFailure, false, pings.at(-1)?.body)),
+          );
+        },
+      });
+    }),
+  );
+
 /** Returns the clusters of a released commit, by name. */
 export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
   const plain =
@@ -108,7 +161,9 @@ export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
     (_world, use) =>
       use(recipe);
   const small = { managers: managers(1), workers: workers(2), controlEndpoint: "firstManager" };
-  const data = plain({ configs: [withData()], redeploy: { config: withData(OTHER_TIMEOUT) } });
+  const data = ["730d06d", "fc6bd78", "d403bee4"].includes(commit)
+    ? plain({ configs: [withData()], redeploy: { config: withData(OTHER_TIMEOUT) } })
+    : withBackups;
   return {
     default: plain({ configs: [BASE] }),
     secured,

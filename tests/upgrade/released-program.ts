@@ -8,7 +8,7 @@ import { stacks, WITH_STACKS } from "../e2e/with-stacks";
 const ROOT = path.join(__dirname, "../..");
 
 /** The commits that count as released: their programs, configurations and stacks must keep working. */
-export const RELEASED = ["6a7ebbe", "05cfbd2", "730d06d", "fc6bd78", "d403bee4"] as const;
+export const RELEASED = ["6a7ebbe", "05cfbd2", "730d06d", "fc6bd78", "d403bee4", "c2302c0a"] as const;
 
 /** The folder that a stack is built from, relative to the program's folder. */
 export const BUILD_CONTEXT = "tests/upgrade/app";
@@ -28,8 +28,9 @@ const onDb = { placement: { constraints: ["node.labels.digitalocean-swarm.node =
  * Returns a cluster with a stack that has a named volume, a path on a block volume, a job and a service that ends.
  *
  * @param more - More arguments of the stack.
+ * @param jobs - The `jobs` of its compose file.
  */
-export const withData = (more: object = {}) => ({
+export const withData = (more: object = {}, jobs?: object) => ({
   managers: managers(1),
   workers: { ...workers(2), db: { count: 1, volumes: { data: { size: 1 } } } },
   ...stacks({
@@ -41,6 +42,7 @@ export const withData = (more: object = {}) => ({
           job: diarist("jobs", { ...ends, deploy: { mode: "replicated-job" } }),
           once: diarist("once", { ...ends, restart: "no" }),
         },
+        jobs,
         volumes: { rows: null, jobs: null, once: null },
       },
       ...more,

@@ -78,11 +78,12 @@ async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<voi
 
 /** Makes a cluster with the program of a released commit, takes it over with the current one, and destroys it. */
 async function takeOver(world: World, commit: string, recipe: Recipe): Promise<void> {
-  const { configs, env, check } = recipe;
+  const { configs, env, prepare, check } = recipe;
   const dir = path.join(world.dir, "released");
   try {
     releasedProgram(commit, dir);
     for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
+    await prepare?.(dir);
     const load = await underLoad(world);
     const found = await identity(world);
     say(`     ${commit}, before: ${JSON.stringify(found)}`);
