@@ -121,6 +121,13 @@ export interface SwarmClusterArgs {
    * @change applied
    */
   readonly deleteData?: string[];
+  /**
+   * Makes `pulumi destroy` fail for the cluster, and for its ingress and stacks in the same program. Releases, scaling and
+   * replacing nodes still work. It takes effect after a successful `pulumi up`. To turn it off, remove it and run
+   * `pulumi up`. @default false
+   * @change applied
+   */
+  readonly deletionProtection?: boolean;
   /** Removal of old images from the nodes. @default after 14 days */
   readonly imageCleanup?: ImageCleanupOptions;
   /**

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments } from "./common/arguments";
 import { type Argument, keys, names, string, type Table } from "./common/kinds";
 import { Reader } from "./common/reader";
+import { SYNONYMS } from "./common/typos";
 import { INGRESS, type SwarmIngressArgs } from "./ingress/args";
 import { FORMER_SWARM, type SwarmClusterArgs } from "./released-programs";
 import { savedValues } from "./saved-config";
@@ -62,8 +63,11 @@ export function readConfig(): ClusterConfig {
     reader,
     Object.fromEntries(values) as object,
     KEYS,
-    (path, known) =>
-      reader.addError(path, `is not a key of this program; the valid keys are ${known.join(", ")}`),
+    (path, known) => {
+      const meant = SYNONYMS.get(path);
+      const advice = meant ? `did you mean ${meant}?` : `the valid keys are ${known.join(", ")}`;
+      reader.addError(path, `is not a key of this program; ${advice}`);
+    },
   );
   // Pulumi ignores the keys of other projects, so a line that was copied from the manual would have no effect.
   for (const key of Object.keys(pulumi.runtime.allConfig()))

@@ -5,6 +5,7 @@ import { ClusterGates } from "./cluster-gates";
 import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Pools } from "./cluster-parts";
 import { warnOfUnknownKeys } from "./common/arguments";
 import { known } from "./common/run";
+import { DeletionProtection } from "./guards/deletion-protection";
 import { STATE_FORMAT } from "./guards/state-format";
 import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
@@ -126,7 +127,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.vpcId = vpc.id;
     this.vpcRange = vpc.range;
 
-    this.recordForStacks(settings, pools, swarm);
+    this.recordForStacks(name, settings, pools, swarm);
     this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
 
@@ -150,9 +151,16 @@ export class SwarmCluster extends pulumi.ComponentResource {
   }
 
   /** Records the cluster, so that the stacks and the ingress of the same program can look it up by its `access`. */
-  private recordForStacks(settings: ClusterSettings, { managers, firstManager }: Pools, swarm: Swarm): void {
+  private recordForStacks(
+    name: string,
+    settings: ClusterSettings,
+    { managers, firstManager }: Pools,
+    swarm: Swarm,
+  ): void {
+    const { deletionProtection = false } = settings.args;
     recordCluster(this.access, this.sshHostKey, {
       resource: this,
+      protection: new DeletionProtection(name, this, deletionProtection, [this.access, swarm.scheduled]),
       privateKey: this.sshPrivateKey,
       ports: settings.swarm.ports,
       openPorts: this.openPorts,

@@ -74,6 +74,7 @@ export const CLUSTER = {
   swarm: SWARM.options,
   backup: SWARM.backup,
   deleteData: SWARM.deleteData,
+  deletionProtection: plain(boolean),
   alerts: keys({ url: required(string, "see docs/alerts.md") } satisfies Keys<AlertOptions>),
   volumeBackups: keys({
     ...all(

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { type Argument, required, type Table } from "./kinds";
 import { Reader } from "./reader";
-import { isTypoOf } from "./typos";
+import { isTypoOf, SYNONYMS } from "./typos";
 
 /**
  * Returns the arguments with every value normalized: strings are trimmed, `"3"` becomes a number, and a single value
@@ -74,7 +74,10 @@ class Reading {
       const meant = absent.find(candidate => isTypoOf(key, candidate));
       if (meant === undefined) this.ignore(below(path, key), Object.keys(table));
       else {
-        this.reader.addError(below(path, key), `is not an argument; did you mean ${meant}?`);
+        this.reader.addError(
+          below(path, key),
+          `is not an argument; did you mean ${SYNONYMS.get(key) ?? meant}?`,
+        );
         misspelt.add(meant);
       }
       return [];

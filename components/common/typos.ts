@@ -1,3 +1,6 @@
+/** Keys that users know from elsewhere, and the arguments that they mean here. */
+export const SYNONYMS: ReadonlyMap<string, string> = new Map([["protect", "deletionProtection"]]);
+
 /**
  * Returns whether `key` is a typo of `known`, ignoring case, hyphens and underscores. One wrong letter is tolerated if
  * `known` has at least 4 letters, and two if it has at least 8. Shorter keys must match, so `vpn` is not a typo of

@@ -85,6 +85,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.access = pulumi.secret(args.cluster).apply(async access => (await isReady, access as AccessOutput));
     recordIngress(this, this.access, args.cluster);
     withOwnCluster(args.cluster, cluster => {
+      cluster?.protection.include(name, this);
       if (cluster)
         registerIngress(cluster.resource, { address: this.address, hasBalancer, certificateNames });
       return pulumi.output(undefined);

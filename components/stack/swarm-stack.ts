@@ -78,6 +78,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
     this.services = withOwnCluster(args.cluster, cluster => {
+      cluster?.protection.include(`${name}-stack`, this);
       const context = {
         ...common,
         cluster,

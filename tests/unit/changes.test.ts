@@ -171,6 +171,7 @@ const EDITS: Record<string, Edit> = {
     { volumeBackups: VOLUME_BACKUPS },
   ),
   "alerts.url": ["https://hc.example/ping/2", { "alerts.url": "https://hc.example/ping/1" }],
+  deletionProtection: [true],
   deleteData: [["shop_rows"]],
   ...below(
     "volumeSnapshots",

@@ -53,6 +53,7 @@ const EVERYTHING = {
   alerts: { url: "https://hc.example/ping/1" },
   imageCleanup: { days: 30 },
   deleteData: ["shop_rows"],
+  deletionProtection: true,
   firewall: {
     sshFrom: ["192.0.2.7/32"],
     dockerApiFrom: ["192.0.2.8/32"],

@@ -9,6 +9,7 @@ import { CHANGES } from "./changes";
 import { CHANGING_COMMANDS, COMMANDS } from "./commands";
 import { CONSOLE } from "./console";
 import { DATA } from "./data";
+import { DELETION_PROTECTION } from "./deletion-protection";
 import { DESTROY } from "./destroy";
 import { SURVIVED } from "./disasters";
 import { DOCS } from "./docs";
@@ -149,6 +150,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   SECRETS,
   PREPARED_IMAGE,
   DESTROY,
+  [DELETION_PROTECTION],
   FIRST_BOOTS,
   PLANES,
   LIFETIME,

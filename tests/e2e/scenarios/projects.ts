@@ -14,6 +14,26 @@ export const PROJECTS: readonly Scenario[] = [
       UserProject.example(world, "python", project => comesAndGoes(world, project, "swarm-python")),
   },
   {
+    name: "a project in Python protects its cluster and its stack from `destroy`",
+    run: world =>
+      UserProject.example(world, "python", async project => {
+        const up = (isOn: string) => project.up({ sshFrom: "198.18.0.0/15", isOn });
+        await project.insert(
+          "__main__.py",
+          /"swarm",\n/,
+          '    deletion_protection=config.get_bool("isOn"),\n',
+        );
+        provideBusybox(world);
+        const [manager] = (await up("true")).values.managers as [OutputNode];
+        const before = await world.lab.leftovers();
+        await assert.rejects(project.destroy(), /hello-stack-deletionProtection" cannot be deleted/);
+        assert.deepEqual(await world.lab.leftovers(), before);
+        assert.match(await (await fetch(`http://${manager.publicAddress}/`)).text(), /^Hello from /);
+        await up("false");
+        await project.destroy();
+      }),
+  },
+  {
     name: "a project in YAML adds the component and brings up a cluster with a page, through a bastion",
     async run(world) {
       const bastion = await makeBastion(world);
