@@ -11,7 +11,7 @@ import { excludeFromBuilds } from "./build-contexts";
 import { apiOf, askDroplet, askToken, type Droplet } from "./droplet";
 import { askImages, type Images } from "./images";
 import { createProject, type Project, refuseExisting } from "./project";
-import { askAlerts, askBackups, type Backups } from "./protection";
+import { askAlerts, askBackups, askDeletionProtection, type Backups } from "./protection";
 import { type Flags, Questions, refuse, requirePassed, say } from "./questions";
 import { askSite, BALANCER_PRICE, type Site } from "./site";
 
@@ -24,6 +24,7 @@ interface Answers {
   readonly site: Site;
   readonly images: Images;
   readonly backups?: Backups;
+  readonly isProtected: boolean;
   readonly alertUrl: string;
 }
 
@@ -52,7 +53,9 @@ async function askAll(questions: Questions, application: Application): Promise<A
   requirePassed(await checkAccount(api, wantedOf(Object.fromEntries(config))));
   const images = await askImages(questions, application.compose);
   const backups = await askBackups(questions);
-  return { application, token, droplet, site, images, backups, alertUrl: await askAlerts(questions) };
+  const isProtected = await askDeletionProtection(questions, application.compose);
+  const alertUrl = await askAlerts(questions);
+  return { application, token, droplet, site, images, backups, isProtected, alertUrl };
 }
 
 function clusterOf({ region, size, sshFrom }: Droplet, { port, ingress }: Site): Record<string, unknown> {
@@ -78,7 +81,12 @@ function projectOf(dir: string, stack: string, answers: Answers): Project {
     dir,
     name,
     stack,
-    config: { ...clusterOf(droplet, site), stacks: { [name]: own }, volumeBackups: backups && bucket },
+    config: {
+      ...clusterOf(droplet, site),
+      stacks: { [name]: own },
+      volumeBackups: backups && bucket,
+      ...(answers.isProtected && { deletionProtection: true }),
+    },
     secrets: {
       "digitalocean:token": token,
       ...Object.fromEntries(
@@ -113,6 +121,8 @@ function summary(
     hasPassphrase &&
       "Back up the state and its passphrase: without them you cannot change or remove the cluster.\n",
     backups && "Store the backups' password, bucket and prefix elsewhere: a restore needs them.\n",
+    answers.isProtected &&
+      "`pulumi destroy` fails until you remove `deletionProtection` and run `pulumi up`.\n",
   ];
   return `
 Wrote ${folder}/. Commit it: its secrets are encrypted.

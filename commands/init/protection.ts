@@ -1,40 +1,53 @@
-/** Offers volume backups and alerts. The cluster's own validation checks the answers. */
+/** Offers volume backups, deletion protection and alerts. The cluster's own validation checks the answers. */
 import { Reader } from "../../components/common/reader";
+import type { Compose } from "../../components/stack/compose/compose";
+import { listOf, treeOf } from "../../components/stack/compose/tree";
 import { resolveAlerts } from "../../components/swarm/alerts";
+import { AWS_GLOBAL, DEFAULT_REGION, readEndpoint } from "../../components/swarm/backup/endpoint";
 import { resolveVolumeBackups } from "../../components/swarm/backup/volumes";
-import { type Question, type Questions, refuse, say } from "./questions";
+import { type Question, type Questions, refuse, say, yesOrNo } from "./questions";
+
+const SYSTEM_PATH = /^\/(dev|proc|sys|run|tmp|var\/(run|log))(\/|$)/;
 
 type Key = "bucket" | "endpoint" | "accessKeyId" | "secretAccessKey" | "password";
 export type Backups = Readonly<Record<Key, string>> & { readonly region?: string };
 
 export async function askBackups(questions: Questions): Promise<Backups | undefined> {
-  const answers = { bucket: "", endpoint: "", accessKeyId: "", secretAccessKey: "", password: "" };
-  const ask = (key: Key, question: Question, normalize = (typed: string) => typed) =>
+  const answers: Record<Key, string> & { region?: string } = {
+    bucket: "",
+    endpoint: "",
+    accessKeyId: "",
+    secretAccessKey: "",
+    password: "",
+  };
+  const ask = (key: keyof Backups, question: Question) =>
     questions.ask({
       ...question,
       parse(typed) {
-        answers[key] = normalize(typed);
+        answers[key] = typed;
         validate(`volumeBackups.${key}`, reader => resolveVolumeBackups(reader, "swarm", answers));
-        return answers[key];
+        return typed;
       },
     });
-  const isWanted = questions.flags.backupEndpoint ?? questions.flags.backupAccessKey;
+  const { backupEndpoint, backupRegion, backupAccessKey } = questions.flags;
+  const isWanted = backupEndpoint ?? backupRegion ?? backupAccessKey;
   const bucket = await ask("bucket", {
     text: `S3 bucket for daily backups of your volumes${isWanted ? "" : " (Enter for none)"}`,
     flag: "backupBucket",
     byDefault: isWanted ? undefined : "",
   });
   if (!bucket) return undefined;
-  // A control panel shows the endpoint without its scheme, or with the bucket's name in front.
-  const endpoint = await ask(
-    "endpoint",
-    { text: "Its endpoint, such as https://ams3.digitaloceanspaces.com", flag: "backupEndpoint" },
-    typed =>
-      typed
-        .replace(/^(?!\w+:\/\/)/, "https://")
-        .replace(/\/$/, "")
-        .replace(/\/\/[^.]+\.(?=\w+\.digitaloceanspaces\.com$)/, "//"),
-  );
+  await ask("endpoint", {
+    text: "Its endpoint, such as https://ams3.digitaloceanspaces.com",
+    flag: "backupEndpoint",
+  });
+  const derived = readEndpoint(answers, refuse);
+  if (backupRegion ?? !derived.region)
+    await ask("region", {
+      text: "Region of the bucket",
+      flag: "backupRegion",
+      byDefault: likelyRegion(derived.endpoint),
+    });
   await ask("accessKeyId", { text: "Access key ID", flag: "backupAccessKey" });
   await ask("secretAccessKey", {
     text: "Secret access key",
@@ -47,7 +60,33 @@ export async function askBackups(questions: Questions): Promise<Backups | undefi
     isSecret: true,
     isNew: true,
   });
-  return { ...answers, region: /\/\/s3\.([a-z]{2}-[\w-]+)\./.exec(endpoint)?.[1] };
+  const { endpoint, region } = readEndpoint(answers, refuse);
+  return { ...answers, endpoint, region: region === DEFAULT_REGION ? answers.region : region };
+}
+
+/** Returns the region to propose for an endpoint that implies none. */
+function likelyRegion(endpoint: string): string | undefined {
+  if (endpoint === AWS_GLOBAL) return undefined;
+  return /\/\/s3\.([a-z]{2}-[\w-]+)\./.exec(endpoint)?.[1] ?? DEFAULT_REGION;
+}
+
+/** Proposes `deletionProtection` for an application with data. Without a terminal, only the flag turns it on. */
+export async function askDeletionProtection(questions: Questions, compose: Compose): Promise<boolean> {
+  if (!questions.isInteractive || !hasData(compose)) return questions.flags.deletionProtection ?? false;
+  const answer = await questions.ask({
+    text: "Protect the cluster and its data from `pulumi destroy`",
+    flag: "deletionProtection",
+    byDefault: "yes",
+    parse: yesOrNo,
+  });
+  return answer === "yes";
+}
+
+/** Returns whether a service or job can write to a named volume, or to a host path that is not the system's. */
+function hasData({ file }: Compose): boolean {
+  return Object.values(file.services)
+    .flatMap(service => listOf(service.volumes).map(treeOf))
+    .some(({ source, read_only }) => typeof source === "string" && !read_only && !SYSTEM_PATH.test(source));
 }
 
 /** Returns the ping URL, or an empty string. */

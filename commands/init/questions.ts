@@ -21,7 +21,9 @@ export interface Flags {
   readonly registryUser?: string;
   readonly backupBucket?: string;
   readonly backupEndpoint?: string;
+  readonly backupRegion?: string;
   readonly backupAccessKey?: string;
+  readonly deletionProtection?: boolean;
   readonly state?: string;
   readonly yes?: boolean;
 }
@@ -44,6 +46,11 @@ export const say = (line = ""): void => void process.stdout.write(`${line}\n`);
 
 export function refuse(reason: string): never {
   throw new CommandFailed(reason);
+}
+
+export function yesOrNo(typed: string): "yes" | "no" {
+  if (/^(y|yes|true)$/i.test(typed)) return "yes";
+  return /^(n|no|false)$/i.test(typed) ? "no" : refuse("answer yes or no");
 }
 
 /** Prints the warnings among the checks. @throws CommandFailed if a check has failed. */

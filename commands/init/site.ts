@@ -7,7 +7,7 @@ import { mayBeHttp, urlAt } from "../../components/network/ports";
 import type { Compose } from "../../components/stack/compose/compose";
 import { portsOf } from "../../components/stack/ports";
 import type { Api } from "../api";
-import { type Questions, refuse, say } from "./questions";
+import { type Questions, refuse, say, yesOrNo } from "./questions";
 
 /** In US dollars a month. The API has no prices of load balancers. */
 export const BALANCER_PRICE = 12;
@@ -149,9 +149,9 @@ async function askIngress(
     flag: "loadBalancer",
     byDefault: hasWildcard ? "yes" : "no",
     parse(typed) {
-      if (/^(y|yes|true)$/i.test(typed)) return "yes";
+      if (yesOrNo(typed) === "yes") return "yes";
       if (hasWildcard) refuse("a wildcard in `x-ports` needs a load balancer");
-      return /^(n|no|false)$/i.test(typed) ? "no" : refuse("answer yes or no");
+      return "no";
     },
   });
   return { ...names, loadBalancer: answer === "yes" };

@@ -5,6 +5,7 @@ import { parse } from "yaml";
 
 import { init } from "../../commands/init/init";
 import type { Flags } from "../../commands/init/questions";
+import * as terminal from "../../commands/prompt";
 import { readCompose } from "../../components/stack/compose/compose";
 import { Lab } from "../../lab/tests/api/helpers";
 import { FakePrograms } from "./fake-programs";
@@ -121,6 +122,44 @@ test("secrets reach Pulumi on stdin, and appear nowhere else", async () => {
 });
 
 test.each([
+  ["Files.s3.eu-west-1.amazonaws.com", undefined],
+  ["s3.amazonaws.com/files", "eu-west-1"],
+])(
+  "the endpoint %s with the region %s leads to the bucket's region",
+  async (backupEndpoint, backupRegion) => {
+    Object.assign(process.env, { BACKUP_SECRET_ACCESS_KEY: "key", BACKUP_PASSWORD: "password" });
+    const flags = {
+      port: "80",
+      backupBucket: "files",
+      backupAccessKey: "0123",
+      backupEndpoint,
+      backupRegion,
+    };
+    expect((await run(TWO_PORTS, flags))["shop:volumeBackups"]).toMatchObject({
+      endpoint: "https://s3.eu-west-1.amazonaws.com",
+      region: "eu-west-1",
+    });
+  },
+);
+
+test.each<[string, Partial<Flags>, true | undefined]>([
+  ["./data:/data", { yes: false }, true],
+  ["/srv:/data", { yes: false }, true],
+  ["/srv:/data:ro", { yes: false }, undefined],
+  ["/var/run/docker.sock:/socket", { yes: false }, undefined],
+  ["./data:/data", { yes: false, deletionProtection: false }, undefined],
+  ["./data:/data", {}, undefined],
+  ["./data:/data", { deletionProtection: true }, true],
+])("with the mount %s and %j, Enter sets `deletionProtection` to %s", async (mount, flags, expected) => {
+  const { isTTY } = process.stdin;
+  process.stdin.isTTY = true;
+  jest.spyOn(terminal, "prompt").mockResolvedValue("");
+  const compose = `services: { db: { image: postgres, volumes: ["${mount}"] } }`;
+  const config = await run(compose, flags).finally(() => (process.stdin.isTTY = isTTY));
+  expect(config["shop:deletionProtection"]).toBe(expected);
+});
+
+test.each([
   [".dockerignore", undefined, ".dockerignore\ndeploy\n"],
   [".dockerignore", "*\r\n!**/*.js", "*\r\n!**/*.js\r\ndeploy\r\n"],
   ["Dockerfile.dockerignore", ".git\n", ".git\ndeploy\n"],
@@ -138,6 +177,11 @@ test.each<[string, Partial<Flags>, RegExp]>([
   [TWO_PORTS, { domain: "example.com", service: "db:5432" }, /services.web publishes port 80/],
   [TWO_PORTS, { port: "80", stack: "old" }, /already has the Pulumi stack shop\/old/],
   [TWO_PORTS, { port: "80", backupEndpoint: "s3.example" }, /set --backup-bucket/],
+  [
+    TWO_PORTS,
+    { port: "80", backupBucket: "files", backupEndpoint: "s3.amazonaws.com" },
+    /set --backup-region/,
+  ],
   [TWO_PORTS, { port: "80", backupBucket: "My Files" }, /is not a bucket's name/],
   ["services: { web: { imaeg: nginx } }", {}, /fix docker-compose.yml[^]*imaeg/],
   ["services: { web: { build: missing } }", {}, /missing.* does not exist/],

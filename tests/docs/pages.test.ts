@@ -33,7 +33,7 @@ test("README.md links to every page of docs/", () => {
 
 test("the README installs this version, and the changelog begins with it", () => {
   expect(pageAt("README.md")).toContain(`~/digitalocean-swarm-${version}.tgz`);
-  expect(/^## (.*)/m.exec(pageAt("CHANGELOG.md"))?.[1]).toBe(version);
+  expect(/^## (?!Unreleased)(.*)/m.exec(pageAt("CHANGELOG.md"))?.[1]).toBe(version);
 });
 
 test("the README, the tutorial and the checklist have at most 2,500 words", () => {

@@ -106,6 +106,7 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
     [/Repository for.*: /, outside.repository],
     [/User at .*: /, "me"],
     [/Password or token: /, "lab"],
+    [/Protect the cluster.*: /, "no"],
     ...(protection ?? [[/\(Enter for none\): /, ""] as const]),
   ]);
   reader.workIn("deploy");
