@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isPlugin, known, oncePerRun } from "../common/run";
-import type { DeletionProtection } from "../guards/deletion-protection";
 import type { OpenPortsOutput, SwarmPorts } from "../network/ports";
 
 /**
@@ -64,7 +63,8 @@ export interface OwnCluster {
   /** The value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
   readonly site: ClusterSite;
-  readonly protection: DeletionProtection;
+  /** Extends the cluster's `deletionProtection` to a stack or an ingress. */
+  readonly protection: { include(name: string, component: pulumi.Resource): void };
   /**
    * The cluster's ingress. Set only if the cluster was looked up through `ingress.access`. Stacks use the ingress's
    * network, so Pulumi must delete the stacks before the ingress.

@@ -146,9 +146,10 @@ const withBackups: Cluster = (world, use) =>
           await command(world, "volumes restore shop_rows --yes");
           await world.eventually(60, "the restored file", () => hasFile(world, "shop_plain"));
           assert.match(await command(world, "run report"), /reported/);
-          await world.eventually(180, "a heartbeat without a problem", () =>
-            Promise.resolve(assert.equal(pings.at(-1)?.isFailure, false, pings.at(-1)?.body)),
-          );
+          await world.eventually(180, "a heartbeat without a problem", () => {
+            assert.equal(pings.at(-1)?.isFailure, false, pings.at(-1)?.body);
+            return Promise.resolve();
+          });
         },
       });
     }),

@@ -1,6 +1,6 @@
 /** Reads the `schedule` of all kinds of backup. Their timers need systemd's format, so cron expressions are translated. */
+import { cronError, cronValues } from "../../common/cron";
 import type { Report } from "../../common/reader";
-import { cronError, cronValues } from "../../stack/compose/translate/cron";
 
 /** As in crontab(5). Its week begins on Sunday, while systemd's `weekly` means Monday. */
 const MACROS: Readonly<Record<string, string>> = {

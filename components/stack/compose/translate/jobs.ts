@@ -1,9 +1,9 @@
 /** Turns the top-level `jobs` into services, for scripts/jobs: https://docs.docker.com/reference/compose-file/jobs/ */
+import { cronError, zoneNamed } from "../../../common/cron";
 import { HIDDEN } from "../load/variables";
 import { boolean, either, keys, list, named, oneOf, string } from "../shapes";
 import { own, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
-import { cronError, zoneNamed } from "./cron";
 import { LIFECYCLE_LABEL } from "./lifecycle";
 
 const JOB_LABEL = "digitalocean-swarm.job";

@@ -1,4 +1,4 @@
-/** Validates a job's schedule. scripts/model/cron.py computes its due times. */
+/** Validates cron expressions. scripts/model/cron.py computes a job's due times. */
 
 const FIELDS = [
   ["minute", 0, 59],
