@@ -63,6 +63,8 @@ export interface OwnCluster {
   /** The value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
   readonly site: ClusterSite;
+  /** Extends the cluster's `deletionProtection` to a stack or an ingress. */
+  readonly protection: { include(name: string, component: pulumi.Resource): void };
   /**
    * The cluster's ingress. Set only if the cluster was looked up through `ingress.access`. Stacks use the ingress's
    * network, so Pulumi must delete the stacks before the ingress.
