@@ -86,6 +86,8 @@ export class Ledger {
       "exec",
       id,
       "psql",
+      // On the socket, the temporary server of a new database would respond, too.
+      "--host=127.0.0.1",
       "-U",
       "postgres",
       "-At",

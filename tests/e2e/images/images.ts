@@ -34,15 +34,18 @@ interface Recipe {
   readonly entrypoint: string;
   /** The command of a service that has none of its own. */
   readonly command?: string;
+  /** @default SIGTERM */
+  readonly stopSignal?: string;
 }
 
 /** The recipes, by the part of an image's name before the colon. */
 const IMAGES = {
   postgres: {
-    packages: ["postgresql-17", "tzdata", "util-linux"],
+    packages: ["bash", "postgresql-17", "tzdata", "util-linux"],
     files: "postgres",
     entrypoint: "/entrypoint.sh",
     command: "postgres",
+    stopSignal: "SIGINT",
   },
   "postgres-upgrade": {
     packages: ["postgresql-15", "postgresql-17", "tzdata", "util-linux"],
@@ -213,6 +216,11 @@ async function build(world: World, name: ImageName, tag: string): Promise<string
       change => ["--change", change],
     );
     await docker("import", ...changes, `${partial}.root`, image);
+    if (recipe.stopSignal) {
+      // Before Docker 23, `--change` does not accept STOPSIGNAL.
+      const { stdout: container } = await docker("create", "--stop-signal", recipe.stopSignal, image);
+      await docker("commit", container, image).finally(() => docker("rm", container));
+    }
     await docker("save", "--output", partial, image);
     await docker("rmi", image);
     await rename(partial, archive);

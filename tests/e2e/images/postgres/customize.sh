@@ -5,6 +5,7 @@ root=$1
 echo 'root:x:0:0:root:/root:/bin/sh' >"$root/etc/passwd"
 echo 'postgres:x:999:999::/var/lib/postgresql:/bin/sh' >>"$root/etc/passwd"
 printf 'root:x:0:\npostgres:x:999:\n' >"$root/etc/group"
+mkdir "$root/docker-entrypoint-initdb.d"
 for program in "$root"/usr/lib/postgresql/17/bin/*; do
   ln -sf "../lib/postgresql/17/bin/${program##*/}" "$root/usr/bin/"
 done
