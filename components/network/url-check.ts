@@ -131,17 +131,29 @@ function responseProblems({ url, service, ids, allows5xx }: Route, { response }:
         : "Check that the proxy of the ingress runs, and that the load balancer finds it healthy",
     );
   const id = headers["x-route-id"];
+  if (id === "unavailable")
+    return problem(
+      `responds with ${statusCode}, because the proxy has no route to ${service}`,
+      "Check that the service has a task; the proxy's log names invalid labels",
+    );
   if (id === undefined ? ids.length > 0 : !ids.includes(String(id)))
     return problem(
       `reaches another service than ${service}`,
       "Narrow the rule of the other service's router",
     );
-  if (statusCode === 502 || statusCode === 504)
+  // Traefik's own 502 and 504 have only the status text.
+  const length = { 502: "11", 504: "15" }[statusCode];
+  if (length && !headers.server && (headers["content-length"] ?? length) === length)
     return problem(
       `responds with ${statusCode}, because ${service} does not respond to the proxy`,
       "Check the port in the service's `x-ports`, and the service's log",
     );
   if (statusCode < 500 || allows5xx) return [];
+  if (length)
+    return problem(
+      `responds with ${statusCode}, because ${service} does not reach its backend`,
+      "`digitalocean-swarm logs` with the backend's name may show why",
+    );
   const label = `digitalocean-swarm.allow-5xx: "${url.replace("https://", "")}"`;
   const todo = `\`digitalocean-swarm logs ${service}\` may show why. If this status is intended, add \`${label}\` to the service's \`deploy.labels\``;
   return [{ kind: "status", what: `${url} responds with ${statusCode}`, todo }];

@@ -1,4 +1,5 @@
-"""Runs on every manager each minute. The leader starts the jobs that are due, and reports to `alerts.url`."""
+"""Runs on every manager each minute. The leader starts the jobs that are due, updates the routes that respond
+with 503, and reports to `alerts.url`."""
 
 import json
 import sys
@@ -7,7 +8,11 @@ import time
 from alerts import URL_FILE
 from shared.engine import EngineError, ask
 from shared.progress import fail
-from shared.service_labels import JOB_LABEL, RUN_LABEL
+from shared.service_labels import INGRESS_LABEL, JOB_LABEL, RUN_LABEL
+
+
+def has_service(label: str) -> bool:
+    return bool(ask("GET", "/services", filters=json.dumps({"label": [label]})))
 
 
 def main(node: str) -> None:
@@ -18,12 +23,14 @@ def main(node: str) -> None:
         return
     # Most runs have nothing to do, and the imports would take most of their time.
     try:
-        if any(
-            ask("GET", "/services", filters=json.dumps({"label": [key]})) for key in (JOB_LABEL, RUN_LABEL)
-        ):
+        if has_service(JOB_LABEL) or has_service(RUN_LABEL):
             from jobs.runs import run_due_jobs
 
             run_due_jobs(node, time.time())
+        if has_service(INGRESS_LABEL):
+            from client.unavailable import update_unavailable_routes
+
+            update_unavailable_routes(node)
     finally:
         if URL_FILE.exists():
             from alerts.heartbeat import report

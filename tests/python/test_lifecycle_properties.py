@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from checks.services import Rule, violations
-from deploy.plan.operations import Action
+from deploy.plan.operations import Action, Role
 from deploy.plan.order import components
 from model.service import Lifecycle, Service, State, Task
 
@@ -116,8 +116,8 @@ def test_a_database_has_data_and_others_depend_on_it(has_data, is_awaited, value
     plan = Cluster().plan(
         request(file, release={"app": {"depends_on": {"db": "service_started"} if is_awaited else {}}})
     )
-    assert plan.services["shop_db"].is_database == (has_data and (is_awaited or value != "db"))
-    assert not plan.services["shop_app"].is_database
+    assert (plan.services["shop_db"].role is Role.DATABASE) == (has_data and (is_awaited or value != "db"))
+    assert plan.services["shop_app"].role is not Role.DATABASE
 
 
 @given(st.integers(0, 300), st.integers(1, 3), st.booleans())

@@ -12,7 +12,7 @@ from enum import Enum, auto
 from typing import Optional
 
 from model.spec import ServiceSpec
-from model.traefik import CHECK_HEADER, ID_HEADER, Route
+from model.traefik import CHECK_HEADER, ID_HEADER, UNAVAILABLE_ID, Route
 from shared.service_labels import INGRESS_LABEL
 
 REQUEST_SECONDS = 20
@@ -24,6 +24,9 @@ class Problem(Enum):
     NO_ROUTE = auto()
     OTHER_SERVICE = auto()
     NOT_LISTENING = auto()
+    # The service itself responds with 502 or 504, as nginx does without its backend.
+    BAD_GATEWAY = auto()
+    TIMEOUT = auto()
 
 
 @dataclass(frozen=True)
@@ -32,6 +35,13 @@ class Response:
     headers: http.client.HTTPMessage
     # The start of the response body, if the status is 503.
     body: bytes
+
+    @property
+    def is_from_proxy(self) -> bool:
+        """Whether Traefik has not reached the service. Its 502 and 504 have only the status text."""
+        length = {502: "11", 504: "15"}.get(self.status)
+        is_bare = "Server" not in self.headers and self.headers.get("Content-Length", length) == length
+        return bool(length and is_bare) or self.body.startswith(b"no available")
 
 
 @dataclass(frozen=True)
@@ -63,6 +73,8 @@ class Proxy:
         try:
             responses = [self.request("HEAD", route, {CHECK_HEADER: route.token})] if route.token else []
             responses.append(self.request("GET", route, {}))
+        except socket.timeout:
+            return Problem.TIMEOUT
         except (OSError, http.client.HTTPException):
             return Problem.NO_ANSWER
         return self.problem_in(route, responses)
@@ -74,10 +86,14 @@ class Proxy:
             route.token and CHECK_HEADER not in first.headers
         ):
             return Problem.NO_ROUTE
+        if last.headers.get(ID_HEADER) == UNAVAILABLE_ID:
+            return Problem.NO_ROUTE
         if last.headers.get(ID_HEADER, "") not in (route.ids or ("",)):
             return Problem.OTHER_SERVICE
-        if any(found.status in (502, 504) or found.body.startswith(b"no available") for found in responses):
+        if any(found.is_from_proxy for found in responses):
             return Problem.NOT_LISTENING
+        if any(found.status in (502, 504) for found in responses) and not route.allows_5xx:
+            return Problem.BAD_GATEWAY
         return None
 
     def request(self, method: str, route: Route, headers: Mapping[str, str]) -> Response:

@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from checks.proxy import Proxy
+from checks.proxy import Problem, Proxy
 from checks.violation import Rule, Violation
 from client.parse import parse_time
 from model.health import task_counts
@@ -46,7 +46,11 @@ def problems_of(proxy: Proxy, route: Route, now: float) -> Iterator[Violation]:
     except (OSError, http.client.HTTPException):
         yield Violation(Rule.URL, url, f"{url} does not respond", todo)
         return
-    if proxy.problem_in(route, [response]):
+    problem = proxy.problem_in(route, [response])
+    if problem is Problem.BAD_GATEWAY:
+        what = f"{url} responds with {response.status}, because {route.service} does not reach its backend"
+        yield Violation(Rule.URL, url, what, "`digitalocean-swarm logs` with the backend's name may show why")
+    elif problem:
         yield Violation(
             Rule.URL, url, f"{url} responds with {response.status}, and does not reach {route.service}", todo
         )

@@ -11,14 +11,17 @@ from model.spec import ServiceSpec
 from model.swarm import Network, Node, Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
-from shared.service_labels import RUN_LABEL, STACK_LABEL
+from shared.service_labels import RUN_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
 from shared.swarm import labels_of, look_at_swarm
 
 NOT_FOUND = 404
 
 
 def list_objects(who: str, kind: str, **filters: Sequence[str]) -> list[Json]:
-    return retry(who, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
+    listed = retry(who, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
+    return [
+        entry for entry in listed if kind != "services" or UNAVAILABLE_LABEL not in labels_of(entry["Spec"])
+    ]
 
 
 def list_of_stack(who: str, kind: str, stack: str) -> list[Json]:

@@ -7,11 +7,12 @@ from typing import NoReturn
 from checks.services import violations
 from checks.violation import Rule, Violation
 from client.inspect import inspect_networks, list_objects
+from client.unavailable import update_unavailable_routes
 from data.inventory import take_inventory
 from deploy.apply import report
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure
-from deploy.apply.interruptions import hold_routes, interrupted, pull_images
+from deploy.apply.interruptions import interrupted, pull_images
 from deploy.apply.jobs import remove_unused_job_configs
 from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock
@@ -69,6 +70,8 @@ class Deployment:
             )
         except EngineError as error:
             errors = [str(error)]
+        for line in report.half_initialized(self.monitor, self.plan):
+            self.console.warn(line)
         if errors:
             self.give_up(failures, errors)
         UNPROVEN.replace([])
@@ -87,7 +90,7 @@ class Deployment:
     def prepare(self) -> list[str]:
         changes = interrupted(self.plan, self.monitor.services)
         if ingress_of(self.swarm):
-            hold_routes(self.client, [old for old, _ in changes])
+            update_unavailable_routes(self.client.who)
         specs = [new.spec for old, new in changes if old.template.image != new.spec.template.image]
         # An image without a digest is in no registry.
         specs = [spec for spec in specs if "@" in spec.template.image]
@@ -210,6 +213,8 @@ class Deployment:
             return not any(task.has_process and monitor.swarm.is_up(task.node_id) for task in monitor.orphans)
 
         wait_until(who, self.stages.seconds, "the tasks of removed services to stop", have_stopped)
+        if ingress_of(self.swarm):
+            update_unavailable_routes(who)
         self.client.remove_unused_contents()
         remove_unused_job_configs(self.client, monitor.services)
         specs = [ServiceSpec(service["Spec"]) for service in list_objects(who, "services")]

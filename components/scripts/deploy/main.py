@@ -32,9 +32,10 @@ from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.external import volumes_to_search
-from deploy.plan.first_check import with_early_checks
+from deploy.plan.health_checks import with_health_checks
 from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Plan
+from deploy.plan.outages import outage_warnings
 from deploy.plan.planner import plan_deployment
 from deploy.plan.routes import ingress_of
 from deploy.plan.summary import summarize
@@ -63,8 +64,9 @@ def main() -> None:
         swarm, facts, plan = Preparation(client, lock).run()
         specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
         images = read_images((spec.template.image for spec in specs), request.registries)
+        plan = with_health_checks(plan, swarm, images)
         show(console, swarm, facts, plan, images)
-        plan = with_logins(client, with_early_checks(plan, swarm, images), swarm.created_at)
+        plan = with_logins(client, plan, swarm.created_at)
         services = Deployment(client, lock, swarm, facts, plan).run()
         record_deployment(console.who, request.name)
         if (ingress := ingress_of(swarm)) and any(service["urls"] for service in services):
@@ -173,7 +175,7 @@ def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mappi
             f"no registry has returned {tag}; only nodes that have this image can run it"
             f" ({facts.lookups[tag].error})"
         )
-    for warning in plan.warnings:
+    for warning in (*plan.warnings, *outage_warnings(plan, swarm)):
         console.warn(warning.text)
     specs = specs_to_check(plan)
     for image in sorted({spec.template.image for spec in specs}):

@@ -18,11 +18,22 @@ from model.mounts import (
     name_on_node,
 )
 from shared.engine import Json
-from shared.service_labels import JOB_LABEL, ROUTES_LABEL, RUN_LABEL, SCALE_LABEL, STACK_LABEL, STEP_LABEL
+from shared.service_labels import (
+    IMAGE_CHECK_LABEL,
+    JOB_LABEL,
+    ROUTES_LABEL,
+    RUN_LABEL,
+    SCALE_LABEL,
+    STACK_LABEL,
+    STEP_LABEL,
+)
 
 NANOSECONDS = 10**9
+ROUTE_PREFIXES = ("traefik.http.", "traefik.tcp.", "caddy")
 # The resources that a task can reserve, with their names in a compose file.
 RESOURCES = {"NanoCPUs": "cpus", "MemoryBytes": "memory"}
+# An image ID that does not exist. Nodes never try to pull an image that is specified by ID.
+NO_IMAGE = f"sha256:{'0' * 64}"
 # No node meets this constraint. It stops a global service, which cannot be scaled.
 NO_NODE = "node.id==none"
 
@@ -258,6 +269,20 @@ class ServiceSpec:
     @property
     def has_clients(self) -> bool:
         return self.has_ports or bool(self.label(ROUTES_LABEL))
+
+    @property
+    def is_routed(self) -> bool:
+        """Whether labels make Traefik or Caddy pass requests to the service."""
+        return any(label.startswith(ROUTE_PREFIXES) for label in self.labels)
+
+    @property
+    def takes_requests(self) -> bool:
+        return self.has_ports or self.is_routed
+
+    @property
+    def has_health_check(self) -> bool:
+        """Unlike the property of the template, this includes the HEALTHCHECK of the image."""
+        return self.template.has_health_check or IMAGE_CHECK_LABEL in self.labels
 
     @property
     def host_ports(self) -> Sequence[str]:

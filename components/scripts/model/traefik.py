@@ -13,6 +13,8 @@ from shared.service_labels import ALLOW_5XX_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL
 INGRESS_NETWORK = "zz-ingress"
 # The response header that identifies the service whose router matched the request.
 ID_HEADER = "X-Route-Id"
+# Its value if that service has no task. components/network/url-check.ts has the same.
+UNAVAILABLE_ID = "unavailable"
 # The header for the deployment's test requests. If it contains the route's token, Traefik skips the user's
 # middlewares and passes the request straight to the service.
 CHECK_HEADER = "X-Route-Check"

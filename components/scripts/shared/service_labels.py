@@ -15,6 +15,8 @@ SERVICES_LABEL = "digitalocean-swarm.services"
 VERSION_LABEL = "digitalocean-swarm.version"
 # The image reference as it is written in the compose file.
 IMAGE_LABEL = "digitalocean-swarm.image"
+# Present if the service runs the HEALTHCHECK of its image.
+IMAGE_CHECK_LABEL = "digitalocean-swarm.image-health-check"
 # The reason for the service's replica count, as a value of the enum `Scale`. If the label is absent, a
 # deployment keeps a number that was set by hand.
 SCALE_LABEL = "digitalocean-swarm.scale"
@@ -43,6 +45,8 @@ EXPLICIT_ALIASES_LABEL = "digitalocean-swarm.explicit-aliases"
 INGRESS_LABEL = "digitalocean-swarm.ingress"
 ROUTES_LABEL = "digitalocean-swarm.routes"
 ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids"
+# On the service whose routes respond while another has no task: see client/unavailable.py.
+UNAVAILABLE_LABEL = "digitalocean-swarm.unavailable"
 # Set by users: the URLs of the service that may respond with a 5xx status, separated by commas, or `true`.
 ALLOW_5XX_LABEL = "digitalocean-swarm.allow-5xx"
 

@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise } from "../../common/errors";
+import { type Fault, raise, UserError } from "../../common/errors";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
@@ -35,7 +35,7 @@ export interface BuildSettings {
 /**
  * Writes the names of the built images into both copies of the stack (with real and with masked secrets), and returns
  * the names. Except in a preview, also builds and pushes the images that the registry lacks.
- * @throws InvalidArgsError if an image cannot be built or pushed.
+ * @throws UserError if an image cannot be built or pushed.
  */
 export async function provideImages(
   real: Compose,
@@ -54,8 +54,12 @@ async function buildMissing(
   building: BuildSettings,
 ): Promise<void> {
   const { subject, deployed, parent } = building;
+  // An image that several services share is named after the first of them.
   const missing = new Map(
-    [...images].filter(([, image]) => !deployed.includes(`"${image}"`)).map(([name, image]) => [image, name]),
+    [...images]
+      .reverse()
+      .filter(([, image]) => !deployed.includes(`"${image}"`))
+      .map(([name, image]) => [image, name]),
   );
   if (missing.size === 0) return;
   const problem = await whyNoBuildx();
@@ -74,7 +78,9 @@ async function buildMissing(
       return missing.get(image) === name ? provide(image, name, build, building) : [];
     }),
   );
-  raise(subject, faults.flat());
+  const lines = faults.flat().map(({ path, reason }) => `\n  - ${path}: ${reason}`);
+  if (lines.length > 0)
+    throw new UserError(`${subject}: a build has failed, so the stack was not changed${lines.join("")}`);
 }
 
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
@@ -154,7 +160,7 @@ async function provide(image: string, name: string, build: Build, building: Buil
   const onLine = (line: string) =>
     void pulumi.log.info(`building ${name}: ${hide(line)}`, parent, undefined, true);
   const failure = await buildAndPush(image, build, redeploy !== "", onLine);
-  if (failure) return [{ path, reason: `the stack was not changed, because ${hide(failure)}` }];
+  if (failure) return [{ path, reason: hide(failure) }];
   void pulumi.log.info(`${path}: built and pushed ${image}`, parent);
   return [];
 }

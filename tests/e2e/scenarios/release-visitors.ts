@@ -205,6 +205,9 @@ async function outages(stack: DirectStack, images: Images): Promise<void> {
     assert.match(log, /site_web failed in its update[^]*was rolled back/);
     assert.doesNotMatch(log, /resumes/);
   }
+  await visited("a stop outside a deployment", () =>
+    world.onControl("docker service scale site_web=0 && docker service scale site_web=1"),
+  );
   const before = await stack.container("web");
   await world.onControl(
     "mount -t tmpfs -o size=4k none /var/lib/docker/tmp && fallocate -l 4k /var/lib/docker/tmp/full",

@@ -8,6 +8,7 @@ from enum import Enum, auto
 from typing import Optional
 
 from deploy.apply.monitor import Health, Monitor
+from deploy.plan.operations import Role
 from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.swarm import Availability, Node
@@ -96,7 +97,7 @@ class FailureDetector:
         watched = self.monitor.watched
         starting = {name for name in pending if not watched[name].exits}
         for name in (name for name in pending if watched[name].exits):
-            if self.is_down_too_long(name):
+            if self.is_down_too_long(name, starting):
                 self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
             elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
@@ -104,10 +105,14 @@ class FailureDetector:
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
 
-    def is_down_too_long(self, name: str) -> bool:
+    def is_down_too_long(self, name: str, starting: set[str]) -> bool:
         """Returns whether a site's further exits count as its own failures, whatever else is starting."""
         watched = self.monitor.watched[name]
         if name not in self.monitor.sites or watched.spec.starts_first:
+            return False
+        # nginx exits while the name of its backend does not resolve, and the site is down anyway.
+        backends = (self.monitor.watched[other] for other in watched.plan.behind & starting)
+        if any(own.plan.role is Role.APPLICATION and not own.spec.starts_first for own in backends):
             return False
         times = [task.state_since for task in watched.exits.values()]
         if watched.plan.has_changing_dependency:
@@ -127,7 +132,7 @@ class FailureDetector:
             watched = self.monitor.watched[other]
             since = watched.healthy_since
             is_cold = since is not None and time.monotonic() - since < seconds
-            is_unchecked = not watched.spec.template.has_health_check
+            is_unchecked = not watched.spec.has_health_check
             return other in pending or (
                 is_cold and is_unchecked and self.monitor.health(other) is Health.HEALTHY
             )

@@ -7,6 +7,7 @@ from enum import Enum, auto
 from typing import Optional
 
 from client.inspect import poll_stack
+from deploy.inspect.health import runs_init_scripts
 from deploy.plan.operations import Action, ServicePlan
 from model.health import STEADY_SECONDS, is_failing
 from model.service import Lifecycle, Service, State, Task, UpdateState
@@ -54,6 +55,7 @@ class Watched:
     # Until this time, the swarm may not have begun the update, so old tasks could be mistaken for new tasks.
     not_before: float
     healthy_since: Optional[float] = None
+    is_initializing: bool = False
     # The service's tasks that have exited during the deployment. They are collected here because the swarm
     # retains only the last few.
     exits: dict[str, Task] = field(default_factory=dict)
@@ -117,6 +119,10 @@ class Monitor:
             running = (task for task in service.tasks if task.is_running and service.is_current(task))
             if any(task.template.has_health_check for task in running):
                 watched.lifecycle = Lifecycle.SERVER
+        if watched.plan.role.keeps_state and watched.healthy_since is None:
+            watched.is_initializing = any(
+                runs_init_scripts(task) for task in service.tasks if task.is_running
+            )
         if watched.healthy_since is None and self.health(service.name).is_final:
             watched.healthy_since = time.monotonic()
 
@@ -142,7 +148,9 @@ class Monitor:
             return Health.REMOVED
         watched = self.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
-        if not service.is_started(lifecycle) or (watched and self.has_old_tasks(service, watched)):
+        if not service.is_started(lifecycle) or (
+            watched and (watched.is_initializing or self.has_old_tasks(service, watched))
+        ):
             return Health.STARTING
         if self.stopping(service.tasks):
             return Health.STARTED

@@ -1,20 +1,26 @@
 """Formats the outcome of a deployment as messages and outputs."""
 
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Optional
 
-from client.logs import log_tail
+from client.logs import excerpt, log_tail
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.health import health_check_of, pull_error
-from deploy.plan.operations import Action
+from deploy.plan.operations import Action, Plan
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import Restart
 from model.traefik import Route, urls_of
 from shared.service_labels import LIFECYCLE_LABEL
 
 LOG_LINES, LONGEST_LINE = 10, 500
+# How many lines are searched for the message above a stack trace.
+SEARCHED_LINES = 500
+# After this long in one state, the progress says what a task waits for.
+SLOW_SECONDS = 10
+INITIALIZING = "it is still running its init scripts"
 REASONS = {
     Reason.ONE_OFF_FAILED: "has failed",
     Reason.UPDATE_FAILED: "failed in its update",
@@ -64,10 +70,42 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
                 "  Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
                 " taken its room, let them depend on it."
             )
-        tail = log_tail(task.id, LOG_LINES) if task and task.has_container else b""
-        log = quoted(console, tail.decode(errors="replace").splitlines())
+        log = log_of(console, task) if task else []
         lines += ["  Its log ends with:", *log] if log and task and task.is_unhealthy else log
+        if task and task.is_unhealthy and task.has_failed:
+            lines.append(
+                "  If it only needs longer to start, raise the health check's `start_period`, or run its"
+                " migration in `pre_start`."
+            )
     return lines
+
+
+def log_of(console: Console, task: Task) -> list[str]:
+    tail = log_tail(task.id, SEARCHED_LINES) if task.has_container else b""
+    return quoted(console, excerpt(tail.decode(errors="replace").splitlines(), LOG_LINES))
+
+
+def why_it_is_slow(monitor: Monitor, name: str) -> str:
+    """Returns a remark for the progress message, or nothing."""
+    if name in monitor.watched and monitor.watched[name].is_initializing:
+        return f" ({INITIALIZING})"
+    for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
+        if task.state in STATES and monitor.swarm.now - task.state_since > SLOW_SECONDS:
+            return f" ({STATES[task.state]})"
+    return ""
+
+
+def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
+    """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
+    new = {record.name for record in plan.records if record.is_new}
+    for name, watched in sorted(monitor.watched.items()):
+        if watched.plan.role.keeps_state and any(task.has_container for task in watched.exits.values()):
+            for volume in sorted(watched.spec.data & new):
+                yield (
+                    f"{name} has exited during its first start, so {volume} may be half initialized. If so,"
+                    f" and you need nothing in it, deploy without {name}, and run `digitalocean-swarm volumes"
+                    f" remove {shlex.quote(volume)}`"
+                )
 
 
 def explain_pull(monitor: Monitor, task: Task) -> str:
@@ -130,12 +168,15 @@ def most_relevant_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
         return next(task for task in unsteady if task.has_no_node)
     tasks = [task for task in unsteady if task.state is not State.RUNNING]
     tasks += monitor.unexpected_exits(service.name)
-    return next(reversed(tasks or unsteady), None)
+    initializing = service.live_tasks if monitor.watched[service.name].is_initializing else []
+    return next(reversed(tasks or unsteady or initializing), None)
 
 
 def reason_of_task(monitor: Monitor, name: str, task: Task) -> str:
     if task.state is State.COMPLETE and monitor.watched[name].lifecycle is Lifecycle.SERVER:
         return SERVER_EXITS
+    if monitor.watched[name].is_initializing and task.is_running:
+        return INITIALIZING
     return task.error or STATES.get(task.state, f"a task is {task.state.value}")
 
 

@@ -1,8 +1,9 @@
-"""Restores the previous specs of the services after a failed deployment. There are four exceptions:
+"""Restores the previous specs of the services after a failed deployment. There are five exceptions:
 
 - A one-off is never run again. If it has failed it is removed, so that the swarm does not retry it.
 - A one-off that is still running is left alone, and so are the services that it depends on.
 - A database whose new image has started is not downgraded, unless it is the service that failed.
+- A new database is not stopped unless it has exited, because it may be initializing its volume.
 - A service with data gets its new version back if the old one no longer starts.
 """
 
@@ -17,7 +18,7 @@ from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
 from deploy.apply.stages import check_and_resume
-from deploy.plan.operations import Action, Plan, ServicePlan, with_dependencies
+from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_dependencies
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from shared.engine import EngineError
@@ -75,8 +76,11 @@ class Rollback:
             name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
         }
         sound = {name for name in self.predecessors if not self.has_failed_itself(name)}
-        databases = {name for name in sound if self.plan.services[name].is_database} - self.protected
-        self.kept = {*self.protected, *databases}
+        databases = {
+            name for name in sound if self.plan.services[name].role is Role.DATABASE
+        } - self.protected
+        new_databases = set(filter(self.is_new_database, services)) - self.protected
+        self.kept = {*self.protected, *databases, *new_databases}
         renamed = {old.name for name, old in self.predecessors.items() if name in self.kept} - self.kept
         removed = stopped | (services.keys() - self.fallback.keys() - self.kept)
         restorable = services.keys() - one_offs - self.kept - renamed
@@ -86,6 +90,11 @@ class Rollback:
             f"{name} keeps its new version. Its new image has started, and the old one may not be able to"
             " read its data any more."
             for name in sorted(databases)
+        ]
+        self.lines += [
+            f"{name} is new, and keeps running, because it may still be initializing its data. Check its log"
+            " before you change or remove it."
+            for name in sorted(new_databases)
         ]
         try:
             errors = self.restore(restored, stopped, removed, sound)
@@ -231,6 +240,19 @@ class Rollback:
         )
         writers = (old for old in earlier if old.data & service.spec.data)
         return next((old for old in writers if old.template.image != service.spec.template.image), None)
+
+    def is_new_database(self, name: str) -> bool:
+        """Returns whether a database runs on data of its own, and is in the way of no restored service."""
+        plan, spec = self.plan.services.get(name), self.failed.services[name].spec
+        if name in self.fallback or not (plan and plan.role.keeps_state and spec.data):
+            return False
+        has_exited = name in self.failed.watched and self.failed.unexpected_exits(name)
+        ports = {port.name for port in spec.ports}
+        is_successor = any(
+            old.data & spec.data or any(port.name in ports for port in old.ports)
+            for old in self.fallback.values()
+        )
+        return self.failed.is_active(name) and not has_exited and not is_successor
 
     def has_failed_itself(self, name: str) -> bool:
         is_named = any(failure.service == name for failure in self.failures)

@@ -1,9 +1,10 @@
-"""Reads what only its node knows of a failed task: its health check's output, or a pull's error."""
+"""Reads what only a task's node knows: its health check's output, a pull's error, or its init scripts."""
 
 import re
 import shlex
 import subprocess
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Optional
 
 from model.service import Task
@@ -36,6 +37,22 @@ def health_check_of(task: Task) -> HealthCheck:
 def command_of(config: Json) -> str:
     kind, *words = (config.get("Healthcheck") or {}).get("Test") or [""]
     return " ".join(words) if kind == "CMD-SHELL" else shlex.join(words)
+
+
+def runs_init_scripts(task: Task) -> bool:
+    """Returns whether a database on this node still runs the scripts in /docker-entrypoint-initdb.d. The
+    official images meanwhile have a temporary server, which passes a health check but accepts no client."""
+    try:
+        process = Path(f"/proc/{ask('GET', f'/containers/{task.container_id}/json')['State'].get('Pid')}")
+        if not any((process / "root/docker-entrypoint-initdb.d").iterdir()):
+            return False
+        rows = [line.split() for table in process.glob("net/tcp*") for line in table.read_text().splitlines()]
+        # The state 0A is LISTEN, and an address of zeros stands for all addresses.
+        listens = any(row[3] == "0A" and re.match("0+:", row[1]) for row in rows)
+        return not listens and b"entrypoint" in (process / "cmdline").read_bytes()
+    except (EngineError, OSError):
+        # The task is on another node, has exited, or has no such folder.
+        return False
 
 
 def pull_error(task: Task) -> str:

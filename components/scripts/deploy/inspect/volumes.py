@@ -15,13 +15,12 @@ from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
 from model.mounts import name_on_node
 from model.service import Task
+from model.spec import NO_IMAGE
 from model.swarm import Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL
 
-# An image ID that does not exist. Nodes never try to pull an image that is specified by ID.
-NO_IMAGE = f"sha256:{'0' * 64}"
 ANSWER_SECONDS = 60
 
 

@@ -2,7 +2,7 @@
 known."""
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 from enum import Enum, auto
 from typing import Optional
@@ -13,14 +13,11 @@ from deploy.plan.drafts import Draft
 from deploy.plan.lifecycle import may_be_one_off
 from deploy.plan.operations import Action, Needs, ServicePlan
 from deploy.plan.placement import Placement
+from deploy.plan.sites import Sites
 from model.health import is_failing
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
-
-# Finds host names in an environment variable: in a URL, before a port, or as the value of a variable such as
-# DB_HOST.
-HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTNAME|SERVER|ADDR)=([\w.-]+)$")
 
 
 class Unscheduled(Enum):
@@ -40,9 +37,8 @@ def plan_service(
     draft: Draft,
     placement: Placement,
     needs: Needs,
-    is_needed: bool,
+    sites: Sites,
 ) -> ServicePlan:
-    """Plans the deployment of one service. is_needed: whether other services depend on this service."""
     spec, running, lifecycle = placement.specs[draft.key], draft.running, draft.lifecycle
     if spec.defines_job:
         # The job was placed with the one replica that a run has.
@@ -70,7 +66,8 @@ def plan_service(
         may_be_one_off=action.changes_tasks and may_be_one_off(spec, lifecycle, running),
         gets_login=running is None or not draft.is_unchanged or survives_new_login(running, spec),
         was_failing=was_failing,
-        is_database=is_needed and bool(spec.data) and lifecycle is not Lifecycle.ONE_OFF,
+        role=sites.role_of(draft),
+        behind=sites.behind(draft),
         misplaced=misplaced,
     )
 
@@ -135,25 +132,6 @@ def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
         and not task.template.placement.get("Platforms")
         for task in running.replicas
     )
-
-
-def needed_by_others(drafts: Sequence[Draft], needs: Mapping[str, Needs]) -> frozenset[str]:
-    """Returns the names of the services that other services depend on. Many compose files omit `depends_on`,
-    because `docker stack deploy` ignores it. So a service also counts if its name appears as a host in
-    another service's environment."""
-    names = {host: draft.name for draft in drafts for host in (draft.key, draft.name)}
-    named = {
-        names[host]
-        for draft in drafts
-        for host in hosts_in(draft.spec)
-        if host in names and names[host] != draft.name
-    }
-    return frozenset(named | {name for needed in needs.values() for name in needed})
-
-
-def hosts_in(spec: ServiceSpec) -> Iterator[str]:
-    for variable in spec.template.environment:
-        yield from ("".join(groups) for groups in HOST.findall(variable))
 
 
 def with_changing_dependencies(stack: str, services: Mapping[str, ServicePlan]) -> Mapping[str, ServicePlan]:

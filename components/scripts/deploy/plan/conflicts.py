@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.drafts import Draft
-from deploy.plan.first_check import START_INTERVAL_VERSION
+from deploy.plan.health_checks import START_INTERVAL_VERSION
 from deploy.plan.operations import Notice
 from model.backups import BACKUP_LABEL, MODES, PAUSE
 from model.mounts import DISPOSABLE_LABEL

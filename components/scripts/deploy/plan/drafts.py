@@ -10,8 +10,9 @@ from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
-from deploy.plan.first_check import without_early_check
-from deploy.plan.operations import Notice
+from deploy.plan.health_checks import with_image_check, without_early_check
+from deploy.plan.operations import Notice, Role
+from deploy.plan.outages import with_order
 from deploy.plan.translate import translate
 from deploy.plan.versions import is_redeployed, version_of
 from model.service import Lifecycle, Service
@@ -19,6 +20,7 @@ from model.spec import Restart, Scale, ServiceSpec
 from model.swarm import Swarm
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
+    IMAGE_CHECK_LABEL,
     IMAGE_LABEL,
     OWNER_LABEL,
     REDEPLOY_LABEL,
@@ -26,8 +28,6 @@ from shared.service_labels import (
     SERVICES_LABEL,
     VERSION_LABEL,
 )
-
-ROUTE_PREFIXES = ("traefik.http.", "traefik.tcp.", "caddy")
 
 
 @dataclass(frozen=True, eq=False)
@@ -108,6 +108,8 @@ def draft_services(
             bool(swarm.active_tasks(before)) or before.name in facts.unfinished
         )
         is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
+        if before.spec.label(IMAGE_CHECK_LABEL):
+            spec = with_image_check(spec, lifecycle)
         spec = with_running_template(spec, before, lifecycle)
         is_settled = is_left_running or (is_done and spec.own_constraints == before.spec.own_constraints)
         drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=True, is_settled=is_settled))
@@ -156,34 +158,7 @@ def is_scaled_by_hand(spec: ServiceSpec, running: ServiceSpec) -> bool:
     return is_replicated and not running.label(SCALE_LABEL)
 
 
-def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
-    """Makes `start-first` the default update order for a server, if a health check shows when the new task is
-    ready and two tasks can run at once."""
-    if lifecycle is Lifecycle.ONE_OFF or not (could_start_first(spec) and spec.template.has_health_check):
-        return spec
-    default = {"Parallelism": 1, "Order": "start-first"}
-    rollback = spec.body.get("RollbackConfig") or {}
-    return spec.changed(
-        UpdateConfig={**default, **spec.update_config}, RollbackConfig={**default, **rollback}
-    )
-
-
-def could_start_first(spec: ServiceSpec) -> bool:
-    """Returns whether a service could be updated with `start-first`: it sets no update `order`, it accepts
-    requests, and two of its tasks can run at the same time."""
-    template = spec.template
-    ports = (spec.body.get("EndpointSpec") or {}).get("Ports") or []
-    is_exclusive = (
-        any(mount.kind != "tmpfs" and not mount.is_read_only for mount in template.mounts)
-        or any(port["PublishMode"] == "host" for port in ports)
-        or (template.body.get("Resources") or {}).get("Reservations")
-        or spec.max_per_node
-    )
-    takes_requests = bool(ports) or any(label.startswith(ROUTE_PREFIXES) for label in spec.labels)
-    return takes_requests and not is_exclusive and "Order" not in spec.update_config
-
-
-def settings_warnings(draft: Draft) -> Iterator[Notice]:
+def settings_warnings(draft: Draft, role: Role) -> Iterator[Notice]:
     spec, at = draft.spec, f"services.{draft.key}"
     if spec.replicas == 0 and not spec.label(SCALE_LABEL):
         yield Notice(f"{spec.name} stays at the 0 replicas that were set by hand")
@@ -197,10 +172,5 @@ def settings_warnings(draft: Draft) -> Iterator[Notice]:
     shared = (
         spec.data or {mount.source for mount in spec.template.mounts if mount.declaration} & spec.disposable
     )
-    if spec.starts_first and shared:
+    if spec.starts_first and shared and role is not Role.APPLICATION:
         yield Notice(f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once")
-    if could_start_first(spec):
-        yield Notice(
-            f"{at} has no `healthcheck`. With one, its new task would start before the old one stops, and a"
-            " deployment would lose no request"
-        )

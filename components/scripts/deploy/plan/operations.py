@@ -37,6 +37,23 @@ class Condition(Enum):
     COMPLETED = "service_completed_successfully"
 
 
+class Role(Enum):
+    """What a service is to the others. sites.py decides."""
+
+    # It has data, and another service needs it. A rollback does not downgrade it.
+    DATABASE = auto()
+    # It looks like a database, but has no data or no known client.
+    STORE = auto()
+    # Its volumes are likely to have only files such as uploads.
+    APPLICATION = auto()
+    OTHER = auto()
+
+    @property
+    def keeps_state(self) -> bool:
+        """Whether two of its tasks must not run at once."""
+        return self in (Role.DATABASE, Role.STORE)
+
+
 Needs = Mapping[str, Condition]
 
 
@@ -65,9 +82,9 @@ class ServicePlan:
     gets_login: bool = True
     # Whether the service is unchanged and was already failing. Such a service does not fail the deployment.
     was_failing: bool = False
-    # Whether the service has data and other services depend on it. A rollback does not downgrade such a
-    # service.
-    is_database: bool = False
+    role: Role = Role.OTHER
+    # For a service that takes requests: the other servers of its site.
+    behind: frozenset[str] = frozenset()
     # The IDs of the service's tasks that are running on a node that does not have the service's volume.
     misplaced: frozenset[str] = frozenset()
 

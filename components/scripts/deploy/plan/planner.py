@@ -7,7 +7,7 @@ from dataclasses import replace
 from deploy.model import compose
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.plan.actions import needed_by_others, plan_service, with_changing_dependencies
+from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import isolate, plan_isolation
 from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
@@ -21,6 +21,7 @@ from deploy.plan.placement import Placement, place
 from deploy.plan.pre_start import has_pending_steps, plan_steps
 from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
 from deploy.plan.routes import ingress_of, label_warnings, route_refusals, withdrawn_definitions
+from deploy.plan.sites import Sites
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
 from model.exposure import exposure_of, running_exposures
@@ -98,7 +99,7 @@ def plan_deployment(
         *(
             warning
             for draft in drafts
-            for warning in (*settings_warnings(draft), *continuity_warnings(draft))
+            for warning in (*settings_warnings(draft, services[draft.name].role), *continuity_warnings(draft))
         ),
         *(warning for _, warnings in shared for warning in warnings),
         *placement.warnings,
@@ -136,12 +137,10 @@ def plan_services(
     needs: Mapping[str, Needs],
 ) -> Mapping[str, ServicePlan]:
     """Returns the plan of each service, preceded by the plans of its `pre_start` steps."""
-    needed = needed_by_others(drafts, needs)
+    sites = Sites(request, drafts, needs)
     services = {}
     for draft in drafts:
-        service = plan_service(
-            request, swarm, facts, draft, placement, needs[draft.name], draft.name in needed
-        )
+        service = plan_service(request, swarm, facts, draft, placement, needs[draft.name], sites)
         if file["services"][draft.key].get("pre_start"):
             service = replace(service, spec=service.spec.with_labels({PRE_START_LABEL: "true"}))
         if has_pending_steps(file, draft) and service.spec.replicas == 0:

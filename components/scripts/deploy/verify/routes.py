@@ -2,19 +2,21 @@
 
 import socket
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Optional
 
 from checks.proxy import Problem, Proxy
 from client.inspect import poll_stack
-from deploy.apply.monitor import Monitor
+from deploy.apply.monitor import Monitor, Watched
+from deploy.apply.report import log_of
 from deploy.console import Console
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
 from deploy.plan.routes import ingress_of
 from deploy.plan.traefik_labels import route_id
 from model.exposure import key_of
+from model.service import Lifecycle
 from model.swarm import Availability, Swarm
 from model.traefik import Route, is_enabled, routes_of
 from shared.engine import ask
@@ -23,6 +25,14 @@ from shared.service_labels import INGRESS_LABEL
 
 PAUSE_SECONDS = 0.3
 CERTIFICATE_SECONDS = 90
+# After this long, the progress says what the deployment waits for.
+SLOW_SECONDS = 3
+# The problems of a site that may still be starting.
+SYMPTOMS = {
+    Problem.NOT_LISTENING: "nothing listens on its port",
+    Problem.BAD_GATEWAY: "the backend does not respond",
+    Problem.TIMEOUT: "its requests hang",
+}
 
 
 class RouteCheck:
@@ -38,6 +48,8 @@ class RouteCheck:
         running = ingress_of(swarm)
         planned = next((spec for spec in specs if spec.label(INGRESS_LABEL)), running)
         self.proxy: Optional[Proxy] = None
+        # When the check of the routes began.
+        self.began = 0.0
         self.neighbours: Sequence[Route] = []
         self.is_ingress = planned is not running
         self.own_ids = tuple(route_id(spec.name) for spec in specs if is_enabled(spec))
@@ -66,28 +78,49 @@ class RouteCheck:
         """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
         if self.proxy is None:
             return []
-        start, pending = time.monotonic(), list(self.routes)
+        start, pending, announced = time.monotonic(), list(self.routes), ""
+        self.began = time.time()
         while problems := self.proxy.problems(pending):
             seconds, pending = time.monotonic() - start, list(problems)
             monitor.poll()
             if any(seconds >= self.patience(monitor, route, problems[route]) for route in pending):
                 self.console.say(f"waited {seconds:.0f} s for the proxy to reach the services")
-                return [self.explain(self.proxy, monitor, route, problems[route]) for route in pending]
+                errors = [self.explain(self.proxy, monitor, route, problems[route]) for route in pending]
+                return [*errors, *self.logs(monitor, problems)]
+            progress = self.progress(monitor, pending[0], problems[pending[0]])
+            if seconds > SLOW_SECONDS and progress != announced:
+                self.console.say(announced := progress)
             before_poll()
             time.sleep(PAUSE_SECONDS)
         return self.broken_neighbours(self.proxy)
 
+    def progress(self, monitor: Monitor, route: Route, problem: Problem) -> str:
+        names = ", ".join(own.spec.name for own in suspects(monitor, route, problem)) or route.service
+        symptom = SYMPTOMS.get(problem, "the proxy has no route yet")
+        seconds = self.patience(monitor, route, problem)
+        return f"waits for {names} to serve https://{route.url}, for up to {seconds} s: {symptom}"
+
     def patience(self, monitor: Monitor, route: Route, problem: Problem) -> float:
         """Returns how many seconds to wait for a problem to clear. Without a health check, a program that is
         still starting cannot be distinguished from a program that listens on the wrong port."""
-        may_be_starting = problem is Problem.NOT_LISTENING and self.may_be_starting(monitor, route)
-        return self.request.seconds if may_be_starting else WAIT_SECONDS
+        return self.request.seconds if self.may_be_starting(monitor, route, problem) else WAIT_SECONDS
 
-    @staticmethod
-    def may_be_starting(monitor: Monitor, route: Route) -> bool:
-        watched = monitor.watched[route.service]
-        is_unchecked = not watched.spec.template.has_health_check
-        return is_unchecked and watched.plan.action.changes_tasks and not watched.exits
+    def may_be_starting(self, monitor: Monitor, route: Route, problem: Problem) -> bool:
+        changed = suspects(monitor, route, problem)
+        # Earlier exits have been excused, for example because the database was starting.
+        if any(task.state_since > self.began for own in changed for task in own.exits.values()):
+            return False
+        return problem in SYMPTOMS and any(not own.spec.has_health_check for own in changed)
+
+    def logs(self, monitor: Monitor, problems: Mapping[Route, Problem]) -> Iterator[str]:
+        found = {own.spec.name: own for pair in problems.items() for own in suspects(monitor, *pair)}
+        for name in sorted(found.keys() & monitor.services.keys()):
+            exits = [task for task in found[name].exits.values() if task.state_since > self.began]
+            for task in (exits or monitor.services[name].live_tasks)[-1:]:
+                log = log_of(self.console, task)
+                state = f", and has exited ({task.error or 'status 0'})" if exits else ""
+                yield f"{name} was updated{state}. Its log {'ends with:' if log else 'is empty.'}"
+                yield from log
 
     def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: Problem) -> str:
         at = f"services.{key_of(route.service, self.request.name)}"
@@ -101,8 +134,10 @@ class RouteCheck:
                 f"nothing listens on the port in {at}.x-ports; name the container's port, and let the program"
                 " listen on 0.0.0.0"
             ),
+            Problem.BAD_GATEWAY: f"{at} runs, but responds that it does not reach its backend",
+            Problem.TIMEOUT: f"the requests to {at} hang",
         }
-        is_slow = problem is Problem.NOT_LISTENING and self.may_be_starting(monitor, route)
+        is_slow = self.may_be_starting(monitor, route, problem)
         advice = ". If the program needs longer to start, raise `timeoutSeconds`" if is_slow else ""
         return f"https://{route.url} does not answer: {reasons[problem]}{advice}"
 
@@ -127,7 +162,8 @@ class RouteCheck:
         if problem is Problem.OTHER_SERVICE:
             own = replace(route, ids=self.own_ids)
             return bool(self.own_ids) and proxy.problem_of(own) is not Problem.OTHER_SERVICE
-        if problem is Problem.NOT_LISTENING or (problem is Problem.NO_ANSWER and not self.is_ingress):
+        is_silent = problem in (Problem.NO_ANSWER, Problem.TIMEOUT)
+        if problem in (Problem.NOT_LISTENING, Problem.BAD_GATEWAY) or (is_silent and not self.is_ingress):
             return False
         before = self.swarm.services[route.service].spec
         now = poll_stack(self.console.who, before.stack)[0].services.get(route.service)
@@ -151,6 +187,20 @@ class RouteCheck:
             self.console.warn(
                 f"{host} has no certificate yet; 'docker service logs {proxy.spec.name}' says why"
             )
+
+
+def suspects(monitor: Monitor, route: Route, problem: Problem) -> list[Watched]:
+    """Returns the services of a site that this deployment has changed, and that can cause its problem."""
+    front = monitor.watched[route.service]
+    names = [route.service]
+    if problem in (Problem.BAD_GATEWAY, Problem.TIMEOUT):
+        # If the compose file does not say what the backend is, it may be any other service.
+        names += sorted(front.plan.behind or monitor.watched.keys() - {route.service})
+    site = (monitor.watched[name] for name in names)
+    changed = [
+        own for own in site if own.plan.action.changes_tasks and own.lifecycle is not Lifecycle.ONE_OFF
+    ]
+    return changed if problem in SYMPTOMS or front.exits else []
 
 
 def addresses_of(host: str) -> list[str]:

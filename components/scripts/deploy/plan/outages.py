@@ -1,0 +1,91 @@
+"""Lets a new task start before the old one stops where that is safe, and otherwise announces the outage."""
+
+from collections.abc import Iterator
+
+from deploy.plan.operations import Action, Notice, Plan, Role, ServicePlan
+from model.service import Lifecycle
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import urls_of
+from shared.service_labels import INGRESS_LABEL
+
+
+def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
+    """Makes `start-first` the default update order for a server, if a health check shows when the new task is
+    ready and two tasks can run at once."""
+    if lifecycle is Lifecycle.ONE_OFF or "Order" in spec.update_config:
+        return spec
+    if not (spec.takes_requests and spec.has_health_check) or any(exclusive_resources(spec)):
+        return spec
+    default = {"Parallelism": 1, "Order": "start-first"}
+    rollback = spec.body.get("RollbackConfig") or {}
+    return spec.changed(
+        UpdateConfig={**default, **spec.update_config}, RollbackConfig={**default, **rollback}
+    )
+
+
+def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
+    """Yields each reason why two tasks may be unable to run at once, and what `start-first` would require."""
+    mounts = [mount for mount in spec.template.mounts if mount.kind != "tmpfs" and not mount.is_read_only]
+    if mounts:
+        yield (
+            f"it writes to {', '.join(mount.source or mount.target for mount in mounts)}",
+            "Two tasks then write there at once, which suits uploads, but can corrupt an embedded database"
+            " such as SQLite",
+        )
+    if any(
+        port["PublishMode"] == "host" for port in (spec.body.get("EndpointSpec") or {}).get("Ports") or []
+    ):
+        yield "it has a port with `mode: host`", "That needs a spare node, or a port without `mode: host`"
+    if (spec.template.body.get("Resources") or {}).get("Reservations"):
+        yield "it reserves resources", "That needs room for a second reservation"
+    if spec.max_per_node:
+        yield "it has `max_replicas_per_node`", "That needs a node that is below this limit"
+
+
+def outage_warnings(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+    fronts = [
+        service
+        for service in plan.services.values()
+        if service.spec.takes_requests and service.spec.replicas and not service.role.keeps_state
+        if not service.spec.label(INGRESS_LABEL)
+    ]
+    for service in plan.services.values():
+        sites = [front.spec for front in fronts if front is service or service.name in front.behind]
+        if service.role.keeps_state and service.spec.is_routed:
+            sites.append(service.spec)
+        if sites and (text := outage_of(service, sites[0], swarm)):
+            yield Notice(text)
+
+
+def outage_of(service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
+    spec = service.spec
+    if service.lifecycle is Lifecycle.ONE_OFF or "Order" in spec.update_config or not spec.replicas:
+        return ""
+    # A new application is warned of its later releases.
+    is_new = service.action is Action.CREATE and (spec is front or service.role is Role.APPLICATION)
+    is_stopped = service.action is Action.RESTART and swarm.services[spec.name].is_running
+    tasks = len(swarm.fitting(spec.template.constraints)) if spec.mode.is_global else spec.replicas
+    is_rolling = 0 < spec.update_config.get("Parallelism", 1) < tasks
+    if not (is_new or is_stopped) or (is_rolling and spec.has_health_check):
+        return ""
+    at = f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
+    site = next((f"https://{url}" for url in urls_of(front)), f"the requests to {front.name}")
+    what = f"{'each' if is_new else 'this'} release of {at} interrupts {site}"
+    accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
+    if service.role.keeps_state or (spec.data and service.role is not Role.APPLICATION):
+        return (
+            ""
+            if is_new
+            else f"{what}, because it may be a database, whose old task must stop first. {accept}"
+        )
+    resources = [] if is_rolling else list(exclusive_resources(spec))
+    reasons, edits = [reason for reason, _ in resources], []
+    if not spec.has_health_check:
+        reasons.append("it has no `healthcheck`")
+        edits.append("a `healthcheck`")
+    if not is_rolling and (resources or not spec.takes_requests):
+        edits.append("`deploy.update_config.order: start-first`")
+    why = " and ".join(reasons) or "its old task stops before the new one starts"
+    advice = f"To avoid that, give it {' and '.join(edits)}"
+    return ". ".join([f"{what}, because {why}", advice, *(risk for _, risk in resources), accept])
