@@ -106,7 +106,7 @@ program
       do {
         let urls: ReturnType<typeof checkUrls> | undefined;
         const [inspection, account] = await Promise.all([
-          inspectCluster(cluster, ssh, swarm => void (urls = checkUrls(swarm))),
+          inspectCluster(cluster, ssh, swarm => void (urls = checkUrls(cluster, swarm))),
           inspectAccount(),
         ]);
         const ports = await checkPorts(cluster, inspection);

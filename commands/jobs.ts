@@ -33,10 +33,10 @@ export function runJob(cluster: Cluster, ssh: Ssh, { from }: SwarmView, name: st
 export async function printLastRun(
   ssh: Ssh,
   manager: string,
-  { name, lastRun, log }: JobStatus,
+  { name, lastRun, log }: Pick<JobStatus, "name" | "log"> & Partial<JobStatus>,
   tail: string,
 ): Promise<void> {
-  if (!lastRun) {
+  if (lastRun === "") {
     report(`${name} has not run yet`);
     return;
   }

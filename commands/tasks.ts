@@ -121,11 +121,18 @@ export function addTaskCommands(program: Command, clusterOf: () => Promise<Clust
       withSwarm(async (ssh, swarm) => {
         const flags = Object.entries(options).map(([key, value]) => `--${key}=${value}`);
         const ids: string[] = [];
-        for (const { ID, Spec } of servicesIn(swarm, names)) {
-          const job = swarm.jobs.find(({ name }) => name === Spec.Name);
-          if (job && !job.service) await printLastRun(ssh, swarm.from, job, String(options.tail));
-          else ids.push(job?.service ?? ID);
-        }
+        const removed = swarm.removedJobs?.filter(({ name }) => names.includes(name)) ?? [];
+        const services = servicesIn(
+          swarm,
+          names.filter(name => !removed.some(job => job.name === name)),
+        );
+        const sources = services.map(
+          ({ ID, Spec }) => swarm.jobs.find(({ name }) => name === Spec.Name) ?? { service: ID },
+        );
+        for (const source of [...sources, ...removed])
+          if ("log" in source && !source.service)
+            await printLastRun(ssh, swarm.from, source, String(options.tail));
+          else ids.push(source.service);
         // `docker service logs` accepts only one service, so run it once per service. It prefixes each line with the task's
         // name.
         const each = `echo ${ids.join(" ")} | xargs -r -n 1 -P ${options.follow ? 0 : 1} "$@" || exit 1`;

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
-import { accessTo, mayBeHttp, urlAt } from "./network/ports";
+import { hasUrl, urlAt } from "./network/ports";
 import { savedValues } from "./saved-config";
 import { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 import type { SwarmCluster } from "./swarm-cluster";
@@ -42,7 +42,7 @@ function urlsOfPorts(cluster: SwarmCluster, all: pulumi.Output<ServiceOutput[]>)
   return pulumi.all([all, cluster.controlEndpoint, cluster.openPorts]).apply(([services, address, open]) =>
     services
       .flatMap(({ ports }) => ports.filter(port => port.endsWith("/tcp")).map(port => parseInt(port)))
-      .filter(port => mayBeHttp(port) && accessTo(port, "tcp", open) === "all")
+      .filter(port => hasUrl(port, open))
       .map(port => urlAt(address, port)),
   );
 }

@@ -5,6 +5,9 @@ import type { ClusterGates } from "./cluster-gates";
 import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
 import { requireRunning } from "./guards/lost-managers";
 import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
+import { deployedStacksOn } from "./last-state/stacks";
+import { openPorts } from "./network/firewall";
+import { httpRanges } from "./network/ports";
 import { lastSwarm } from "./last-state/swarm";
 import { Network } from "./network/network";
 import type { SwarmNode } from "./nodes/node";
@@ -108,6 +111,8 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
         found: gates.found,
         isNew: network.isNew,
         sshFrom: settings.network.firewall.sshFrom,
+        httpPorts: openPorts(settings.network.firewall).apply(httpRanges),
+        deployedStacks: () => deployedStacksOn(child.parent),
         unmatched: gates.preflight.then(({ unmatched }) => unmatched),
         withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
         onPermitted: command => gates.watchDeleteData(command),

@@ -1,7 +1,7 @@
 /** Asks a manager for the state of the swarm and the results of its checks: see components/scripts/volumes/status.py. */
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Route } from "../../components/network/url-check";
+import type { PortRoute, Route } from "../../components/network/url-check";
 import type { Cluster } from "../cluster";
 import { messageOf } from "../process";
 import type { Ssh } from "../ssh";
@@ -59,7 +59,13 @@ export interface SwarmView {
   readonly data: DataView;
   /** The URLs of the services that should have a task. */
   readonly routes: readonly Route[];
+  /** Their published ports, if the swarm has no ingress. */
+  readonly ports?: readonly PortRoute[];
   readonly jobs: readonly JobStatus[];
+  /** The jobs that are no longer deployed, but still have a run or its log. */
+  readonly removedJobs?: readonly Pick<JobStatus, "name" | "service" | "log">[];
+  /** Whether `volumeBackups` and `backup` are set. */
+  readonly backsUp?: { readonly volumes: boolean; readonly swarm: boolean };
   readonly raft: Raft;
   readonly violations: readonly Violation[];
 }

@@ -9,7 +9,7 @@ import type { AccountView } from "./account";
 import { ofAnonymous } from "./data";
 import { hostnameOf, isShort, percentUsed } from "./facts";
 import type { Finding } from "./finding";
-import { ofDamagedState, ofUnreachable } from "./outages";
+import { ofDamagedState, ofFullDisks, ofUnreachable } from "./outages";
 import { ofChecks, ofMissingStacks } from "./services";
 
 /**
@@ -33,7 +33,7 @@ export function diagnose(
   const unreachable = ofUnreachable(inspection, account);
   if (unreachable) return [...account.findings, ...unreachable];
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
-  const causes = [...account.findings, ...ofDamagedState(inspection)];
+  const causes = [...account.findings, ...ofFullDisks(inspection), ...ofDamagedState(inspection)];
   const explained = new Set(causes.map(({ about }) => about));
   const isExplained =
     !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
@@ -47,7 +47,8 @@ export function diagnose(
         )),
     ...cluster.nodes.flatMap(node => {
       const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
-      const findings = "error" in host ? [] : ofHost(node.name, host.view, now);
+      const findings =
+        "error" in host ? [] : ofHost(node.name, host.view, now).filter(found => !causes.includes(found));
       return [...(explained.has(node.name) ? [] : ofNode(node, swarm, host)), ...findings];
     }),
     ...(swarm

@@ -1,4 +1,4 @@
-/** Explains why a cluster does not respond although its droplets exist: SSH is blocked, or the swarm's state is damaged. */
+/** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
 import type { ClusterView } from "../inspect/inspect";
 import { TOO_SLOW } from "../ssh";
 import type { AccountView } from "./account";
@@ -51,4 +51,11 @@ export function ofDamagedState({ swarm, hosts }: ClusterView): Finding[] {
           : "Raise `swarm.generation` by one, and run `pulumi up`. That keeps the volumes and the damaged files. Unless another manager is intact, it forms a new swarm without what you deployed by hand; see docs/recovery.md",
     };
   });
+}
+
+/** Finds the hosts whose disk is too full for Docker. components/scripts/shared/disk-problems.sh words that problem. */
+export function ofFullDisks({ hosts }: ClusterView): Finding[] {
+  return [...hosts.values()].flatMap(host =>
+    "view" in host ? host.view.problems.filter(({ what }) => what.endsWith("so Docker cannot run")) : [],
+  );
 }

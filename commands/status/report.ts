@@ -65,6 +65,7 @@ export interface StatusReport {
   readonly backup?: string;
   /** ISO time of the last run that took a snapshot of every block volume. */
   readonly snapshots?: string;
+  readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Finding[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
@@ -100,6 +101,7 @@ export function reportOn(
     ...(swarm
       ? {
           raft: swarm.raft,
+          backsUp: swarm.backsUp,
           backup: backupOf(swarm, "backup")?.toISOString(),
           snapshots: backupOf(swarm, "snapshots")?.toISOString(),
         }
@@ -224,17 +226,26 @@ function portTable({ ports, nodes }: StatusReport): string {
   return table(["PORT", "SERVICE", "REACHABLE ON"], rows);
 }
 
-function headOf({ nodes, raft, backup, snapshots }: StatusReport, now: Date): string {
+function headOf({ nodes, raft, backup, snapshots, backsUp, data }: StatusReport, now: Date): string {
   const count = (role: string) => nodes.filter(node => node.role === role).length;
   const some = (number: number, what: string) => `${number} ${what}${number === 1 ? "" : "s"}`;
-  const state = backup
-    ? `The swarm's state was backed up ${span(now.getTime() - Date.parse(backup))} ago.`
-    : "No backup of the swarm's state is known.";
-  const volumes = snapshots
-    ? ` The volumes were saved ${span(now.getTime() - Date.parse(snapshots))} ago.`
-    : "";
+  const ago = (time: string) => `${span(now.getTime() - Date.parse(time))} ago`;
   const members = `${some(count("manager"), "manager")} and ${some(count("worker"), "worker")}.`;
-  return raft ? `${members} ${quorum(raft)} ${state}${volumes}` : members;
+  if (!raft) return members;
+  const state = backup
+    ? `The swarm's state was backed up ${ago(backup)}.`
+    : "No backup of the swarm's state is known.";
+  const times = data.flatMap(copy => (copy.backup?.last ? [copy.backup.last] : [])).sort();
+  const volumes = times[0]
+    ? `Volume backups cover ${times.length} of ${some(data.length, "volume")}; the oldest was taken ${ago(times[0])}.`
+    : "Volume backups are on, but none is known yet.";
+  return [
+    ...(backsUp?.volumes ? [volumes] : []),
+    members,
+    quorum(raft),
+    ...(backsUp?.volumes && !backsUp.swarm ? [] : [state]),
+    ...(snapshots ? [`The volumes were saved ${ago(snapshots)}.`] : []),
+  ].join(" ");
 }
 
 function quorum({ voters, reachable, mayFail }: Raft): string {

@@ -24,8 +24,9 @@ export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Fin
 }
 
 /** Finds the stacks that Pulumi's state has and the swarm lacks. */
-export function ofMissingStacks({ stacks = [] }: Cluster, { services }: SwarmView): Finding[] {
+export function ofMissingStacks({ stacks = [] }: Cluster, { services, violations }: SwarmView): Finding[] {
   return stacks
+    .filter(stack => !violations.some(({ about }) => about === stack))
     .filter(stack => !services.some(service => stackOf(service) === stack))
     .map(stack => ({
       about: stack,

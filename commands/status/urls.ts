@@ -1,6 +1,8 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
 import { ADDRESS_LABEL } from "../../components/network/ingress";
-import { checkUrl, type UrlStatus } from "../../components/network/url-check";
+import { hasUrl } from "../../components/network/ports";
+import type { Cluster } from "../cluster";
+import { checkPort, checkUrl, type UrlStatus } from "../../components/network/url-check";
 import type { SwarmView } from "../inspect/swarm";
 import { eachOf } from "../process";
 import { table } from "../table";
@@ -8,12 +10,26 @@ import { span } from "./facts";
 import type { Cause } from "./ports";
 
 const AT_A_TIME = 20;
+/** Enough to notice that half of all requests fail. */
+const REQUESTS = 10;
 
 /** Checks the URLs of all services that have at least one desired task. */
-export async function checkUrls({ services, routes }: SwarmView): Promise<UrlStatus[]> {
+export async function checkUrls(
+  { openPorts, controlEndpoint }: Cluster,
+  { services, routes, ports = [] }: SwarmView,
+): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
   const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
-  return eachOf(sorted, AT_A_TIME, route => checkUrl(route, address));
+  const open = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
+  const ofPorts = await eachOf(open, AT_A_TIME, async route => {
+    const found = await checkPort(route, controlEndpoint, REQUESTS);
+    // ports.ts explains a port that is closed.
+    return found && (found.status ?? route.isHttp) ? [found] : [];
+  });
+  return [
+    ...(await eachOf(sorted, AT_A_TIME, route => checkUrl(route, address, new Date(), REQUESTS))),
+    ...ofPorts.flat(),
+  ];
 }
 
 /**
@@ -27,7 +43,10 @@ export function causesOfUrls(urls: readonly UrlStatus[]): Cause[] {
       about: service,
       what,
       todo,
-      mayBeMeant: kind === "dns" || (kind === "trust" && (!leadsHere || certificateExpires !== undefined)),
+      mayBeMeant:
+        kind === "dns" ||
+        kind === "setup" ||
+        (kind === "trust" && (!leadsHere || certificateExpires !== undefined)),
     }));
   });
 }

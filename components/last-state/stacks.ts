@@ -18,6 +18,8 @@ export interface MountRecord {
   readonly mounts: readonly string[];
   /** The swarm of the last deployment. Set only for a cluster in another Pulumi stack. */
   readonly clusterId?: string;
+  /** Set when a deployment follows a successful one, whose Command a failure would remove from the state. */
+  readonly wasDeployed?: true;
 }
 
 /**
@@ -73,6 +75,23 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
     deployedFor,
     folders: Object.keys(settings?.versions?.folders ?? {}),
   };
+}
+
+const stacksInProgram = oncePerRun(
+  () => [] as { cluster: object; name: string; history: Promise<StackHistory> }[],
+);
+
+export function registerStack(cluster: object, name: string, history: Promise<StackHistory>): void {
+  stacksInProgram().push({ cluster, name, history });
+}
+
+/** Returns the stacks that the program has declared on a cluster so far, and that were ever deployed successfully. */
+export async function deployedStacksOn(cluster: object): Promise<string[]> {
+  const names = stacksInProgram().map(async stack => {
+    const { isNew, deployedFor, record } = await stack.history;
+    return stack.cluster === cluster && !isNew && (deployedFor ?? record?.wasDeployed) ? [stack.name] : [];
+  });
+  return (await Promise.all(names)).flat();
 }
 
 /** Returns the Docker stacks in a state, including those whose deployment has failed. */

@@ -72,6 +72,23 @@ const NOT_HTTP = [
 
 export const mayBeHttp = (port: number): boolean => !NOT_HTTP.includes(port);
 
+/** Returns the first and the last port of each range that is open to everyone, and that may have a web server. */
+export function httpRanges({ toAll }: OpenPortsOutput): number[][] {
+  return toAll.flatMap(text => {
+    const range = parsePorts(text);
+    if (range?.protocol !== "tcp") return [];
+    const gaps = NOT_HTTP.filter(port => range.first <= port && port <= range.last);
+    return [range.first - 1, ...gaps].flatMap((before, i) => {
+      const last = (gaps[i] ?? range.last + 1) - 1;
+      return before < last ? [[before + 1, last]] : [];
+    });
+  });
+}
+
+/** Returns whether a published TCP port is shown and checked as a URL, in a cluster without an ingress. */
+export const hasUrl = (port: number, open: OpenPortsOutput): boolean =>
+  mayBeHttp(port) && accessTo(port, "tcp", open) === "all";
+
 /** Returns the URL of a web server at a published port. */
 export const urlAt = (address: string, port: number): string =>
   `http${port === 443 ? "s" : ""}://${address}:${port}`;

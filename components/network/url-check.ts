@@ -1,15 +1,18 @@
 /**
- * Checks a service's public URL (from `x-ports` in its compose file) by requesting it from this machine, as a visitor
+ * Checks a service's public URL (from `x-ports`, or a published port) by requesting it from this machine, as a visitor
  * would. Both `pulumi up` and the `status` command use this check.
  */
 import * as assert from "node:assert/strict";
-import type { IncomingMessage } from "node:http";
+import { type IncomingMessage, request as plainRequest } from "node:http";
 import { request } from "node:https";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 
 import { lookUp } from "./name-lookup";
+import { urlAt } from "./ports";
 
 const TIMEOUT_MS = 15_000;
+/** No further request begins after this long. A port that is not known to speak HTTP gets no longer to respond. */
+const SHORT_MS = 5000;
 const DAY_MS = 86_400_000;
 /**
  * A certificate that expires in fewer days than this is reported as a problem. DigitalOcean and Traefik renew
@@ -30,14 +33,22 @@ export interface Route {
   readonly allows5xx?: boolean;
 }
 
+/** A published port of a cluster without an ingress. */
+export interface PortRoute extends Pick<Route, "service" | "allows5xx"> {
+  readonly port: number;
+  /** Whether the port has spoken HTTP before. Otherwise it may have another protocol. */
+  readonly isHttp?: boolean;
+}
+
 /** A reason why a URL does not work for visitors. */
 export interface UrlProblem {
   /**
    * `answer`: the request did not reach the service. `connection`: no response arrived, possibly because of this
    * machine's network. `dns`: the hostname does not point to the ingress. `trust`: the certificate is not valid for
    * visitors. `expiry`: the certificate was not renewed in time. `status`: the service responded with a server error.
+   * `setup`: the response is typical of an application that is not set up for its URL, but an API may respond so.
    */
-  readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry" | "status";
+  readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry" | "status" | "setup";
   /** `what` describes the problem, and `todo` the fix. Each is a sentence without a full stop. */
   readonly what: string;
   readonly todo: string;
@@ -66,12 +77,22 @@ interface HttpResult {
  * Checks the HTTP response, the certificate and the DNS records of a URL.
  * @param address - The public address of the ingress, with a port unless the port is 443. If omitted, the hostname is
  * resolved by DNS.
+ * @param requests - How many requests to send at most, as only some of the service's tasks may be broken.
  */
-export async function checkUrl(route: Route, address?: string, now = new Date()): Promise<UrlStatus> {
+export async function checkUrl(
+  route: Route,
+  address?: string,
+  now = new Date(),
+  requests = 2,
+): Promise<UrlStatus> {
   const { url, service } = route;
   const { hostname, pathname } = new URL(url.replace("*", "ingress-check"));
   const [result, records] = await Promise.all([
-    get(hostname, pathname, address).catch((error: unknown) => reasonOf(error)),
+    sample(
+      requests,
+      () => get(hostname, pathname, address),
+      ({ response }) => response,
+    ).catch((error: unknown) => reasonOf(error)),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
   if (typeof result === "string") {
@@ -86,6 +107,58 @@ export async function checkUrl(route: Route, address?: string, now = new Date())
     ...(result.isForHost && { certificateExpires: result.expires.toISOString() }),
     problems: [...responseProblems(route, result), ...records, ...certificateProblems(hostname, result, now)],
   };
+}
+
+/** Checks the URL of a published port. Returns nothing for a port that accepts the connection, but does not speak HTTP. */
+export async function checkPort(
+  route: PortRoute,
+  address: string,
+  requests = 2,
+): Promise<UrlStatus | undefined> {
+  const { port, service } = route;
+  const url = urlAt(address, port);
+  let { isHttp } = route;
+  const send = () =>
+    new Promise<IncomingMessage>((resolve, reject) => {
+      const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
+      const options = { rejectUnauthorized: false, agent: false, signal };
+      const sent = (url.startsWith("https") ? request : plainRequest)(url, options, response => {
+        isHttp = true;
+        resolve(response.destroy());
+      });
+      sent.on("error", reject).end();
+    });
+  try {
+    const response = await sample(requests, send, own => own);
+    return {
+      url,
+      service,
+      status: response.statusCode,
+      problems: statusProblems({ ...route, url }, response, String(port)),
+    };
+  } catch (error) {
+    if (!isHttp && reasonOf(error) !== "ECONNREFUSED") return undefined;
+    const what = `${url} does not respond to this machine (${reasonOf(error)})`;
+    return {
+      url,
+      service,
+      problems: [{ kind: "connection", what, todo: `\`digitalocean-swarm logs ${service}\` may show why` }],
+    };
+  }
+}
+
+/** Repeats a request until it gives a server error, and returns the last result. */
+async function sample<Result>(
+  requests: number,
+  send: () => Promise<Result>,
+  responseOf: (result: Result) => IncomingMessage,
+): Promise<Result> {
+  const deadline = Date.now() + SHORT_MS;
+  for (let sent = 1; ; sent++) {
+    const result = await send();
+    if (sent >= requests || Date.now() > deadline || (responseOf(result).statusCode ?? 0) >= 500)
+      return result;
+  }
 }
 
 /** Sends a GET request. The request contains no secret, so it is sent even if the server's certificate is invalid. */
@@ -118,7 +191,8 @@ function reasonOf(error: unknown): string {
  * Checks that the response came from the right service. A 4xx status is accepted: not every application has a page
  * at `/`.
  */
-function responseProblems({ url, service, ids, allows5xx }: Route, { response }: HttpResult): UrlProblem[] {
+function responseProblems(route: Route, { response }: HttpResult): UrlProblem[] {
+  const { url, service, ids, allows5xx } = route;
   const { statusCode = 0, headers } = response;
   const problem = (what: string, todo: string): UrlProblem[] => [
     { kind: "answer", what: `${url} ${what}`, todo },
@@ -148,13 +222,38 @@ function responseProblems({ url, service, ids, allows5xx }: Route, { response }:
       `responds with ${statusCode}, because ${service} does not respond to the proxy`,
       "Check the port in the service's `x-ports`, and the service's log",
     );
-  if (statusCode < 500 || allows5xx) return [];
-  if (length)
+  if (length && !allows5xx)
     return problem(
       `responds with ${statusCode}, because ${service} does not reach its backend`,
       "`digitalocean-swarm logs` with the backend's name may show why",
     );
-  const label = `digitalocean-swarm.allow-5xx: "${url.replace("https://", "")}"`;
+  return statusProblems(route, response, url.replace("https://", ""));
+}
+
+/** @param name - What stands for the URL in the label that allows a 5xx status. */
+function statusProblems(
+  { url, service, allows5xx }: Omit<Route, "ids">,
+  { statusCode = 0, headers: { location } }: IncomingMessage,
+  name: string,
+): UrlProblem[] {
+  const { hostname, href } = new URL(url.replace("*", "ingress-check"));
+  if (statusCode === 400) {
+    const todo = `Unless that is intended, add ${hostname} to the application's allowed hosts, such as Django's ALLOWED_HOSTS`;
+    return [{ kind: "setup", what: `${url} responds with 400`, todo }];
+  }
+  if (
+    statusCode >= 300 &&
+    statusCode < 400 &&
+    location &&
+    URL.canParse(location, href) &&
+    new URL(location, href).href === href
+  ) {
+    const todo =
+      "The application usually takes the request for plain HTTP: let it trust the header X-Forwarded-Proto, or turn off its redirect to HTTPS";
+    return [{ kind: "setup", what: `${url} redirects to itself`, todo }];
+  }
+  if (statusCode < 500 || allows5xx) return [];
+  const label = `digitalocean-swarm.allow-5xx: "${name}"`;
   const todo = `\`digitalocean-swarm logs ${service}\` may show why. If this status is intended, add \`${label}\` to the service's \`deploy.labels\``;
   return [{ kind: "status", what: `${url} responds with ${statusCode}`, todo }];
 }
@@ -177,7 +276,7 @@ function certificateProblems(host: string, result: HttpResult, now: Date): UrlPr
   const { expires, isForHost, distrust } = result;
   if (!isForHost) {
     const todo =
-      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
+      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy; if it does, `digitalocean-swarm logs traefik` shows why that fails. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
   if (expires.getTime() - now.getTime() < RENEWED_DAYS * DAY_MS) {

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Turns alerts on or off. Every node reports on its disks through a port of its address in the swarm, and reads nothing from it.
-# In: PORT (0 turns alerts off), URL (secret; empty for a worker), IS_FIRST (true for the manager that tests the URL).
+# In: PORT (0 turns alerts off), URL (secret; empty for a worker),
+#     SET_UP (JSON for alerts/set_up.py; secret; empty except on the first manager).
 . shared/lib.sh
 . shared/units.sh
 
@@ -15,7 +16,7 @@ main() {
     say "alerts are now off"
     return
   fi
-  [[ $IS_FIRST != true ]] || printf %s "$URL" | python3 -ES -m alerts.heartbeat "$NODE"
+  [[ ! $SET_UP ]] || printf %s "$SET_UP" | python3 -ES -m alerts.set_up "$NODE"
   local address root
   address=$(swarm_field .Swarm.NodeAddr)
   root=$(swarm_field .DockerRootDir)

@@ -12,6 +12,7 @@ import time
 
 from shared.engine import EngineError, Json, ask
 from shared.progress import run_step, say
+from shared.reserve import keep_reserve
 
 # Has an empty file for each unused image. Its time is when the image was first seen unused.
 UNUSED = pathlib.Path(os.environ.get("UNUSED", "/var/lib/digitalocean-swarm/unused-images"))
@@ -22,6 +23,7 @@ NEEDS_LOGIN = "unauthorized|denied|no basic auth credentials|authentication requ
 
 
 def main(node: str, days: int) -> None:
+    keep_reserve(ask("GET", "/info").get("DockerRootDir", ""))
     used = {one["ImageID"] for one in ask("GET", "/containers/json", all=1)}
     images = ask("GET", "/images/json")
     unused = {one["Id"]: one for one in images if one["Id"] not in used}

@@ -8,6 +8,7 @@ import time
 from alerts import URL_FILE
 from shared.engine import EngineError, ask
 from shared.progress import fail
+from shared.reserve import keep_reserve
 from shared.service_labels import INGRESS_LABEL, JOB_LABEL, RUN_LABEL
 
 
@@ -16,7 +17,9 @@ def has_service(label: str) -> bool:
 
 
 def main(node: str) -> None:
-    here = ask("GET", "/info")["Swarm"]
+    info = ask("GET", "/info")
+    keep_reserve(info["DockerRootDir"])
+    here = info["Swarm"]
     if not here["ControlAvailable"] or not ask("GET", f"/nodes/{here['NodeID']}")["ManagerStatus"].get(
         "Leader"
     ):

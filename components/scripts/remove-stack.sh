@@ -61,6 +61,8 @@ main() {
     echo "stack $STACK: keeps the services that others have deployed, and its networks, configs and secrets" >&2
     return
   fi
+  # See alerts/stacks.py.
+  docker config ls --quiet --filter "label=digitalocean-swarm.expected-stack=$STACK" | xargs -r docker config rm
   while docker stack ps "$STACK" &>/dev/null && ((SECONDS < LIMIT / 2)); do sleep 0.3; done
   for kind in secret config network; do remove_all $kind; done
   [[ $VOLUMES == keep-volumes ]] || remove_volumes

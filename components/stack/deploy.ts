@@ -105,7 +105,7 @@ export function deploy(
     {
       parent,
       protect: false,
-      dependsOn: [removal, copied, recordMounts(context, mounts, copied)],
+      dependsOn: [removal, copied, recordMounts(context, mounts, attempt, copied)],
       deleteBeforeReplace: true,
       // Redeploy only when the triggers change. In particular, `create` contains the names of other stacks that were
       // removed, and removing another stack must not redeploy this one.

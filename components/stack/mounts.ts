@@ -45,17 +45,23 @@ function sourcesIn(stack: string, file: unknown): string[] {
  * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the record while the manager is unreachable.
  */
 export function recordMounts(
-  { resourceName, name, parent, clusterId }: StackContext,
+  { resourceName, name, parent, clusterId, history }: StackContext,
   mounts: pulumi.Output<Mounts>,
+  attempt: pulumi.Output<string>,
   copied: pulumi.Resource,
 ): pulumi.Resource {
-  const stdin = pulumi.all([mounts, clusterId]).apply(([{ earlier_mounts, new_mounts }, id]) =>
-    JSON.stringify({
-      stack: name,
-      mounts: [...earlier_mounts, ...new_mounts],
-      clusterId: id,
-    } satisfies MountRecord),
-  );
+  const stdin = pulumi
+    .all([mounts, clusterId, attempt])
+    .apply(async ([{ earlier_mounts, new_mounts }, id, next]) => {
+      const { record, deployedFor } = await history;
+      return JSON.stringify({
+        stack: name,
+        mounts: [...earlier_mounts, ...new_mounts],
+        clusterId: id,
+        // The record changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
+        wasDeployed: deployedFor && !deployedFor.includes(next) ? true : record?.wasDeployed,
+      } satisfies MountRecord);
+    });
   return new local.Command(
     `${resourceName}-stack-mounts`,
     { stdin },

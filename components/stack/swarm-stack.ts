@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
-import { historyOf } from "../last-state/stacks";
+import { historyOf, registerStack } from "../last-state/stacks";
 import { otherClusters, withOwnCluster } from "../ssh/access";
 import { machineErrors } from "../ssh/machine";
 import { resultOf } from "../swarm/commands/result";
@@ -85,6 +85,7 @@ export class SwarmStack extends pulumi.ComponentResource {
         openPorts: cluster?.openPorts,
         ...otherClusters.get(args.cluster),
       };
+      if (cluster) registerStack(cluster.resource, inSwarm, common.history);
       const plan = planOf(context);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });

@@ -5,7 +5,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
 import { hasEngine, known } from "../common/run";
-import { checkUrl, type Route, type UrlStatus } from "../network/url-check";
+import { hasUrl } from "../network/ports";
+import { checkPort, checkUrl, type PortRoute, type Route, type UrlStatus } from "../network/url-check";
 import type { StackContext } from "./context";
 import { ingressOf } from "./own-ingress";
 
@@ -14,11 +15,18 @@ import { ingressOf } from "./own-ingress";
  * respond.
  */
 const RETRY_TIMEOUT_MS = 90_000;
+/** How long a program may take to listen on a published port. It only causes a warning. */
+const PORT_TIMEOUT_MS = 10_000;
 const PAUSE_MS = 1000;
 
 /** The result of a stack's latest deployment. */
 export interface Deployed {
-  readonly services: readonly { readonly name: string; readonly replicas: number; readonly urls: string[] }[];
+  readonly services: readonly {
+    readonly name: string;
+    readonly replicas: number;
+    readonly urls: string[];
+    readonly ports: string[];
+  }[];
   readonly stdout: string;
   /** Whether the deployment ran during this `pulumi up`, rather than an earlier one. */
   readonly isNew: boolean;
@@ -32,16 +40,17 @@ export interface Deployed {
 export async function checkUrls(context: StackContext, deployed: Deployed): Promise<void> {
   const { subject, cluster, parent } = context;
   const recorded = routesOf(deployed);
-  if (recorded.routes.length === 0 || pulumi.runtime.isDryRun() || !hasEngine()) return;
+  if (pulumi.runtime.isDryRun() || !hasEngine()) return;
   const own = cluster && ingressOf(cluster.resource);
   // The deployment script prints the ingress's address. Trust that address only if the script ran in this `pulumi up`,
   // because an ingress in another project may have changed its address since an earlier run.
   const fresh = deployed.isNew && recorded.address ? recorded.address : undefined;
-  const address = own ? await known(own.address) : fresh;
+  const address = own && recorded.routes.length > 0 ? await known(own.address) : fresh;
   const deadline = Date.now() + (deployed.isNew ? RETRY_TIMEOUT_MS : 0);
   const all = await Promise.all(
     recorded.routes.map(route => waitForResponse(route, address, deadline, parent)),
   );
+  if (!own && all.length === 0) all.push(...(await checkPorts(context, deployed)));
   const errors: string[] = [];
   for (const { url, service, problems } of all) {
     if (problems.length === 0) void pulumi.log.info(`${service} serves ${url}`, parent);
@@ -53,6 +62,34 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
     throw new UserError(
       `${subject} is deployed and healthy, but visitors cannot reach it:${errors.map(error => `\n  - ${error}`).join("")}`,
     );
+}
+
+/** Checks the URLs that a cluster without an ingress has at its control endpoint. */
+async function checkPorts(
+  { cluster, connection }: StackContext,
+  { services, stdout, isNew }: Deployed,
+): Promise<UrlStatus[]> {
+  const [open, login] = await Promise.all([cluster && known(cluster.openPorts), known(connection)]);
+  if (!open || !login) return [];
+  // The deployment script prints the ports whose label allows a 5xx status.
+  const { ports: allowed = [] } = JSON.parse(/\{"ports".*\}$/m.exec(stdout)?.[0] ?? "{}") as {
+    ports?: PortRoute[];
+  };
+  const deadline = Date.now() + (isNew ? PORT_TIMEOUT_MS : 0);
+  const check = async (route: PortRoute): Promise<UrlStatus[]> => {
+    const status = await checkPort(route, login.host);
+    if (!status) return [];
+    return status.status || Date.now() >= deadline ? [status] : sleep(PAUSE_MS).then(() => check(route));
+  };
+  const routes = services.flatMap(({ name, replicas, ports }) =>
+    ports
+      .filter(text => replicas > 0 && text.endsWith("/tcp") && hasUrl(parseInt(text), open))
+      .map(
+        text =>
+          allowed.find(({ port }) => port === parseInt(text)) ?? { port: parseInt(text), service: name },
+      ),
+  );
+  return (await Promise.all(routes.map(check))).flat();
 }
 
 /**

@@ -39,6 +39,10 @@ interface ClusterFacts {
   readonly isNew: pulumi.Output<boolean>;
   /** Value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
+  /** The ranges of published ports that have a URL at the control endpoint. */
+  readonly httpPorts: pulumi.Output<number[][]>;
+  /** Returns the program's stacks on this cluster that have been deployed before. */
+  readonly deployedStacks: () => Promise<string[]>;
   /** The entries of `deleteData` that do not name a block volume. */
   readonly unmatched: Promise<string[]>;
   /** The names of the nodes that are configured to store Docker's volumes on a block volume. */

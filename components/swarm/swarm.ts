@@ -17,7 +17,7 @@ import { retireRotations } from "./released-states";
 import { resolveSwarm, resolveSwarmNodes } from "./resolve";
 import type { ResolvedSwarmArgs } from "./resolved";
 import { SWARM } from "./table";
-import { applySetting } from "./updates/node-settings";
+import { applySettings } from "./updates/node-settings";
 import { planUpdates } from "./updates/plan";
 import { rollOut } from "./updates/rollout";
 
@@ -114,9 +114,7 @@ export class Swarm extends pulumi.ComponentResource {
     // joined and have their roles and labels.
     const change = recordSettings(`${name}-managers`, settingsOfManagers(resolved), this);
     const served = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
-    this.scheduled = pulumi
-      .all(timers.map(timer => applySetting(context, members, timer)))
-      .apply(all => all.flat());
+    this.scheduled = applySettings(context, members, timers);
     backUp(context, clusterId, change, this.settled);
     if (software)
       rollOut(context, {

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createServer as createPlainServer, type RequestListener } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -8,7 +9,8 @@ import * as path from "node:path";
 
 import { causesOfUrls, urlTable } from "../../commands/status/urls";
 import { lookUp } from "../../components/network/name-lookup";
-import { checkUrl } from "../../components/network/url-check";
+import { checkPort, checkUrl } from "../../components/network/url-check";
+import { httpRanges } from "../../components/network/ports";
 import { needing } from "../needs";
 
 const test = needing("openssl");
@@ -21,6 +23,14 @@ const PROXIED = { via: "1.1 traefik", "x-route-id": "own" };
 let server: Server;
 let answer: { status: number; headers: Record<string, string> };
 let asked: string;
+/** Statuses that the next requests get instead. 0 closes the connection. */
+let statuses: number[] = [];
+const respond: RequestListener = (request, response) => {
+  asked = `${request.headers.host}${request.url}`;
+  const status = statuses.shift() ?? answer.status;
+  if (status) response.writeHead(status, answer.headers).end();
+  else response.destroy();
+};
 const address = () => `127.0.0.1:${(server.address() as AddressInfo).port}`;
 
 beforeAll(async () => {
@@ -31,10 +41,7 @@ beforeAll(async () => {
   const pem = execFileSync("openssl", ["req", "-x509", "-days", "60", ...key, ...names], { stdio: "pipe" });
   const privateKey = readFileSync(file);
   rmSync(folder, { recursive: true });
-  server = createServer({ key: privateKey, cert: pem }, (request, response) => {
-    asked = `${request.headers.host}${request.url}`;
-    response.writeHead(answer.status, answer.headers).end();
-  });
+  server = createServer({ key: privateKey, cert: pem }, respond);
   await once(server.listen(0, "127.0.0.1"), "listening");
 });
 afterAll(() => void server.close());
@@ -110,4 +117,38 @@ test("status lists a URL, and fails only for what nobody can have meant", async 
   expect(urlTable([await checkUrl(ROUTE, address())], new Date())).toMatch(
     /api +shop_web +200 +[\d-]{10} \(in 59 days\)/,
   );
+});
+
+/** tests/python/test_urls.py gives the same cases to the alerts, for which a warning is no problem. */
+const CASES = JSON.parse(readFileSync(path.join(__dirname, "../url-cases.json"), "utf8")) as ({
+  name: string;
+  statuses: number[];
+  headers: Record<string, string>;
+  result: string;
+} & Partial<Record<"allows5xx" | "isPort" | "hasCertificate" | "pointsHere", boolean>>)[];
+
+test.each(CASES)(
+  "$name",
+  async ({ allows5xx, isPort, hasCertificate = true, pointsHere = true, ...given }) => {
+    statuses = given.statuses.slice(0, -1);
+    answer = { status: given.statuses.at(-1) ?? 0, headers: given.headers };
+    if (!pointsHere) pointsTo([]);
+    const plain = createPlainServer(respond);
+    await once(plain.listen(0, "127.0.0.1"), "listening");
+    const route = { ...ROUTE, allows5xx, url: `https://shop.example.${hasCertificate ? "org" : "net"}` };
+    const { port } = plain.address() as AddressInfo;
+    const status = await (isPort ? checkPort({ ...route, port }, "127.0.0.1") : checkUrl(route, address()));
+    plain.close();
+    const causes = causesOfUrls(status ? [status] : []).filter(
+      ({ what }) => !what.includes("does not trust"),
+    );
+    expect(
+      causes.find(({ mayBeMeant }) => !mayBeMeant)?.what ?? (causes.length > 0 ? "warning" : "ok"),
+    ).toContain(given.result);
+  },
+);
+
+test("the alerts get the open ports without those of databases", () => {
+  const toAll = ["80/tcp", "81/udp", "5432/tcp", "6000-7000/tcp"];
+  expect(httpRanges({ toAll, toSome: ["82/tcp"] }).join(" ")).toBe("80,80 6000,6378 6380,7000");
 });

@@ -10,11 +10,11 @@ from test_checks import with_history
 
 from alerts.problems import advance, alerted, public_text
 from checks.swarm import check_swarm
-from checks.urls import problems_of
+from checks.urls import certificate_problems
 from checks.violation import Rule, Violation
+from model.jobs import Triggers
 from model.quorum import Quorum
 from model.swarm import Swarm
-from model.traefik import Route
 
 RULES = {"r": Rule.RUNNING, "c": Rule.CRASH_LOOP, "j": Rule.JOB}
 
@@ -42,8 +42,13 @@ def test_a_message_quotes_no_error_of_a_task():
 def test_a_certificate_is_reported_before_it_ends(tmp_path):
     command = f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a.org -days 20 -keyout {tmp_path}/key"
     der = ssl.PEM_cert_to_DER_cert(subprocess.check_output(command.split(), text=True))
-    proxy = SimpleNamespace(
-        request=lambda *_: SimpleNamespace(status=200), problem_in=lambda *_: None, certificate=lambda _: der
-    )
+    proxy = SimpleNamespace(certificate=lambda _: der)
     times = (time.time() + days * 86400 for days in (0, 10))
-    assert [len(list(problems_of(proxy, Route("a.org", "web", ()), now))) for now in times] == [0, 1]
+    assert [len(list(certificate_problems(proxy, "a.org", now, True))) for now in times] == [0, 1]
+
+
+@pytest.mark.parametrize(
+    ("cron", "hours"), [("0 * * * *", 2), ("0 0 * * *", 20), ("0 0 * * 1-5", 20), ("", 20)]
+)
+def test_when_a_run_is_stuck(cron, hours):
+    assert Triggers(cron=cron).stuck_at(0) == hours * 3600

@@ -10,6 +10,7 @@ const TEMPLATES = ["rows-{{.Task.Slot}}", "{{.Service.Name}}-logs", "/srv/(shop"
 /** A docker command whose objects are files: `KIND/NAME`, with the owner in it. A file `stuck` has why none can be removed. */
 const DOCKER = `#!/bin/bash
 cd "$FAKE"
+[[ $* != *expected-stack* ]] || exit 0
 case "$1 $2" in
   "stack ps") exit 1 ;;
   *" ls") for one in $(ls "$1" 2>/dev/null); do [[ $* != *owner=* || $* == *owner=$(<"$1/$one")* ]] && echo "$one"; done; true ;;

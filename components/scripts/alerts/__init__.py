@@ -3,3 +3,5 @@
 from pathlib import Path
 
 URL_FILE = Path("/etc/digitalocean-swarm/alerts-url")
+# The config with the fields `address`, `ranges` and `http_ports` of checks.urls.UrlCheck.
+URLS_CONFIG = "digitalocean-swarm-urls"

@@ -1,60 +1,104 @@
-"""Runs the checks, and sends the result. As a program, it tests the URL on stdin."""
+"""Runs the checks, and sends the result."""
 
 import http.client
-import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from urllib.error import HTTPError
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
-from alerts import URL_FILE
-from alerts.problems import advance, alerted
-from checks.backups import volume_backups
+from alerts import URL_FILE, URLS_CONFIG
+from alerts.problems import advance, alerted, failing_urls
+from alerts.stacks import missing_stacks, stack_records, starting_services
+from checks.backups import BackupState, volume_backups
 from checks.hosts import host_problems
 from checks.swarm import check_swarm
-from checks.urls import url_problems
+from checks.urls import UrlCheck, serving
 from client.inspect import inspect_networks, inspect_quorum
+from client.parse import parse_time
 from client.state import State, find_config
 from data.inventory import take_inventory
-from shared.engine import EngineError
+from model.swarm import Swarm
 from shared.progress import fail
+from shared.swarm import noted_generation
 
 # The problems are kept in the swarm, so that a new leader does not announce a recovery.
 STATE = "digitalocean-swarm-alerts"
 REQUEST_SECONDS = 15
+NOT_FOUND = 404
 
 
 def report(node: str) -> None:
     swarm = replace(take_inventory(node).swarm, networks=inspect_networks(node))
-    found = [
-        *check_swarm(swarm, inspect_quorum(swarm.nodes), volume_backups(swarm, may_cache=True)),
-        *host_problems(swarm),
-        *url_problems(swarm),
-    ]
     url, state = URL_FILE.read_text(), State(STATE, find_config(STATE))
+    saved = State(URLS_CONFIG, find_config(URLS_CONFIG))
+    if not saved.config and not swarm.services and noted_generation() > 0:
+        # This is a new swarm, which `pulumi up` has not told yet what it should run.
+        return
+    records, backups = stack_records(node), volume_backups(swarm, may_cache=True)
+    starting, settings = starting_services(swarm, records), saved.value
+    urls = UrlCheck(
+        settings.get("address", ""),
+        settings.get("ranges", []),
+        failing_urls(state.value),
+        {*settings.get("http_ports", [])},
+    )
+    found = [
+        *missing_stacks(swarm, records),
+        *(
+            own
+            for own in check_swarm(swarm, inspect_quorum(swarm.nodes), backups)
+            if own.about not in starting
+        ),
+        *host_problems(swarm),
+        *urls.run(swarm, starting),
+    ]
     problems = advance(state.value, swarm, found)
     before, now = alerted(state.value), alerted(problems)
     if before and now.keys() - before.keys():
         # The receiver notifies only when the state changes.
         post(node, url, "This is not a recovery: another problem follows.")
     if now:
-        send(node, url, (now[key] for key in sorted(now, key=lambda key: key in before)))
+        send_problems(node, url, (now[key] for key in sorted(now, key=lambda key: key in before)))
     # Success is sent only after this write. If the swarm cannot store a finding, the silence gives an alert.
     state.write(problems)
+    if saved.config:
+        saved.write({**settings, "http_ports": sorted(urls.http_ports)})
     if not now:
-        send(node, url, [])
+        verdict = "No problem has lasted for three minutes yet." if problems else "Nothing is wrong."
+        post(node, url, f"{verdict}\n{coverage(swarm, urls.checked, starting, backups)}")
 
 
-def send(node: str, url: str, problems: Iterable[str]) -> None:
-    if text := "\n\n".join(problems):
-        parts = urlsplit(url)
-        failure = parts._replace(path=f"{parts.path.rstrip('/')}/fail").geturl()
-        post(node, failure, f"{text}\n\n`digitalocean-swarm status` shows more.")
-    else:
-        post(node, url, "Nothing is wrong.")
+def coverage(swarm: Swarm, urls: Sequence[str], starting: set[str], backups: Sequence[BackupState]) -> str:
+    """Says what a success is based on."""
+    services = [own.name for own in serving(swarm) if own.name not in starting and not own.spec.is_run]
+    times = [parse_time(found.last) for found in backups if found.last]
+    lacking = [found.target.name for found in backups if not found.last]
+    parts = [f"Checked {listed(urls, 'URL')} and {listed(services, 'service')}"]
+    parts += [f"Still being deployed: {', '.join(sorted(starting))}"] if starting else []
+    if times:
+        parts.append(f"The oldest volume backup is {(swarm.now - min(times)) / 3600:.1f} hours old")
+    if lacking or not times:
+        parts.append(f"There is no backup of {', '.join(lacking) or 'any volume'}")
+    return f"{'. '.join(parts)}."
 
 
-def post(node: str, url: str, text: str) -> None:
+def listed(names: Sequence[str], noun: str) -> str:
+    return (
+        f"{len(names)} {noun}{'s' * (len(names) > 1)} ({', '.join(sorted(names))})" if names else f"no {noun}"
+    )
+
+
+def send_problems(node: str, url: str, problems: Iterable[str]) -> None:
+    parts = urlsplit(url)
+    failure = parts._replace(path=f"{parts.path.rstrip('/')}/fail").geturl()
+    # A receiver without that path, such as Uptime Kuma, notices the silence instead.
+    post(
+        node, failure, "\n\n".join([*problems, "`digitalocean-swarm status` shows more."]), may_be_absent=True
+    )
+
+
+def post(node: str, url: str, text: str, may_be_absent: bool = False) -> None:
     """The URL is secret, so no error quotes it."""
     headers = {"User-Agent": "digitalocean-swarm", "Content-Type": "text/plain; charset=utf-8"}
     try:
@@ -64,6 +108,8 @@ def post(node: str, url: str, text: str) -> None:
                 return
             reason = "the check was not found"
     except OSError as error:
+        if may_be_absent and isinstance(error, HTTPError) and error.code == NOT_FOUND:
+            return
         reason = str(error)
     except (ValueError, http.client.HTTPException) as error:
         reason = type(error).__name__
@@ -72,10 +118,3 @@ def post(node: str, url: str, text: str) -> None:
         f"alerts.url does not accept a report ({reason}). Copy the check's ping URL again,"
         " and check that `firewall.outbound` allows it",
     )
-
-
-if __name__ == "__main__":
-    try:
-        send(sys.argv[1], sys.stdin.read(), alerted(State(STATE, find_config(STATE)).value).values())
-    except EngineError as refusal:
-        fail(sys.argv[1], str(refusal))

@@ -40,6 +40,20 @@ def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[s
     return problems
 
 
+def at_once(swarm: Swarm, found: Sequence[Violation]) -> dict[str, Problem]:
+    return {
+        key: Problem(text=own["text"], wait=0, absent=0) for key, own in advance({}, swarm, found).items()
+    }
+
+
+def failing_urls(problems: Problems) -> dict[str, bool]:
+    """Returns the URLs with a problem, each with whether that has given an alert."""
+    prefix = f"{Rule.URL.value} "
+    return {
+        key.removeprefix(prefix): not own["wait"] for key, own in problems.items() if key.startswith(prefix)
+    }
+
+
 def alerted(problems: Problems) -> dict[str, str]:
     return {key: problem["text"] for key, problem in problems.items() if not problem["wait"]}
 

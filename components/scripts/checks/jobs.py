@@ -1,14 +1,17 @@
 """Checks that jobs start on time, end, and succeed."""
 
 from collections.abc import Iterator
-from itertools import islice
 
 from checks.violation import Rule, Violation
+from client.inspect import list_objects
 from client.parse import iso_time
-from jobs.runs import Job, ended_task, job_of, name_for, outcome_of
+from jobs.runs import Job, ended_task, job_of, name_for, outcome_of, settled
 from model.health import STARTING_SECONDS, last_error
 from model.jobs import History
+from model.service import Service
 from model.swarm import Swarm
+from shared.service_labels import JOB_LABEL, RUN_LABEL
+from shared.swarm import labels_of
 
 OVERDUE_SECONDS = 300
 
@@ -19,7 +22,7 @@ def jobs_with_histories(swarm: Swarm) -> Iterator[tuple[Job, History]]:
         if service.spec.defines_job:
             job = job_of(swarm.services, name)
             task = ended_task(job.run) if job.history.started else None
-            yield job, job.history.ended(*outcome_of(task)) if task else job.history
+            yield job, job.history.ended(*outcome_of(task)) if task else settled(job, swarm.now)
 
 
 def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
@@ -36,10 +39,41 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
             yield Violation(Rule.RUNNING, name, f"the job {name} was not started at {iso_time(due)}", todo)
         elif history.started and job.run:
             is_waiting = job.run.waiting_tasks and now - history.started > STARTING_SECONDS
-            if is_waiting or next(islice(job.triggers.after(history.started), 1, None), now) < now:
+            if is_waiting or job.triggers.stuck_at(history.started) < now:
                 state = last_error(job.run) or (
-                    "it has not begun" if is_waiting else "it has outlasted two due times"
+                    "it has not begun"
+                    if is_waiting
+                    else f"it has run for {(now - history.started) // 60:.0f} minutes"
                 )
                 what = f"the job {name} is stuck in its run of {iso_time(history.started)}: {state}"
-                todo = f"{logs}. To stop it, run `docker service rm {name_for(name, 'run')}` on a manager"
-                yield Violation(Rule.RUNNING, name, what, todo)
+                yield Violation(Rule.RUNNING, name, what, f"{logs}. {how_to_stop(swarm, job.run)}")
+    for name, run in orphaned_runs(swarm).items():
+        if not ended_task(run):
+            todo = f"`digitalocean-swarm logs {name}` shows its output. {how_to_stop(swarm, run)}"
+            yield Violation(Rule.RUNNING, name, f"the job {name} was removed, but its run continues", todo)
+
+
+def how_to_stop(swarm: Swarm, run: Service) -> str:
+    """A run that is killed keeps its log, and cannot pass for a success."""
+    for task in swarm.active_tasks(run):
+        if (node := swarm.node(task.node_id)) and task.has_container:
+            command = (
+                f"digitalocean-swarm ssh {node.name or node.hostname} docker kill {task.container_id[:12]}"
+            )
+            return f"To stop it, run `{command}`"
+    return f"To stop it, run `docker service rm {run.name}` on a manager"
+
+
+def orphaned_runs(swarm: Swarm) -> dict[str, Service]:
+    runs = {own.spec.label(RUN_LABEL): own for own in swarm.services.values() if own.spec.is_run}
+    return {name: run for name, run in runs.items() if name not in swarm.services}
+
+
+def removed_jobs(who: str, swarm: Swarm) -> dict[str, str]:
+    """Returns the removed jobs that still have a run or its log, each with the ID of the run's service."""
+    specs = (config["Spec"] for config in list_objects(who, "configs", label=[JOB_LABEL]))
+    logged = {
+        job for spec in specs if spec["Name"] == name_for(job := labels_of(spec).get(JOB_LABEL, ""), "log")
+    }
+    runs = {name: run.id for name, run in orphaned_runs(swarm).items()}
+    return {**dict.fromkeys(logged - swarm.services.keys(), ""), **runs}

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import dataclass
 from enum import Enum, auto
+from functools import cache
 from typing import Optional
 
 from model.spec import ServiceSpec
@@ -111,11 +112,7 @@ class Proxy:
         )
         if not self.is_direct and not self.via:
             return plain
-        # The certificate is not verified: Traefik may still serve its default certificate, and no secret
-        # leaves this host.
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        return context.wrap_socket(plain, server_hostname=host)
+        return unverified_tls().wrap_socket(plain, server_hostname=host)
 
     def certificate(self, host: str) -> bytes:
         """Returns the host's certificate in DER; empty if it has none yet."""
@@ -125,3 +122,18 @@ class Proxy:
         except OSError:
             return b""
         return shown if shown and b"TRAEFIK DEFAULT CERT" not in shown else b""
+
+
+@cache
+def unverified_tls() -> ssl.SSLContext:
+    """Traefik may still serve its default certificate, and no secret leaves this host."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return context
+
+
+def addresses_of(host: str) -> list[str]:
+    try:
+        return socket.gethostbyname_ex(host)[2]
+    except OSError:
+        return []

@@ -16,6 +16,7 @@ class Rule(Enum):
     CRASH_LOOP = "crash-loop"
     # A service of a stack was removed by hand.
     REMOVED = "removed"
+    STACK = "stack"
     # A deployment has stopped a service, and has neither removed it nor started it again.
     HANDED_OVER = "handed-over"
     # A server was scaled to 0 by hand.

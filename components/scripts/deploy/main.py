@@ -9,6 +9,7 @@ import sys
 from collections.abc import Mapping
 from dataclasses import replace
 
+from alerts.stacks import deploying, expect_stack, has_alerts
 from backups.history import record_deletions
 from checks.proxy import Proxy
 from client.inspect import list_of_stack
@@ -43,6 +44,7 @@ from deploy.plan.versions import tags_to_look_up
 from model.backups import OFF, mode_of, not_backed_up
 from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
+from model.ports import port_routes
 from model.swarm import Swarm
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged
@@ -67,10 +69,20 @@ def main() -> None:
         plan = with_health_checks(plan, swarm, images)
         show(console, swarm, facts, plan, images)
         plan = with_logins(client, plan, swarm.created_at)
-        services = Deployment(client, lock, swarm, facts, plan).run()
+        # The services may take that long, and then their URLs.
+        seconds = 2 * request.seconds + plan.extra_seconds
+        with deploying(console.who, swarm, request.name, plan.services, seconds):
+            services = Deployment(client, lock, swarm, facts, plan).run()
         record_deployment(console.who, request.name)
         if (ingress := ingress_of(swarm)) and any(service["urls"] for service in services):
             print(json.dumps(routes_output(Proxy(ingress).address, plan.routes)))
+        if ports := [
+            route.as_json
+            for own in plan.services.values()
+            for route in port_routes(own.spec)
+            if route.allows_5xx
+        ]:
+            print(json.dumps({"ports": ports}))
         print(json.dumps(services))
     except EngineError as error:
         console.fail(str(error))
@@ -126,6 +138,8 @@ class Preparation:
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
             plan = plan_deployment(request, swarm, facts, fallback)
+        if plan.waits_for_data and has_alerts():
+            expect_stack(who, swarm, request.name)
         if refusals := [*plan.refusals, *job_refusals(plan)]:
             reasons = "".join(f"\n  - {refusal}" for refusal in refusals)
             self.client.console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")

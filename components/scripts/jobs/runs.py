@@ -76,14 +76,15 @@ def finish_runs(who: str) -> None:
             name = run.spec.label(RUN_LABEL)
             if name in services:
                 record(job_of(services, name), run, task)
+            else:
+                save_log(run, log_of(run, task.error))
             remove("services", run.id)
 
 
 def record(job: Job, run: Service, task: Task) -> None:
     if str(job.history.started) != run.spec.label(STARTED_LABEL):
         return
-    log = log_tail(run.id, LOG_LINES)[-LOG_BYTES:]
-    log += f"{task.error}\n".encode() if task.error else b""
+    log = log_of(run, task.error)
     try:
         job.state.write(asdict(job.history.ended(*outcome_of(task))))
     except EngineError:
@@ -91,8 +92,18 @@ def record(job: Job, run: Service, task: Task) -> None:
         if job_of({job.name: job.definition}, job.name).history.started == job.history.started:
             raise
         return
-    remove("configs", name_for(job.name, "log"))
-    create_config(name_for(job.name, "log"), log or b"\n", job.state.labels)
+    save_log(run, log)
+
+
+def log_of(run: Service, error: str = "") -> bytes:
+    return (log_tail(run.id, LOG_LINES)[-LOG_BYTES:] + (f"{error}\n".encode() if error else b"")) or b"\n"
+
+
+def save_log(run: Service, log: bytes) -> None:
+    job = run.spec.label(RUN_LABEL)
+    if read_config(name_for(job, "log")) != log:
+        remove("configs", name_for(job, "log"))
+        create_config(name_for(job, "log"), log, {STACK_LABEL: run.spec.stack, JOB_LABEL: job})
 
 
 def start(job: Job, history: History) -> None:
@@ -130,6 +141,9 @@ def run_due_jobs(who: str, now: float) -> None:
             history = before.at(job.triggers, now)
             if history.started == before.started:
                 job.state.write(asdict(history))
+                # Somebody may remove the service of a run that is stuck, and with it the log.
+                if job.run and history.started and job.triggers.stuck_at(history.started) < now:
+                    save_log(job.run, log_of(job.run))
             else:
                 start(job, history)
                 say(who, f"started {name}")

@@ -3,7 +3,7 @@
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from itertools import takewhile
+from itertools import islice, takewhile
 
 from model.cron import due_times
 from model.spec import ServiceSpec
@@ -11,6 +11,8 @@ from shared.service_labels import JOB_LABEL
 
 # A due time counts as missed if no manager has handled it for this long.
 MISSED_SECONDS = 90
+# A daily run that takes this long is reported, which leaves time to stop it before the next is due.
+STUCK_SECONDS, DAY_SECONDS = 20 * 3600, 86400
 
 
 @dataclass(frozen=True)
@@ -31,6 +33,13 @@ class Triggers:
 
     def after(self, moment: float) -> Iterator[float]:
         return due_times(self.cron, self.timezone, moment) if self.cron else iter(())
+
+    def stuck_at(self, started: float) -> float:
+        """Returns when a run counts as stuck: at the second due time, or after 20 hours for each day of the
+        job's period."""
+        times = list(islice(self.after(started), 4))
+        period = min((later - earlier for earlier, later in zip(times, times[1:])), default=0)
+        return min([*times[1:2], started + STUCK_SECONDS * max(1, period / DAY_SECONDS)])
 
 
 @dataclass(frozen=True)

@@ -89,10 +89,14 @@ def urls_of(spec: ServiceSpec) -> list[str]:
     return spec.label(ROUTES_LABEL).split()
 
 
+def urls_with_5xx(spec: ServiceSpec) -> set[str]:
+    words = spec.label(ALLOW_5XX_LABEL).lower().replace(",", " ").split()
+    return {word.removeprefix("https://").rstrip("/") for word in words}
+
+
 def routes_of(spec: ServiceSpec, token: str = "") -> list[Route]:
     ids = tuple(spec.label(ROUTE_IDS_LABEL).split())
-    words = spec.label(ALLOW_5XX_LABEL).lower().replace(",", " ").split()
-    allowed = {word.removeprefix("https://").rstrip("/") for word in words}
+    allowed = urls_with_5xx(spec)
     return [Route(url, spec.name, ids, token, bool({"true", url.lower()} & allowed)) for url in urls_of(spec)]
 
 

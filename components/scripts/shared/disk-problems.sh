@@ -3,6 +3,7 @@
 
 # A file system is reported if it has used more than this percentage of its space or its inodes.
 MOST_USED=90
+NEARLY_FULL=97
 
 block_volume_folders() { awk '$1 ~ /^[^#]*scsi-0DO_Volume_/ { print $2 }' "${FSTAB:-/etc/fstab}"; }
 
@@ -21,7 +22,11 @@ disk_problems() {
   # Each file system is reported once, under its first mount point. One without a limit on inodes shows "-".
   df --output=source,size,pcent,ipcent,target "${folders[@]}" 2>/dev/null |
     awk 'NR > 1 && !seen[$1, $2]++ { print $3 + 0, $4 + 0, $5 }' | while read -r space inodes folder; do
-    ((space <= MOST_USED)) || problem "space $folder" "the disk $folder of $1 is $space % full" "$(how_to_free "$1" "$folder")"
+    if ((space >= NEARLY_FULL)) && stops_docker "$folder" "$2"; then
+      problem "space $folder" "the disk $folder of $1 is $space % full, so Docker cannot run" "$(how_to_start "$1" "$2")"
+    elif ((space > MOST_USED)); then
+      problem "space $folder" "the disk $folder of $1 is $space % full" "$(how_to_free "$1" "$folder")"
+    fi
     ((inodes <= MOST_USED)) || problem "inodes $folder" \
       "the disk $folder of $1 has used $inodes % of its inodes, and each new file needs one" \
       "Delete files on that node: \`du --inodes --one-file-system $folder | sort -n | tail\` shows the folders with the most"
@@ -46,6 +51,18 @@ unhealthy_since_pause() {
     done
 }
 
+# stops_docker FOLDER DATA_ROOT: whether Docker needs this file system, and has not started.
+stops_docker() {
+  [[ $1 == / || $2/ == "$1"/* ]] &&
+    [[ ! $(timeout 5 docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) =~ active|locked ]]
+}
+
+# See shared/reserve.py.
+how_to_start() {
+  local -r free="rm -f $2/digitalocean-swarm-reserve; apt-get clean; journalctl --vacuum-size=50M"
+  echo "This deletes a reserve file and old system logs, and starts Docker: \`digitalocean-swarm ssh $1 '$free; systemctl reset-failed; systemctl restart containerd docker'\`. Then run \`status\` again"
+}
+
 how_to_free() {
   local folder
   for folder in $(block_volume_folders); do
@@ -54,5 +71,6 @@ how_to_free() {
     echo "Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs \$(findmnt --noheadings --output SOURCE $folder)\` on $1"
     return
   done
-  echo "Free some space on that node: \`docker system df\` shows what uses it, and \`docker image prune\` removes untagged images"
+  local -r prune='docker container prune --force --filter label=com.docker.swarm.task.id; docker image prune --force; docker system df'
+  echo "This removes stopped tasks and untagged images, keeps all volumes, and shows what is left: \`digitalocean-swarm ssh $1 '$prune'\`. If your data needs the space, raise the pool's \`size\`, and run \`digitalocean-swarm replace $1\`"
 }

@@ -2,17 +2,21 @@
 
 from dataclasses import replace
 
+from alerts import URLS_CONFIG
+from alerts.stacks import has_alerts, missing_stacks, stack_records
 from checks.backups import volume_backups
-from checks.jobs import jobs_with_histories
+from checks.jobs import jobs_with_histories, removed_jobs
 from checks.swarm import check_swarm
-from checks.urls import served_routes
+from checks.urls import served_ports, served_routes
 from client.inspect import inspect_networks, inspect_quorum, list_objects, without_runs
 from client.parse import iso_time, parse_swarm
+from client.state import State, find_config
 from data.inventory import Inventory
 from jobs.runs import name_for
 from shared.engine import EngineError, look_at_engine
 from shared.progress import retry
 from shared.swarm import look_at_swarm
+from shared.timers import has_volume_backups, timer_of
 from volumes.dialog import COMMAND, Refusal, reply
 from volumes.look import describe_data
 
@@ -28,6 +32,8 @@ def status() -> None:
     swarm = Inventory(COMMAND, swarm).record_services().swarm
     quorum = inspect_quorum(swarm.nodes)
     backups = volume_backups(swarm)
+    stacks = list(missing_stacks(swarm, stack_records(COMMAND))) if has_alerts() else []
+    http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
     reply(
         {
             "clusterId": settings["ID"],
@@ -45,6 +51,12 @@ def status() -> None:
                 }
                 for job, history in jobs_with_histories(swarm)
             ],
+            "removedJobs": [
+                {"name": name, "service": service, "log": name_for(name, "log")}
+                for name, service in removed_jobs(COMMAND, swarm).items()
+            ],
+            "backsUp": {"volumes": has_volume_backups(), "swarm": timer_of("backup").exists()},
+            "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
             "routes": [route.as_json for route in served_routes(swarm)],
@@ -57,7 +69,7 @@ def status() -> None:
                     "containers": found.containers,
                     "nodeId": found.node_id,
                 }
-                for found in check_swarm(swarm, quorum, backups)
+                for found in (*check_swarm(swarm, quorum, backups), *stacks)
             ],
         }
     )

@@ -21,7 +21,7 @@ export function backUp(
   change: pulumi.Output<string>,
   after: readonly pulumi.Resource[],
 ): void {
-  const { backup, snapshots } = context.args;
+  const { backup, snapshots, volumeBackups } = context.args;
   const ofVolumes = snapshots ? snapshotValues(snapshots, clusterId) : {};
   for (const node of context.managers) {
     const stdin = backup
@@ -53,7 +53,7 @@ export function backUp(
       { dependsOn: [...after] },
     );
     // Logged only after the step has run, and so never in a preview or before the error of a refused `up`.
-    if (!backup && !snapshots && !pulumi.runtime.isDryRun())
+    if (!backup && !snapshots && !volumeBackups && !pulumi.runtime.isDryRun())
       pulumi
         .all([context.isNew, command.id])
         .apply(([isNew]) => isNew && void pulumi.log.info(NOTHING, command));

@@ -161,7 +161,7 @@ export interface Inputs {
         readonly SETTINGS: string;
       }
   );
-  readonly alerts: { readonly PORT: number; readonly URL: string; readonly IS_FIRST: string };
+  readonly alerts: { readonly PORT: number; readonly URL: string; readonly SET_UP: string };
   readonly "every-minute": Readonly<Record<string, never>>;
   readonly "volume-backups": { readonly SCHEDULE: string; readonly SETTINGS: string };
   /** Secret. */

@@ -72,11 +72,25 @@ export function planSetting(
   return { ...setting, steps: new Map(nodes.map(node => [node, stepOf(node)])) };
 }
 
+/** Creates the Commands of all settings. Each setting waits for the earlier ones. */
+export function applySettings(
+  context: SwarmContext,
+  members: readonly Member[],
+  settings: readonly PlannedSetting[],
+): pulumi.Output<pulumi.Resource[]> {
+  return settings.reduce(
+    (earlier, setting) =>
+      pulumi.all([earlier, applySetting(context, members, setting, earlier)]).apply(all => all.flat()),
+    pulumi.output<pulumi.Resource[]>([]),
+  );
+}
+
 /** Creates a setting's Commands. The first manager's runs first, so that a bad setting fails once, and changes no node. */
-export function applySetting(
+function applySetting(
   context: SwarmContext,
   members: readonly Member[],
   { script, stdin, steps }: PlannedSetting,
+  earlier: pulumi.Output<pulumi.Resource[]>,
 ): pulumi.Output<pulumi.Resource[]> {
   const commandsOf = (some: readonly Member[], after: pulumi.Input<unknown>) => {
     const made = some.map(async ({ node, joined }) => {
@@ -99,7 +113,10 @@ export function applySetting(
     return pulumi.output(Promise.all(made)).apply(all => all.flat());
   };
   const isFirst = ({ node }: Member) => node === context.firstManager;
-  const first = commandsOf(members.filter(isFirst), undefined);
+  const first = commandsOf(
+    members.filter(isFirst),
+    earlier.apply(commands => pulumi.all(commands.map(({ urn }) => urn))),
+  );
   const others = commandsOf(
     members.filter(member => !isFirst(member)),
     first.apply(([command]) => command?.urn),

@@ -3,7 +3,6 @@ import { createHmac } from "node:crypto";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { map } from "../../common/reader";
 import { volumeBackupInput } from "../backup/volumes";
 import { recordSettings } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
@@ -13,6 +12,7 @@ import type { NodeSetting } from "./node-settings";
 
 const OFF = "off";
 
+/** Alerts come last, so that a new cluster reports no success while its bucket refuses it. */
 export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): NodeSetting[] {
   const { volumeBackups, settings } = args;
   const backups = volumeBackups
@@ -24,7 +24,6 @@ export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.R
     : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]);
   return [
     ...imageCleanupOf(args),
-    alertsOf(args),
     {
       argument: "volumeBackups",
       script: "volume-backups",
@@ -32,24 +31,27 @@ export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.R
       version: volumeBackups ? versionOf(args, volumeBackups) : OFF,
       initial: () => OFF,
     },
+    alertsOf(args),
   ];
 }
 
 function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
-  const { alertUrl, settings, nodes } = args;
+  const { alertUrl, settings, nodes, cluster, controlAddress } = args;
   const first = nodes.find(({ role }) => role === "manager");
+  const stdin = (URL = "", SET_UP = "") =>
+    input({ PORT: settings.ports.report ?? 0, URL, SET_UP } satisfies Inputs["alerts"]);
+  const wanted = alertUrl && { url: alertUrl, address: controlAddress, ranges: cluster?.httpPorts ?? [] };
   return {
     argument: "alerts",
     script: "alerts",
-    stdin: node =>
-      map(node.role === "manager" ? (alertUrl ?? "") : "", URL =>
-        input({
-          PORT: settings.ports.report ?? 0,
-          URL,
-          IS_FIRST: String(node === first),
-        } satisfies Inputs["alerts"]),
-      ),
-    version: alertUrl ? versionOf(args, alertUrl) : OFF,
+    stdin(node) {
+      if (!wanted || node.role !== "manager") return stdin();
+      return pulumi.output(wanted).apply(async known => {
+        const stacks = (await cluster?.deployedStacks()) ?? [];
+        return stdin(known.url, node === first ? JSON.stringify({ ...known, stacks }) : "");
+      });
+    },
+    version: wanted ? versionOf(args, wanted) : OFF,
     initial: () => OFF,
   };
 }

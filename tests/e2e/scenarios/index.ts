@@ -68,6 +68,7 @@ import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
+import { TRUTHFUL_ALERTS } from "./truthful-alerts";
 import { UNATTENDED } from "./unattended";
 import { UPGRADE } from "./upgrade";
 import { VOLUME_BACKUPS } from "./volume-backups";
@@ -102,7 +103,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(LEDGERS, 1),
   MESH,
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
-  ...inParts([...UNATTENDED, ...RECOVERY, ...VOLUME_BACKUPS, VOLUME_RESTORES, DUMPS], 1),
+  ...inParts([...UNATTENDED, ...TRUTHFUL_ALERTS, ...RECOVERY, ...VOLUME_BACKUPS, VOLUME_RESTORES, DUMPS], 1),
   STRUCK,
   ERRORS,
   CHANGES,

@@ -165,6 +165,8 @@ class Plan:
     paths_to_search: frozenset[str] = frozenset()
     # The volumes and paths that would start empty. The bucket is asked whether it has their backups.
     new_data: frozenset[str] = frozenset()
+    # Whether the stack is refused because its data must be restored first.
+    waits_for_data: bool = False
     # The aliases to remove from running services before anything else. After that, the deployment is planned
     # again.
     alias_removals: Sequence[AliasRemoval] = ()

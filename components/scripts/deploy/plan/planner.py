@@ -118,6 +118,7 @@ def plan_deployment(
         locations=dict(placement.locations),
         paths_to_search=frozenset(placement.paths_to_search),
         new_data=new,
+        waits_for_data=bool(lost.keys() - swarm.may_be_deleted),
         alias_removals=isolation.removals,
         exposures=exposures,
         routes=[

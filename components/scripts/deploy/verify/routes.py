@@ -1,12 +1,11 @@
 """Verifies that the URLs of a stack reach its services, and that other stacks' URLs still work."""
 
-import socket
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Optional
 
-from checks.proxy import Problem, Proxy
+from checks.proxy import Problem, Proxy, addresses_of
 from client.inspect import poll_stack
 from deploy.apply.monitor import Monitor, Watched
 from deploy.apply.report import log_of
@@ -201,10 +200,3 @@ def suspects(monitor: Monitor, route: Route, problem: Problem) -> list[Watched]:
         own for own in site if own.plan.action.changes_tasks and own.lifecycle is not Lifecycle.ONE_OFF
     ]
     return changed if problem in SYMPTOMS or front.exits else []
-
-
-def addresses_of(host: str) -> list[str]:
-    try:
-        return socket.gethostbyname_ex(host)[2]
-    except OSError:
-        return []

@@ -1,0 +1,38 @@
+"""Tells the swarm what should be there, and tests the URL with a first report.
+
+In: url. stacks: those that Pulumi has deployed successfully. address and ranges: see checks.urls.UrlCheck.
+"""
+
+from collections.abc import Sequence
+
+from alerts import URLS_CONFIG
+from alerts.heartbeat import STATE, post, send_problems
+from alerts.problems import alerted, at_once
+from alerts.stacks import expect_stack, missing_stacks, stack_records
+from checks.swarm import lost_data
+from client.state import State, find_config
+from data.inventory import take_inventory
+from shared.engine import Json
+from shared.progress import retry, run_step
+
+
+def main(node: str, url: str, stacks: Sequence[str], address: str, ranges: Sequence[Sequence[int]]) -> None:
+    def add(name: str, values: Json) -> Json:
+        state = State(name, find_config(name))
+        state.write({**state.value, **values})
+        return {**state.value, **values}
+
+    swarm = take_inventory(node).swarm
+    for stack in stacks:
+        expect_stack(node, swarm, stack)
+    # A new swarm must not announce a recovery in the minutes that a problem usually has to last.
+    found = at_once(swarm, [*missing_stacks(swarm, stack_records(node)), *lost_data(swarm)])
+    problems = alerted(retry(node, lambda: add(STATE, found)))
+    retry(node, lambda: add(URLS_CONFIG, {"address": address, "ranges": ranges}))
+    if problems:
+        send_problems(node, url, problems.values())
+    else:
+        post(node, url, "Alerts are set up. The next check follows within a minute.")
+
+
+run_step(main)

@@ -1,0 +1,98 @@
+"""Remembers in the swarm's configs which stacks should be there, while alerts are on.
+
+A deployment writes its stack's record, and remove-stack.sh deletes it. `docker stack rm` does not, because
+the record lacks the stack's label. A new swarm gets the records from Pulumi's state.
+"""
+
+import os
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, replace
+
+from alerts import URL_FILE
+from checks.violation import Rule, Violation
+from client.inspect import list_objects
+from client.state import State, find_config
+from model.swarm import Swarm
+from shared.progress import retry
+
+# Its value is the stack's name.
+RECORD_LABEL = "digitalocean-swarm.expected-stack"
+
+
+@dataclass(frozen=True)
+class StackRecord:
+    # Whether the stack has been deployed successfully, or has had data before.
+    is_expected: bool = False
+    # Whether it has been missing since the swarm was formed. Only a successful deployment ends that.
+    is_awaited: bool = False
+    # The services that a deployment is creating, and until when that may take.
+    new: Collection[str] = ()
+    until: float = 0
+
+
+def name_of(stack: str) -> str:
+    return f"expected-{stack}-stack"
+
+
+def stack_records(who: str) -> Mapping[str, StackRecord]:
+    return {
+        config["Spec"]["Labels"][RECORD_LABEL]: StackRecord(**State("", config).value)
+        for config in list_objects(who, "configs", label=[RECORD_LABEL])
+    }
+
+
+def change_record(who: str, stack: str, change: Callable[[StackRecord], StackRecord]) -> None:
+    def attempt() -> None:
+        state = State(name_of(stack), find_config(name_of(stack)), {RECORD_LABEL: stack})
+        state.write(asdict(change(StackRecord(**state.value))))
+
+    retry(who, attempt)
+
+
+def expect_stack(who: str, swarm: Swarm, stack: str) -> None:
+    is_missing = not swarm.services_of(stack)
+    change_record(
+        who, stack, lambda old: replace(old, is_expected=True, is_awaited=old.is_awaited or is_missing)
+    )
+
+
+def has_alerts() -> bool:
+    return os.path.exists(URL_FILE)
+
+
+@contextmanager
+def deploying(
+    who: str, swarm: Swarm, stack: str, services: Collection[str], seconds: float
+) -> Iterator[None]:
+    """Records a deployment, so that its new services give no alert while they start."""
+    if not has_alerts():
+        yield
+        return
+    new = sorted(set(services) - swarm.services.keys())
+    change_record(who, stack, lambda old: replace(old, new=new, until=swarm.now + seconds))
+    try:
+        yield
+    finally:
+        change_record(who, stack, lambda old: replace(old, new=[]))
+    change_record(who, stack, lambda _: StackRecord(is_expected=bool(services)))
+
+
+def starting_services(swarm: Swarm, records: Mapping[str, StackRecord]) -> set[str]:
+    return {name for record in records.values() if swarm.now < record.until for name in record.new}
+
+
+def missing_stacks(swarm: Swarm, records: Mapping[str, StackRecord]) -> Iterator[Violation]:
+    for stack, record in sorted(records.items()):
+        is_empty = all(service.spec.is_run for service in swarm.services_of(stack).values())
+        # While a stack that was removed by hand is deployed again, all its services are new.
+        is_starting = swarm.services_of(stack).keys() <= starting_services(swarm, {stack: record})
+        if record.is_awaited or (record.is_expected and (is_empty or is_starting)):
+            yield Violation(
+                Rule.STACK,
+                stack,
+                f"the stack {stack} is missing, or waits for its data",
+                "Run `pulumi up`, which deploys it or names the data. If that changes nothing, change the"
+                " stack's `redeploy`. If no program has the stack any more, run `docker config rm"
+                f" {name_of(stack)}` on a manager",
+            )

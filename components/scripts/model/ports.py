@@ -1,0 +1,33 @@
+"""The published ports of a service, which are its URLs if the swarm has no ingress."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from model.spec import ServiceSpec
+from model.traefik import urls_with_5xx
+
+
+@dataclass(frozen=True)
+class PortRoute:
+    port: int
+    service: str
+    allows_5xx: bool = False
+
+    @property
+    def key(self) -> str:
+        return f"{self.service}:{self.port}"
+
+    def url(self, address: str) -> str:
+        return f"http{'s' * (self.port == 443)}://{address}:{self.port}"
+
+    @property
+    def as_json(self) -> Mapping[str, object]:
+        """The `PortRoute` of components/network/url-check.ts."""
+        return {"port": self.port, "service": self.service, "allows5xx": self.allows_5xx}
+
+
+def port_routes(spec: ServiceSpec) -> list[PortRoute]:
+    # The label may have `http://IP:8080` or only `8080`.
+    allowed = {url.rpartition(":")[2] for url in urls_with_5xx(spec)}
+    numbers = (port.name.removesuffix("/tcp") for port in spec.ports if port.name.endswith("/tcp"))
+    return [PortRoute(int(number), spec.name, bool({"true", number} & allowed)) for number in numbers]

@@ -1,0 +1,17 @@
+"""Keeps some space on Docker's disk in a file. Docker cannot start on a full disk, and without Docker nothing
+else there can be deleted safely. disk-problems.sh tells the user when to delete the file."""
+
+import os
+
+RESERVE_BYTES = 256 * 2**20
+
+
+def keep_reserve(docker_root: str) -> None:
+    path = f"{docker_root}/digitalocean-swarm-reserve"
+    if os.path.exists(path) or not os.path.isdir(docker_root):
+        return
+    disk = os.statvfs(docker_root)
+    # The reserve must not be what brings the disk over the limit of an alert.
+    if disk.f_bavail - RESERVE_BYTES / disk.f_frsize > disk.f_blocks / 8:
+        with open(path, "wb") as file:
+            os.posix_fallocate(file.fileno(), 0, RESERVE_BYTES)

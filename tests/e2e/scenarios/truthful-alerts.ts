@@ -1,0 +1,246 @@
+/** On one droplet, the heartbeat reports success exactly when the site works. */
+import * as assert from "node:assert/strict";
+
+import { ask } from "../account-api";
+import { sleeper } from "../app-stack";
+import { command, containersOf, inContainer, withStacks } from "../data";
+import { advised, DirectStack } from "../direct-stack";
+import { nextGeneration } from "../disasters/disaster";
+import { type Ping, withHeartbeat } from "../heartbeat";
+import { provideProxy, PROXY } from "../https";
+import { awaiting } from "../images/images";
+import { DOMAIN } from "../ingress/app";
+import { say } from "../make-world";
+import { Outside } from "../outside";
+import { ofItsOwnCluster } from "../scenario";
+import { Storage } from "../storage";
+import { lose } from "../swarm";
+import { stacks } from "../with-stacks";
+import type { World } from "../world";
+import { managers } from "./configs";
+
+const UNIT = "digitalocean-swarm-minute";
+const PAGE = "#!/bin/sh\n[ -e /broken ] && echo 'Status: 500 Error'\necho Content-Type: text/plain\necho\n";
+const site = (web: object, services: object = {}, jobs?: object) => ({
+  services: {
+    web: sleeper({
+      command: "httpd -f -h /site",
+      configs: [{ source: "page", target: "/site/cgi-bin/index.cgi", mode: "0755" }],
+      ...web,
+    }),
+    ...services,
+  },
+  jobs,
+  configs: { page: { content: PAGE } },
+  volumes: { rows: null },
+});
+/** A kernel without IPVS has no routing mesh. */
+const published = (port: number) => ({ ports: [{ target: 80, published: port, mode: "host" }] });
+
+/** Runs the checks of several minutes without waiting for them, and follows what the receiver hears. */
+class Receiver {
+  public constructor(
+    public readonly world: World,
+    public readonly pings: Ping[],
+  ) {}
+
+  public async minutes(count: number): Promise<void> {
+    const { hostname } =
+      (await this.world.lab.droplets()).find(own => own.hostname.includes("manager")) ?? assert.fail();
+    for (let i = 0; i < count; i++) {
+      const script = `systemctl reset-failed ${UNIT}; systemctl start ${UNIT} || ! journalctl -n 30 -u ${UNIT}`;
+      const { code, stdout } = await this.world.lab.exec(hostname, ["sh", "-c", script]);
+      assert.equal(code, 0, stdout);
+    }
+  }
+
+  public async status(exitStatus: number): Promise<string> {
+    return command(this.world, "status", exitStatus, { env: await this.world.lab.visitorEnvironment() });
+  }
+
+  public async staysQuiet(): Promise<string> {
+    await this.minutes(4);
+    assert.deepEqual(
+      this.pings.filter(({ isFailure }) => isFailure),
+      [],
+    );
+    const body = this.pings.splice(0).at(-1)?.body ?? "";
+    assert.match(body, /^Nothing is wrong/);
+    return body;
+  }
+
+  /** Asserts that there is one alert, that `status` agrees, and that one recovery follows the fix. */
+  public async alerts(reason: RegExp, fix: (status: string) => Promise<unknown>): Promise<void> {
+    await this.minutes(3);
+    assert.match(this.pings.at(-1)?.body ?? "", reason);
+    say(this.pings.at(-1)?.body ?? "");
+    let printed = "";
+    for (let i = 0; i < 10; i++) assert.match((printed = await this.status(1)), reason);
+    await fix(printed);
+    await this.minutes(4);
+    assert.match(
+      this.pings
+        .splice(0)
+        .map(({ isFailure }) => (isFailure ? "F" : "s"))
+        .join(""),
+      /^s*F+s+$/,
+    );
+  }
+}
+
+export const TRUTHFUL_ALERTS = [
+  withStacks(
+    "alerts: a port's errors, a missing stack and a new swarm without its data are no success",
+    world =>
+      Storage.with(world, storage =>
+        withHeartbeat(world, (url, pings) => withoutDomain(new Receiver(world, pings), url, storage)),
+      ),
+  ),
+  ofItsOwnCluster(
+    "alerts: a missing certificate, frequent errors and a full disk are reported, and the advice works",
+    async world => {
+      await provideProxy(world, /manager/);
+      await ask(world, "POST", "domains", { name: DOMAIN });
+      await Outside.with(world, outside =>
+        withHeartbeat(world, (url, pings) => withDomain(new Receiver(world, pings), url, outside)),
+      );
+      await ask(world, "DELETE", `domains/${DOMAIN}`);
+    },
+  ),
+];
+
+async function withoutDomain(receiver: Receiver, url: string, storage: Storage): Promise<void> {
+  const { world, pings } = receiver;
+  const queue = sleeper({ command: "nc -ll -p 80 -e echo hello", ...published(8081) });
+  const cluster = {
+    managers: managers(1),
+    workers: {},
+    firewall: { sshFrom: ["198.18.0.0/15"], publish: [8080, 8081] },
+    cloudInit: storage.cloudInit(),
+    volumeBackups: storage.forVolumes,
+    alerts: { url },
+  };
+  const config = (web: object = {}, redeploy = "", jobs?: object) => ({
+    ...cluster,
+    ...stacks({
+      shop: {
+        compose: site({ ...published(8080), volumes: ["rows:/data"], ...web }, { queue }, jobs),
+        redeploy,
+      },
+    }),
+  });
+  const hang = sleeper({
+    command: "sh -c 'echo waiting; sleep 99999'",
+    triggers: { schedule: ["* * * * *"] },
+  });
+  const { log } = await world.up(config({}, "", { hang }));
+  assert.match(log, /shop_web serves http:\S+:8080/);
+  assert.doesNotMatch(log, /:8081|backs up nothing/);
+  await inContainer(world, "shop_hang-run-.*", "true");
+  await world.up(config());
+  await command(
+    world,
+    advised(await command(world, "status", 1), /shop_hang was removed[^]*run `digitalocean-swarm (.*)`/),
+  );
+  await inContainer(world, "shop_web", "echo order >/data/file");
+  await command(world, "volumes backup");
+  await receiver.minutes(3);
+  assert.match(await command(world, "logs shop_hang"), /^waiting/);
+  pings.length = 0;
+  await command(world, "volumes restore shop_rows --yes");
+  await world.eventually(120, "the site", async () => say(await command(world, "status")));
+  assert.match(await receiver.staysQuiet(), /1 URL \(http:\S+:8080\) and 2 services .* oldest volume backup/);
+
+  await inContainer(world, "shop_web", "touch /broken");
+  assert.match((await world.up(config())).log, /warning: http:\S+:8080 responds with 500/);
+  await receiver.alerts(/8080 responds with 500/, () => inContainer(world, "shop_web", "rm /broken"));
+  await world.onControl("docker stack rm shop");
+  await receiver.alerts(/the stack shop is missing/, () => world.up(config({}, "again")));
+
+  await world.upFails(config({ command: "false" }, "again"));
+  await lose(world, "manager-0");
+  pings.length = 0;
+  const recovered = nextGeneration(config({}, "again"));
+  assert.match(await world.upFails(recovered, { refresh: true }), /waits for shop_rows/);
+  await receiver.alerts(/the stack shop is missing, or waits/, async () => {
+    await command(world, "volumes restore");
+    assert.ok(pings.every(({ isFailure }) => isFailure));
+    await world.up(recovered);
+  });
+  await world.up(nextGeneration({ ...cluster, ...stacks({}) }));
+  assert.match(await receiver.staysQuiet(), /no URL and no service/);
+}
+
+async function withDomain(receiver: Receiver, url: string, outside: Outside): Promise<void> {
+  const { world } = receiver;
+  const authority = (action: string) =>
+    outside.run(`docker ${action} $(docker ps --quiet --filter ancestor=pebble:2)`);
+  await world.up({
+    managers: managers(1),
+    workers: {},
+    cloudInit: awaiting(...PROXY),
+    ingress: { domain: DOMAIN, loadBalancer: false, letsEncrypt: outside.letsEncrypt },
+    alerts: { url },
+  });
+  const disk = await giveDockerADisk(world);
+  const stack = new DirectStack(world, "shop");
+  const web = { "x-ports": [`shop.${DOMAIN}:80`], volumes: ["rows:/data"], deploy: { replicas: 2 } };
+  const slow = { ...web, healthcheck: { test: "[ -e /data/ready ]", interval: "2s", start_period: "1h" } };
+  const deployed = stack.deploy(site(slow));
+  await world.eventually(120, "the tasks", async () =>
+    assert.equal((await stack.containers("web")).length, 2),
+  );
+  assert.match(await receiver.staysQuiet(), /Still being deployed: shop_web/);
+  await stack.execInAll("web", "touch /data/ready");
+  await deployed;
+  await stack.deploy(site({ ...slow, environment: { VERSION: 2 } }));
+  const reboot = () => world.lab.act(world.node("manager-0").hostname, "power_cycle");
+  const works = () => world.eventually(240, "the site", () => receiver.status(0));
+  await reboot();
+  await works();
+  say(await receiver.staysQuiet());
+
+  const [{ id } = assert.fail()] = await containersOf(world, "shop_web");
+  await world.onControl(`docker exec ${id} touch /broken`);
+  await receiver.alerts(/shop.\S+ responds with 500/, () => world.onControl(`docker exec ${id} rm /broken`));
+  await authority("pause");
+  await stack.deploy(site({ ...slow, "x-ports": [`new.${DOMAIN}:80`] }));
+  await receiver.alerts(/new.\S+ has no certificate/, () => authority("unpause").then(works));
+
+  await stack.execInAll("web", "head -c 3000000000 /dev/zero >/log; sync");
+  await reboot();
+  for (const problem of [/One thing is wrong:\s+the disk .* so Docker cannot run/, /% full\./]) {
+    let printed = "";
+    await world.eventually(240, String(problem), async () =>
+      assert.match((printed = await receiver.status(1)), problem),
+    );
+    say(printed);
+    await command(world, `ssh manager-0 ${advised(printed, /ssh manager-0 '(.*)'`/)}`);
+  }
+  await works();
+  assert.deepEqual(await stack.execInAll("web", "ls /data"), ["ready", "ready"]);
+  await world.destroy();
+  await world.eventually(60, "the disk to be free", () => ask(world, "DELETE", `volumes/${disk}`));
+}
+
+/** The lab's droplets share this machine's disk, which must not be filled. Returns the ID of the block volume. */
+async function giveDockerADisk(world: World): Promise<string> {
+  const { volume } = await ask<{ volume: { id: string } }>(world, "POST", "volumes", {
+    name: "docker",
+    region: "fra1",
+    size_gigabytes: 2,
+  });
+  const [{ dropletId } = assert.fail()] = world.outputs.managers as { dropletId: string }[];
+  await ask(world, "POST", `volumes/${volume.id}/actions`, { type: "attach", droplet_id: Number(dropletId) });
+  const device = "/dev/disk/by-id/scsi-0DO_Volume_docker";
+  await world.eventually(60, "the disk", () => world.onControl(`mkfs.ext4 -q -m 0 ${device}`));
+  const mount = `findmnt --source ${device} || mount ${device} /var/lib/docker`;
+  await world.onControl(`set -e; systemctl stop ${UNIT}.timer docker.socket docker
+    mount ${device} /mnt; rm -f /var/lib/docker/*-reserve; cp --archive /var/lib/docker/. /mnt; umount /mnt
+    mkdir -p /etc/systemd/system/docker.service.d
+    printf '[Service]\\nExecStartPre=sh -c "%s"\\n' '${mount}' >/etc/systemd/system/docker.service.d/disk.conf
+    systemctl daemon-reload; systemctl start docker`);
+  await world.eventually(120, "the proxy", () => command(world, "status"));
+  await world.onControl(`systemctl start ${UNIT}.timer`);
+  return volume.id;
+}

@@ -1,0 +1,62 @@
+"""The alerts' check of URLs. tests/commands/urls.test.ts gives the same cases to `up` and `status`."""
+
+import json
+import random
+import socket
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from itertools import cycle
+from pathlib import Path
+from threading import Thread
+
+import pytest
+
+from alerts.problems import advance, alerted, failing_urls
+from checks import urls
+from checks.proxy import Proxy
+from model.ports import PortRoute
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from model.traefik import Route
+
+CASES = json.loads((Path(__file__).parents[1] / "url-cases.json").read_text())
+
+
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case["name"])
+def test_the_shared_cases(monkeypatch, case):
+    statuses, allows = cycle(case["statuses"]), case.get("allows5xx", False)
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            if status := next(statuses):
+                self.send_response_only(status)
+                for header in case["headers"].items():
+                    self.send_header(*header)
+                self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        monkeypatch.setattr(Proxy, "connect", lambda *_: socket.create_connection(server.server_address))
+        monkeypatch.setattr(Proxy, "certificate", lambda *_: b"DER" * case.get("hasCertificate", True))
+        proxy, check = Proxy(ServiceSpec({"Name": "traefik"})), urls.UrlCheck("127.0.0.1")
+        monkeypatch.setattr(urls, "addresses_of", lambda _: [proxy.address] * case.get("pointsHere", True))
+        found = (
+            check.of_port("127.0.0.1", PortRoute(server.server_port, "web", allows))
+            if case.get("isPort")
+            else check.of_route(proxy, Route("shop.example.org", "web", ("own",), "", allows), 0)
+        )
+        text = " ".join(violation.what for violation in found)
+        server.shutdown()
+    assert not text if case["result"] in ("ok", "warning") else case["result"] in text
+
+
+@pytest.mark.parametrize(("share", "changes"), [(0.5, 1), (0.01, 0)])
+def test_a_day_of_random_failures_does_not_flap(share, changes):
+    dice, problems, heard = random.Random(1), {}, [False]
+    for _ in range(1440):
+        found = urls.UrlCheck(failing=failing_urls(problems)).sample(
+            "url", lambda: urls.failure("url", "fails", "web") if dice.random() < share else None
+        )
+        problems = advance(problems, Swarm([]), list(found))
+        heard.append(bool(alerted(problems)))
+    assert sum(before != after for before, after in zip(heard, heard[1:])) == changes
+    assert heard[5] == bool(changes)
