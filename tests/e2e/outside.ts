@@ -16,6 +16,8 @@ const TLS = "/tls/certificate.pem";
 
 /** The droplet, as this machine and the nodes reach it. */
 export class Outside {
+  public readonly hostname = NAME;
+
   private constructor(
     private readonly world: World,
     private readonly address: string,

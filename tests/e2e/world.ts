@@ -35,7 +35,7 @@ export interface OutputNode {
 
 /** One stack on one lab, for a scenario to act on, with access to its nodes. */
 export class World {
-  private last?: UpResult;
+  private last?: Pick<UpResult, "outputs">;
   /** The configuration of the last `up` that succeeded; nothing if there is no cluster. */
   public askedFor?: StackConfig;
   /** Whether Pulumi has run for this stack. Otherwise there is no cluster. */
@@ -91,9 +91,10 @@ export class World {
   ): Promise<UpResult> {
     const driver = await chooseDriver(this.dir, "lab", this.driver.kind, program);
     const config = this.config(changes);
-    this.last = await this.keepLog(driver.up(config, { onOutput: this.report, ...options }));
+    const result = await this.keepLog(driver.up(config, { onOutput: this.report, ...options }));
     this.askedFor = config;
-    return this.last;
+    this.last = result;
+    return result;
   }
 
   /** Returns the lab stack's configuration, with some of the program's keys replaced. */
@@ -107,10 +108,11 @@ export class World {
     options: UpOptions = {},
   ): Promise<UpResult> {
     const config = this.config(changes);
-    this.last = await this.keepLog(this.driver.up(config, { onOutput: this.report, ...options }));
+    const result = await this.keepLog(this.driver.up(config, { onOutput: this.report, ...options }));
     this.upToDateWith = this.driver;
     this.askedFor = config;
-    return this.last;
+    this.last = result;
+    return result;
   }
 
   /** Declares the cluster that a scenario needs. It runs `up`, unless the last run was a successful `up` of the same. */
@@ -165,6 +167,11 @@ export class World {
     );
   }
 
+  /** Gives access to the nodes of a cluster that another Pulumi project has created. */
+  public adopt(outputsJson: string): void {
+    this.last = { outputs: JSON.parse(outputsJson) as UpResult["outputs"] };
+  }
+
   /** Returns a stack output that is a string. */
   public output(name: string): string {
     return this.outputs[name] as string;
@@ -213,7 +220,7 @@ export class World {
   }
 
   /** Runs a command inside a droplet, bypassing SSH and the firewall. */
-  public async inside(node: OutputNode, command: string): Promise<SshResult> {
+  public async inside(node: Pick<OutputNode, "hostname">, command: string): Promise<SshResult> {
     return unlessOvertaken(() =>
       this.lab.exec(node.hostname, ["bash", "-c", command], COMMAND_SECONDS * this.labs),
     );

@@ -96,7 +96,7 @@ export async function loadImage(
   world: World,
   name: ImageName,
   tag: string,
-  nodes: readonly OutputNode[] = world.nodes,
+  nodes: readonly Pick<OutputNode, "hostname">[] = world.nodes,
 ): Promise<void> {
   const archive = await archiveOf(world, name, tag);
   for (const node of nodes) {

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { quote } from "../../../components/swarm/commands/script";
+import { ask } from "../account-api";
 import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
 import { type Ping, withHeartbeat } from "../heartbeat";
@@ -17,6 +18,7 @@ import { Storage } from "../storage";
 import { gone } from "../swarm";
 import type { Answers } from "../terminal";
 import type { World } from "../world";
+import { ordinaryReleases } from "./ordinary-releases";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
@@ -66,16 +68,24 @@ function tutorial(world: World, storage: Storage, url: string, pings: readonly P
     [/Its ping URL.*: /, url],
   ];
   const source = `git+file://${path.resolve(__dirname, "../../..")}`;
-  return withFirstExample(world, { source, storage, protection }, async ({ reader, site, swarm }) => {
-    await reader.follow("docs/first-site.md");
-    assert.match(await pageOf(site), /^VERSION$/m);
-    await world.eventually(120, "the restored table", () =>
-      swarm("exec db psql --username postgres --command 'TABLE books'"),
-    );
-    assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
-    const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
-    for (const secret of [secretAccessKey, PASSPHRASE, url]) assert.ok(!saved.includes(secret), secret);
-  });
+  return withFirstExample(
+    world,
+    { source, storage, protection },
+    async ({ reader, outside, site, swarm }) => {
+      await reader.follow("docs/first-site.md");
+      assert.match(await pageOf(site), /^VERSION$/m);
+      await world.eventually(120, "the restored table", () =>
+        swarm("exec db psql --username postgres --command 'TABLE books'"),
+      );
+      assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
+      const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
+      for (const secret of [secretAccessKey, PASSPHRASE, url]) assert.ok(!saved.includes(secret), secret);
+
+      world.adopt(await reader.run("pulumi stack output --json --show-secrets"));
+      await ask(world, "POST", "domains/example.org/records", { type: "A", name: "*", data: site.address });
+      await ordinaryReleases(world, outside);
+    },
+  );
 }
 
 /** Follows docs/volume-backups.md, while a client writes rows. */

@@ -41,6 +41,7 @@ import { LOST_HOSTS } from "./lost-hosts";
 import { MESH } from "./mesh";
 import { NEW_DROPLETS } from "./new-droplets";
 import { NODE_VOLUMES } from "./node-volumes";
+import { ORDINARY_RELEASES } from "./ordinary-releases";
 import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
@@ -110,7 +111,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   WORSE_OFF,
   FAULTS,
   STACKS,
-  ...inParts([RELEASE_VISITORS, ...RELEASES], 1),
+  ...inParts([RELEASE_VISITORS, ORDINARY_RELEASES, ...RELEASES], 1),
   STACK_CHANGES,
   SPECS,
   LOCAL_PATHS,

@@ -1,0 +1,139 @@
+/** Releases of applications that were written for Compose, on one droplet. */
+import * as assert from "node:assert/strict";
+
+import { ask } from "../account-api";
+import { sleeper } from "../app-stack";
+import { deployDirectly, type DirectStack, sideBySide } from "../direct-stack";
+import { provideProxy, PROXY } from "../https";
+import { awaiting } from "../images/images";
+import { DOMAIN, upload } from "../ingress/app";
+import { buildGallery, Gallery } from "../ordinary/gallery";
+import { Outside } from "../outside";
+import { ofItsOwnCluster } from "../scenario";
+import { provideVirtualIps } from "../virtual-ips";
+import type { World } from "../world";
+import { managers } from "./configs";
+
+/** The gate runs the same cases on the tutorial's cluster. */
+export const ORDINARY_RELEASES = ofItsOwnCluster(
+  "release: ordinary applications release safely",
+  async world => {
+    await provideProxy(world, /manager/);
+    await ask(world, "POST", "domains", { name: DOMAIN });
+    await Outside.with(world, async outside => {
+      await world.up({
+        managers: managers(1),
+        workers: {},
+        firewall: { sshFrom: ["198.18.0.0/15"] },
+        cloudInit: awaiting(...PROXY) + outside.trust,
+        ingress: { domain: DOMAIN, loadBalancer: false, letsEncrypt: outside.letsEncrypt },
+      });
+      await ordinaryReleases(world, outside);
+    });
+    await world.destroy();
+    await ask(world, "DELETE", `domains/${DOMAIN}`);
+  },
+);
+
+/** Runs the cases on a cluster of one droplet, which uses the registry and the authority of `outside`. */
+export async function ordinaryReleases(world: World, outside: Outside): Promise<void> {
+  await provideVirtualIps(world);
+  await buildGallery(world, outside);
+  const ingress = { address: world.output("ingressAddress"), ca: await outside.root() };
+  const withGallery = (run: (gallery: Gallery) => Promise<void>) => (stack: DirectStack) =>
+    run(new Gallery(stack, outside, { ...ingress, name: `${stack.name}.${DOMAIN}` }));
+  const cases = {
+    gallery: withGallery(brokenThenGood),
+    late: withGallery(lateBackend),
+    direct: withGallery(builtDatabase),
+    "slow-init": slowInit,
+    "quick-init": quickInit,
+  };
+  await sideBySide(world, cases).finally(() =>
+    world.onControl(
+      `docker service ls --format '{{.Name}}' | grep -E '^(${Object.keys(cases).join("|")})_' | xargs -r docker service rm`,
+    ),
+  );
+}
+
+/** Returns a time in which a few tasks start, also on a busy machine. The cases wait for all of it. */
+const startSeconds = ({ world }: DirectStack) => 30 + 15 * world.labs;
+
+/** Returns a release whose backend runs, but never listens. */
+const mistyped = (stack: DirectStack) => ({ databaseHost: "database", timeoutSeconds: startSeconds(stack) });
+
+async function brokenThenGood(gallery: Gallery): Promise<void> {
+  const { stack, site } = gallery;
+  await stack.deploy(...gallery.release(1));
+  await gallery.serves("1");
+  assert.equal(await upload(site, 1), "200 1 upload");
+
+  const failure = await stack.fails(...gallery.release(2, mistyped(stack)));
+  assert.doesNotMatch(failure, /keeps its new version|nothing listens on the port/);
+  assert.match(failure, /gallery_web[^]*\| The database is unavailable[^]*rolled back/);
+  await gallery.serves("1 upload");
+  await gallery.serves("x".repeat(1000), "/uploads/upload");
+
+  const log = await stack.deploy(...gallery.release(2));
+  await gallery.serves("2 upload");
+  for (const text of ["interrupt", "start-first", "healthcheck", "embedded database"])
+    assert.match(log, new RegExp(`warning: .*${text}`));
+}
+
+async function lateBackend(gallery: Gallery): Promise<void> {
+  await gallery.stack.deploy(...gallery.release(1));
+  const log = await gallery.stack.deploy(...gallery.release(2, { migrationSeconds: 80 }));
+  assert.match(log, /waits for .*late_web/);
+  // The backend must already listen when the deployment ends.
+  await gallery.stack.exec(
+    "web",
+    `python3 -c 'import socket; socket.create_connection(("127.0.0.1", 8000))'`,
+  );
+  await gallery.serves("2");
+}
+
+async function builtDatabase(gallery: Gallery): Promise<void> {
+  const { stack } = gallery;
+  await stack.deploy(...gallery.release(1, { isDirect: true }));
+  const log = await stack.fails(...gallery.release(2, { isDirect: true, ...mistyped(stack) }));
+  assert.match(log, /direct_db keeps its new version/);
+  assert.equal(await stack.exec("db", "echo $VERSION"), "2");
+  await gallery.serves("1");
+}
+
+/** Saves a stack whose database passes its health check while its init script still runs. */
+function seeded(stack: DirectStack, scriptSeconds: number, intervalSeconds: number): string {
+  const services = {
+    db: {
+      image: "postgres:17",
+      environment: { POSTGRES_PASSWORD: "a-long-password" },
+      volumes: ["rows:/var/lib/postgresql/data", "./seed.sql:/docker-entrypoint-initdb.d/seed.sql:ro"],
+      healthcheck: { test: "pg_isready -U postgres", interval: `${intervalSeconds}s`, retries: 30 },
+    },
+    migrate: {
+      image: "postgres:17",
+      command: ["psql", "postgres://postgres:a-long-password@db", "-c", "SELECT 1"],
+      depends_on: { db: { condition: "service_healthy" } },
+    },
+    web: sleeper({ depends_on: { migrate: { condition: "service_completed_successfully" } } }),
+  };
+  const seed = `CREATE TABLE first_table (); SELECT pg_sleep(${scriptSeconds}); CREATE TABLE last_table ();`;
+  return stack.save({ services, volumes: { rows: null } }, { "seed.sql": seed });
+}
+
+async function hasBothTables(stack: DirectStack): Promise<void> {
+  await stack.exec("db", "psql -h 127.0.0.1 -U postgres -c 'SELECT FROM first_table, last_table'");
+}
+
+async function quickInit(stack: DirectStack): Promise<void> {
+  await stack.deploy(seeded(stack, 10, 10 + startSeconds(stack)));
+  await hasBothTables(stack);
+}
+
+async function slowInit(stack: DirectStack): Promise<void> {
+  const file = seeded(stack, 25, 10);
+  const { code, stderr } = await deployDirectly(stack.world, stack.name, file);
+  stack.world.report(stderr);
+  if (code !== 0) await stack.deploy(file);
+  await hasBothTables(stack);
+}
