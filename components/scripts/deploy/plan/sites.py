@@ -22,8 +22,8 @@ DATABASE_URL = re.compile(r"\b(postgres|postgresql|mysql|mariadb|mongodb)[\w+]*:
 # These match the name of a service or of its image.
 WEB_SERVER = re.compile(r"nginx|caddy|httpd|openresty|proxy")
 DATABASE = re.compile(
-    r"(.*[-_])?(\w*db|database|postgres(ql)?|postgis|pgvector|mysql|mongo|redis|valkey|memcached|rabbitmq|kafka"
-    r"|clickhouse|elasticsearch|opensearch|meilisearch|minio)(-server)?\d*"
+    r"(.*[-_])?(\w*db|database|postgres(ql)?|postgis|pgvector|mysql|mongo|redis|valkey|memcached"
+    r"|rabbitmq|kafka|clickhouse|elasticsearch|opensearch|meilisearch|minio)(-server)?\d*"
 )
 DATABASE_FOLDER = re.compile(r"/var/lib/(postgres|pgsql|mysql|clickhouse|kafka|rabbitmq|milvus)|/data/db$")
 
@@ -40,7 +40,7 @@ class Sites:
             name for own in self.drafts for name in {*needs[own], *self.in_environment[own]} - {own}
         }
         self.uses = {draft.name: self.used_by(draft) for draft in drafts}
-        servers = (draft for draft in drafts if is_web_server(draft) and draft.spec.takes_requests)
+        servers = (draft for draft in drafts if self.is_web_server(draft) and draft.spec.takes_requests)
         self.upstreams = {name for draft in servers for name in self.uses[draft.name]}
 
     def named_in(self, texts: Iterable[str]) -> set[str]:
@@ -49,7 +49,9 @@ class Sites:
 
     def used_by(self, draft: Draft) -> set[str]:
         entries = (
-            self.request.compose["services"][draft.key].get("configs", []) if is_web_server(draft) else []
+            self.request.compose["services"][draft.key].get("configs", [])
+            if self.is_web_server(draft)
+            else []
         )
         contents = (self.request.contents["configs"].get(entry["source"], "") for entry in entries)
         texts = [
@@ -65,7 +67,7 @@ class Sites:
         if not draft.spec.takes_requests:
             return frozenset()
         names = set(post_order(self.uses, draft.name, set())) - {draft.name}
-        if not names and is_web_server(draft) and draft.spec.label(IMAGE_LABEL) in self.request.built:
+        if not names and self.is_web_server(draft) and self.is_built(draft):
             # Its image has the configuration, which may name any other service.
             names = {name for name, other in self.drafts.items() if not other.spec.takes_requests}
         return frozenset(name for name in names if self.drafts[name].lifecycle is not Lifecycle.ONE_OFF)
@@ -74,14 +76,17 @@ class Sites:
         if draft.lifecycle is Lifecycle.ONE_OFF:
             return Role.OTHER
         is_needed = bool(draft.spec.data) and draft.name in self.needed
-        if looks_like_database(draft):
+        if self.looks_like_database(draft):
             return Role.DATABASE if is_needed else Role.STORE
         if draft.name in self.upstreams or self.needs_a_database(draft):
             return Role.APPLICATION
         if is_needed:
             return Role.DATABASE
-        is_built = draft.spec.label(IMAGE_LABEL) in self.request.built
-        return Role.APPLICATION if draft.spec.is_routed or is_built or is_web_server(draft) else Role.OTHER
+        return (
+            Role.APPLICATION
+            if draft.spec.is_routed or self.is_built(draft) or self.is_web_server(draft)
+            else Role.OTHER
+        )
 
     def needs_a_database(self, draft: Draft) -> bool:
         names, named = set(self.needs[draft.name]), self.in_environment[draft.name]
@@ -93,26 +98,26 @@ class Sites:
         # A replica of a database has the same folders as its primary.
         others = (self.drafts[name] for name in names)
         return any(
-            looks_like_database(other) and not folders_of(other.spec) & folders_of(draft.spec)
+            self.looks_like_database(other) and not folders_of(other.spec) & folders_of(draft.spec)
             for other in others
             if other.lifecycle is not Lifecycle.ONE_OFF
         )
 
+    def is_built(self, draft: Draft) -> bool:
+        return draft.spec.label(IMAGE_LABEL) in self.request.built
 
-def names_of(draft: Draft) -> list[str]:
-    """Returns the name of a service, and that of its image without the registry and the tag."""
-    return [draft.key, re.split("[:@]", draft.spec.label(IMAGE_LABEL).rpartition("/")[2])[0]]
+    def names_of(self, draft: Draft) -> list[str]:
+        """Returns the names of a service and of its image. All built images have the same name."""
+        image = re.split("[:@]", draft.spec.label(IMAGE_LABEL).rpartition("/")[2])[0]
+        return [draft.key] if self.is_built(draft) else [draft.key, image]
+
+    def is_web_server(self, draft: Draft) -> bool:
+        return any(map(WEB_SERVER.search, self.names_of(draft)))
+
+    def looks_like_database(self, draft: Draft) -> bool:
+        has_its_folder = any(map(DATABASE_FOLDER.match, folders_of(draft.spec)))
+        return has_its_folder or any(map(DATABASE.fullmatch, self.names_of(draft)))
 
 
 def folders_of(spec: ServiceSpec) -> set[str]:
     return {mount.target for mount in spec.template.mounts if mount.name in spec.data}
-
-
-def is_web_server(draft: Draft) -> bool:
-    return any(map(WEB_SERVER.search, names_of(draft)))
-
-
-def looks_like_database(draft: Draft) -> bool:
-    return any(map(DATABASE.fullmatch, names_of(draft))) or any(
-        map(DATABASE_FOLDER.match, folders_of(draft.spec))
-    )
