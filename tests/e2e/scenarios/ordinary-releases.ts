@@ -48,6 +48,7 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     direct: withGallery(builtDatabase),
     "slow-init": slowInit,
     "quick-init": quickInit,
+    "failed-init": failureDuringInit,
   };
   await sideBySide(world, cases).finally(() =>
     world.onControl(
@@ -135,5 +136,13 @@ async function slowInit(stack: DirectStack): Promise<void> {
   const { code, stderr } = await deployDirectly(stack.world, stack.name, file);
   stack.world.report(stderr);
   if (code !== 0) await stack.deploy(file);
+  await hasBothTables(stack);
+}
+
+async function failureDuringInit(stack: DirectStack): Promise<void> {
+  const seconds = startSeconds(stack);
+  const file = seeded(stack, seconds + 15, 10);
+  assert.match(await stack.fails(file, { seconds }), /_db is new, and keeps running/);
+  await stack.deploy(file);
   await hasBothTables(stack);
 }
