@@ -121,7 +121,8 @@ export async function checkPort(
   const send = () =>
     new Promise<IncomingMessage>((resolve, reject) => {
       const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
-      const options = { rejectUnauthorized: false, agent: false, signal };
+      // Browsers accept headers that Node.js refuses by default, such as those of a CGI script that ends its lines with LF.
+      const options = { rejectUnauthorized: false, insecureHTTPParser: true, agent: false, signal };
       const sent = (url.startsWith("https") ? request : plainRequest)(url, options, response => {
         isHttp = true;
         resolve(response.destroy());
