@@ -84,7 +84,7 @@ async function brokenThenGood(gallery: Gallery): Promise<void> {
 async function lateBackend(gallery: Gallery): Promise<void> {
   await gallery.stack.deploy(...gallery.release(1));
   const log = await gallery.stack.deploy(...gallery.release(2, { migrationSeconds: 80 }));
-  assert.match(log, /waits for .*late_web/);
+  assert.match(log, /waits for .*late_web to serve/);
   // The backend must already listen when the deployment ends.
   await gallery.stack.exec(
     "web",

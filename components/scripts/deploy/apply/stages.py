@@ -79,10 +79,13 @@ class Stages:
         not have to be waited for, so it is sent in the same stage as the services that depend on it."""
         stage: dict[str, ServicePlan] = {}
 
+        def is_kept(name: str) -> bool:
+            # A database may still run the init scripts of an earlier deployment, which the monitor must see.
+            return name in stage and stage[name].action is Action.KEEP and not stage[name].role.keeps_state
+
         def is_due(service: ServicePlan) -> bool:
             return not self.is_held(service) and all(
-                (name not in self.waiting or (name in stage and stage[name].action is Action.KEEP))
-                and self.is_ready(name, service)
+                (name not in self.waiting or is_kept(name)) and self.is_ready(name, service)
                 for name in service.needs
             )
 
