@@ -207,7 +207,7 @@ async function withDomain(receiver: Receiver, url: string, outside: Outside): Pr
   await stack.deploy(site({ ...slow, "x-ports": [`new.${DOMAIN}:80`] }));
   await receiver.alerts(/new.\S+ has no certificate/, () => authority("unpause").then(works));
 
-  await stack.execInAll("web", "head -c 3000000000 /dev/zero >/log; sync");
+  await stack.execInAll("web", "head -c 5000000000 /dev/zero >/log; sync");
   await reboot();
   for (const problem of [/One thing is wrong:\s+the disk .* so Docker cannot run/, /% full\./]) {
     let printed = "";
@@ -228,7 +228,7 @@ async function giveDockerADisk(world: World): Promise<string> {
   const { volume } = await ask<{ volume: { id: string } }>(world, "POST", "volumes", {
     name: "docker",
     region: "fra1",
-    size_gigabytes: 2,
+    size_gigabytes: 4,
   });
   const [{ dropletId } = assert.fail()] = world.outputs.managers as { dropletId: string }[];
   await ask(world, "POST", `volumes/${volume.id}/actions`, { type: "attach", droplet_id: Number(dropletId) });
