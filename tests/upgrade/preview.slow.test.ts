@@ -26,8 +26,10 @@ const RUNS_LATER = [
 ];
 /** The Command that may be replaced, which only reads. No pool is reconciled, because one of its nodes may be off. */
 const RUNS_ANEW = ["unlock-key"];
-/** The Commands that point the nodes' timers to the new scripts. */
-const TIMERS = [...NODES, "db-0"].flatMap(node => [`${node}-alerts`, `${node}-volume-backups`]);
+/** The Commands that point the nodes' timers to the new scripts, and the copies that they need. */
+const TIMERS = [...NODES, "db-0"].flatMap(node =>
+  ["alerts", "volume-backups", "scripts"].map(name => `${node}-${name}`),
+);
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
@@ -109,7 +111,16 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** The keys of a deployment's input that its version does not cover. */
-const NO_TRIGGERS = ["release", "plain", "built", "filled", "nested", "uploaded"];
+const NO_TRIGGERS = [
+  "release",
+  "plain",
+  "built",
+  "filled",
+  "nested",
+  "uploaded",
+  "earlier_mounts",
+  "new_mounts",
+];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */
 interface ByKind {
   readonly configs: Readonly<Record<string, string>>;
@@ -163,8 +174,9 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
     const proxy = resources
       .map(({ urn }) => nameOf(urn))
       .filter(name => title.includes("fc6bd78") && PROXY.includes(name));
+    const timers = "digitalocean-swarm:volumeBackups" in kept.config ? TIMERS : [];
     expect(Object.values(others).flat()).toEqual(expect.arrayContaining(proxy));
-    expect([...RUNS_ANEW, ...TIMERS, ...COPIES, ...proxy]).toEqual(
+    expect([...RUNS_ANEW, ...timers, ...COPIES, ...proxy]).toEqual(
       expect.arrayContaining(Object.values(others).flat()),
     );
     expect(GONE).toEqual(expect.arrayContaining(gone));
@@ -173,7 +185,7 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
     const deleted = [...gone, ...Object.values(others).flat()];
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
     expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
-    expect([...RUNS_AGAIN, ...RUNS_LATER, BALANCER]).toEqual(expect.arrayContaining(update));
+    expect([...RUNS_AGAIN, ...RUNS_LATER, ...timers, BALANCER]).toEqual(expect.arrayContaining(update));
     const lasting =
       /^(Droplet|Volume|Firewall|ReservedIp\w*|LoadBalancer|Certificate|DnsRecord) |^bootstrap$|-join$|-stack-deploy$/;
     const names = resources
