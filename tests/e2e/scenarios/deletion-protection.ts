@@ -43,7 +43,7 @@ async function survivesDestroy(world: World): Promise<void> {
 }
 
 async function run(world: World): Promise<void> {
-  await provideProxy(world, /manager/);
+  await provideProxy(world);
   await ask(world, "POST", "domains", { name: DOMAIN });
   const blog = stackOf({ web: server([`blog.${DOMAIN}`]) });
   const larger = {
@@ -55,8 +55,10 @@ async function run(world: World): Promise<void> {
   await write(world, "shop_db");
   await survivesDestroy(world);
   const { steps } = await world.driver.preview(world.config(larger));
-  // Pulumi records no dependency on a component without children.
-  const changed = steps.filter(({ op, urn }) => op !== "same" && !urn.includes(":DockerApi::"));
+  // Nothing depends on an empty component or on the built-in provider. Both exist only in the state.
+  const changed = steps.filter(
+    ({ op, urn }) => op !== "same" && !/:(DockerApi|providers:pulumi)::/.test(urn),
+  );
   assert.deepEqual(changed, []);
 
   // One edit makes a release, scales in, and removes a stack.
@@ -66,7 +68,7 @@ async function run(world: World): Promise<void> {
   await command(world, "replace manager-0 --yes");
   await world.up(CONFIG);
   await hasFile(world, "shop_db");
-  await world.upFails({ ...CONFIG, stacks: { shop: shop({ command: "false" }) } });
+  await world.upFails({ ...CONFIG, stacks: { shop: { ...shop({ command: "false" }), timeoutSeconds: 60 } } });
   await survivesDestroy(world);
 
   await lose(world, "manager-0");
