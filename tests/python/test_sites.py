@@ -107,6 +107,7 @@ def test_a_new_database_is_first_checked_after_its_interval():
 @pytest.mark.parametrize(
     "lines",
     [
+        ["ModuleNotFoundError: No module named 'x'", *["stopping"] * 12],
         [
             "Error: Cannot find module 'x'",
             "Require stack:",

@@ -9,6 +9,8 @@ LOG_SECONDS = 10
 # A line of a stack trace of Node.js, Java or .NET, and the message that stands above one.
 FRAME = re.compile(r"\s+(at \S|\.\.\. \d+ )")
 MESSAGE = re.compile(r"(?!\s).*(error|exception)\b.*:|Caused by|Exception in", re.IGNORECASE)
+# Python prints the message below its trace.
+PYTHON_MESSAGE = re.compile(r"[\w.]+(Error|Exception): ")
 MOST_MESSAGES = 3
 
 
@@ -26,11 +28,13 @@ def excerpt(lines: Sequence[str], count: int) -> list[str]:
     after_trace = 0
     for line in filter(str.strip, lines):
         if not FRAME.match(line):
+            messages += [len(kept)] if PYTHON_MESSAGE.match(line) else []
             kept.append(line)
         elif len(kept) > after_trace:
             above = range(len(kept) - 1, after_trace - 1, -1)
             messages.append(next((i for i in above if MESSAGE.match(kept[i])), above[0]))
             kept.append(line)
             after_trace = len(kept)
-    earlier = [kept[i] for i in messages[-MOST_MESSAGES:] if i < len(kept) - count]
+    texts = list(dict.fromkeys(kept[i] for i in messages))[-MOST_MESSAGES:]
+    earlier = [text for text in texts if text not in kept[-count:]]
     return [*earlier, *(["..."] if earlier else []), *kept[-count:]]

@@ -1,4 +1,4 @@
-"""Computes the due times of a cron expression. components/stack/compose/translate/cron.ts validates it."""
+"""Computes the due times of a cron expression. components/common/cron.ts validates it."""
 
 from collections.abc import Iterator
 from datetime import date, datetime, time, timedelta, timezone, tzinfo
