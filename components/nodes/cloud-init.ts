@@ -56,12 +56,12 @@ const REFUSED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Serializes cloud-config as JSON, which is valid YAML and has fewer pitfalls. Characters that YAML does not allow are
- * escaped.
+ * Serializes cloud-config as JSON, which is valid YAML and has fewer pitfalls. Characters that YAML does not allow, or
+ * reads as line breaks, are escaped.
  */
 export function cloudConfig(config: object): string {
   const escape = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return `#cloud-config\n${JSON.stringify(config).replace(/[\x7f-\x9f\ufeff\ufffe\uffff]/g, escape)}\n`;
+  return `#cloud-config\n${JSON.stringify(config).replace(/[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g, escape)}\n`;
 }
 
 /**

@@ -92,6 +92,8 @@ test("strings that cloud-init's YAML would read as other types stay strings", ()
   expect(config).toMatchObject({ words, day: "2026-11-25" });
   // PyYAML refuses what YAML calls unprintable, even between quotes.
   expect(render('#cloud-config\nwords: ["\\x7f"]')).not.toContain("\x7f");
+  // It reads these two as line breaks.
+  expect(render('#cloud-config\nwords: ["a \\u2028--- \\u2029"]')).not.toMatch(/[\u2028\u2029]/);
 });
 
 test("`runcmd` becomes one script for root that stops at the first failure, from lists of words and from lines", () => {
