@@ -1,7 +1,7 @@
 /**
  * Builds and pushes images with `docker buildx`, on the machine that runs Pulumi and with the user's own registry logins.
  */
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import * as path from "node:path";
 
 import type { Build } from "../compose/translate/builds";
@@ -26,6 +26,10 @@ interface DockerOptions {
   readonly onLine?: (line: string) => void;
 }
 
+/** The running commands, which are killed when this process exits. */
+const running = new Set<ChildProcess>();
+process.once("exit", () => running.forEach(child => child.kill()));
+
 function docker(
   args: readonly string[],
   seconds: number,
@@ -33,8 +37,7 @@ function docker(
 ): Promise<Outcome> {
   return new Promise(resolve => {
     const child = spawn("docker", args, { env: { ...process.env, ...env }, timeout: seconds * 1000 });
-    const end = () => child.kill();
-    process.once("exit", end);
+    running.add(child);
     let output = "";
     const onData = (part: Buffer) => {
       output = (output + part.toString()).slice(-100_000);
@@ -47,7 +50,7 @@ function docker(
     child.stdin.on("error", () => undefined).end(stdin);
     child.on("error", error => (output = error.message));
     child.on("close", code => {
-      process.off("exit", end);
+      running.delete(child);
       resolve({
         succeeded: code === 0,
         output: child.killed ? `${output}\nThe command timed out after ${seconds} s.` : output.trim(),
