@@ -43,6 +43,11 @@ export interface SwarmStackArgs {
    * the compose file. Environment variables of the `pulumi` process are not used. @default {}
    */
   readonly variables?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Files with further values for `${NAME}`, as with `docker compose --env-file`. Later files override earlier ones, and `[]`
+   * reads none. @default the `.env` next to the compose file
+   */
+  readonly envFiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** The Compose profiles to activate. Services without a profile are always deployed. @default [] */
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Credentials for private registries. @default the SSH user's `docker login` on the manager */
@@ -162,7 +167,7 @@ const LOGIN = all(
 export const STACK = {
   cluster: required({ ...keys(ACCESS), acceptsOutput: true }, "pass `cluster.access`"),
   compose: required(string, "set the path of the compose file"),
-  ...all(list(string), "overrides", "profiles"),
+  ...all(list(string), "overrides", "envFiles", "profiles"),
   variables: names(anything),
   registries: list({
     ...keys(LOGIN),

@@ -5,6 +5,7 @@
  */
 import { quote } from "../swarm/commands/script";
 import type { Compose } from "./compose/compose";
+import { exportFirst, REMOVE_SOURCE } from "./compose/translate/source-mounts";
 
 /**
  * Returns the preview's messages about the bind mounts of local folders that are replaced by named volumes.
@@ -16,12 +17,18 @@ export function describeFolders(
   former: readonly string[],
 ): { notes: string[]; warnings: string[] } {
   const [notes, warnings]: [string[], string[]] = [[], []];
-  for (const [key, { at, path, absolutePath, hasFiles }] of Object.entries(folders)) {
+  for (const [key, { at, path, absolutePath, hasFiles, isSource }] of Object.entries(folders)) {
     const line = `${at}: ${path} is the volume ${stack}_${key}`;
     const advice = former.includes(key)
       ? "If the service needs those files, move them to another folder, and mount that folder with `:ro`"
       : `So \`pulumi up\` refuses this mount unless the swarm already has that volume. Add \`:ro\` to upload the files, or import them: ${importOf(stack, key, absolutePath)}`;
-    if (hasFiles) warnings.push(`${line}, which does not get the folder's local files. ${advice}`);
+    if (isSource)
+      warnings.push(
+        former.includes(key)
+          ? `${line}, so releases do not update the code in it. ${REMOVE_SOURCE}. ${exportFirst(`${stack}_${key}`)}`
+          : `${at}: \`pulumi up\` refuses the mount of ${path}, unless it is already deployed. ${REMOVE_SOURCE}`,
+      );
+    else if (hasFiles) warnings.push(`${line}, which does not get the folder's local files. ${advice}`);
     else notes.push(line);
   }
   return { notes, warnings };
@@ -36,11 +43,12 @@ export function foldersForManager(
   return {
     filled: all
       .filter(([, { hasFiles }]) => hasFiles)
-      .map(([key, { at, path, absolutePath }]) => ({
+      .map(([key, { at, path, absolutePath, isSource }]) => ({
         key,
         at,
         path,
         command: importOf(stack, key, absolutePath),
+        ...(isSource && { advice: REMOVE_SOURCE }),
       })),
     nested: all.flatMap(([key, { at, path, inside }]) => inside.map(outer => ({ key, at, path, outer }))),
     uploaded,

@@ -4,14 +4,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { raise } from "../common/errors";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
-import { type Compose, readCompose } from "./compose/compose";
+import { type Compose, inspectCompose, readCompose } from "./compose/compose";
 import { HIDDEN } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { describeFolders } from "./folders";
 import { closedPorts, reservedPorts } from "./ports";
 import { unservedUrls } from "./served-names";
-import { secretNames, variablesAsText } from "./variables";
+import { secretNames, unusedVariables, variablesAsText } from "./variables";
 
 /** The desired state of a stack, as read from its compose files. */
 export interface Plan {
@@ -29,6 +29,7 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
+    envFiles: args.envFiles,
     profiles: args.profiles ?? [],
     variables: pulumi
       .unsecret(pulumi.output(args.variables ?? {}))
@@ -42,7 +43,7 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const deployed = JSON.stringify(last.deployedFor ?? []);
     const requested = { ...given, builds: repository !== undefined, folders: last.folders, deployed };
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
-    const real = readCompose({ ...requested, secrets });
+    const { compose: real, merged } = inspectCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrls(cluster.resource, name, real.urls) : [];
     raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
@@ -53,7 +54,9 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const shown = readCompose({ ...requested, variables, secrets, hides: true });
     const folders = describeFolders(name, real, last.folders);
     for (const note of [...real.notes, ...folders.notes]) void pulumi.log.info(note, parent);
-    for (const warning of [...real.warnings, ...folders.warnings]) void pulumi.log.warn(warning, parent);
+    const unused = unusedVariables(requested.variables, merged?.used);
+    for (const warning of [...real.warnings, ...folders.warnings, ...unused])
+      void pulumi.log.warn(warning, parent);
     // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
@@ -78,9 +81,9 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const hidden = [...real.hidden, ...secrets].filter(value => !shownNames.includes(value));
     const inNames = real.hidden.filter(value => publicNames.includes(value) && !passwords.includes(value));
     const plain = [...real.plain, ...inNames].filter(value => !secrets.includes(value));
-    return { real: { ...real, hidden, plain, built }, shown };
+    return { real: { ...real, hidden, plain, built }, shown, masked };
   });
-  pulumi.all([both.shown, openPorts]).apply(([compose, open]) => {
+  pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);
   });
   // No service may publish the cluster's SSH port. If the cluster is in another project, check this in a separate `apply`:

@@ -42,3 +42,13 @@ export function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi
     return names.filter((_, i) => secret[i]);
   });
 }
+
+/** Returns a warning for each variable that is not among the names that the compose files use. */
+export function unusedVariables(variables: Variables, used?: ReadonlySet<string>): string[] {
+  return Object.keys(variables)
+    .filter(name => !used?.has(name))
+    .map(
+      name =>
+        `variables.${name}: no compose file uses it, so no service gets it. Add \`${name}: \${${name}}\` to a service's \`environment\`, or remove it`,
+    );
+}

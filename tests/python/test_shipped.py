@@ -72,3 +72,9 @@ def test_an_option_is_refused_if_one_engine_would_ignore_it(keys, needs):
     assert not cluster.plan(asked).refusals
     cluster.change("n2", engine_version=f"{needs - 1}.0.9")
     assert f"needs Docker {needs}" in said(cluster.plan(asked))
+
+
+def test_a_folder_of_source_code_is_refused_with_its_own_advice():
+    folder = {"key": "web", "at": "services.web.volumes", "path": "./web", "command": "import"}
+    asked = request({"web": service("web")}, filled=[{**folder, "advice": "Remove the mount"}])
+    assert Cluster().plan(asked).refusals[0].endswith("would begin empty. Remove the mount")

@@ -1,3 +1,7 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
@@ -100,6 +104,24 @@ test("a stack warns of published ports that its cluster's firewall opens to nobo
   const { warnings } = await preview(() => ({
     cluster: new SwarmCluster("demo", { ...CLUSTER, firewall }).access,
     compose: JSON.stringify({ services: { web: { image: "web", ports } } }),
+    variables: {},
   }));
   expect(warnings).toEqual([expect.stringContaining("services.web publishes 80/udp, 81/tcp, which the")]);
+});
+
+test("a preview warns of an unused variable, and of a closed port from one of the `envFiles`", async () => {
+  const envFile = path.join(mkdtempSync(path.join(tmpdir(), "stack-")), "ports.env");
+  writeFileSync(envFile, "PORT=6868");
+  const { warnings } = await startRecording({ preview: true });
+  new SwarmStack("shop", {
+    cluster: new SwarmCluster("swarm", CLUSTER).access,
+    compose: "services:\n  web: { image: web, ports: ['${PORT}:80'], environment: [USED] }\n",
+    variables: { USED: "1", SPARE: "2" },
+    envFiles: [envFile],
+  });
+  await quiet().finally(() => rmSync(path.dirname(envFile), { recursive: true }));
+  expect(warnings).toEqual([
+    expect.stringContaining("variables.SPARE: no compose file uses it"),
+    expect.stringContaining("services.web publishes 6868/tcp"),
+  ]);
 });

@@ -23,13 +23,31 @@ export function ignoreFileOf({ context, dockerfile }: Pick<Build, "context" | "d
   return existsSync(own) ? own : path.join(context, ".dockerignore");
 }
 
+function rulesOf(build: Build): Dockerignore {
+  const ignoreFile = ignoreFileOf(build);
+  return new Dockerignore(existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : "");
+}
+
+/** Returns whether `.dockerignore` excludes an absolute path. */
+export function isIgnored(build: Build, file: string): boolean {
+  const parts = path.relative(build.context, file).split(path.sep).filter(Boolean);
+  try {
+    const rules = rulesOf(build);
+    let match: Match | undefined;
+    for (const i of parts.keys()) match = rules.match(parts.slice(0, i + 1).join("/"), match);
+    return match?.isIgnored ?? false;
+  } catch {
+    // `entriesOf` reports an invalid or unreadable file.
+    return false;
+  }
+}
+
 /**
  * Returns the entries of a build context, in the same order on every machine. A folder is listed after its contents.
  * @throws InvalidPattern, or a file system error if a folder cannot be read.
  */
 export function entriesOf(build: Build): Entry[] {
-  const ignoreFile = ignoreFileOf(build);
-  const rules = new Dockerignore(existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : "");
+  const rules = rulesOf(build);
   const entries: Entry[] = [];
 
   /**

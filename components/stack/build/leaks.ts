@@ -1,10 +1,15 @@
 /** Detects secrets and data files that a build could leak into an image. */
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Fault } from "../../common/errors";
 import type { Compose } from "../compose/compose";
+import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
+import { isOptional } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
+import { unlessUnreadable } from "../compose/translate/folders";
 import { type Entry, ignoreFileOf } from "./context";
+import { destinationsOf, imageOf } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
@@ -51,7 +56,7 @@ export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: 
   });
 }
 
-/** Returns a warning if a build context has files that the stack treats as secret or as data. */
+/** Returns a warning if a build context has files that the stack treats as secret or as data, or the image has an env file. */
 export function privateFilesIn(
   name: string,
   build: Build,
@@ -61,7 +66,14 @@ export function privateFilesIn(
   const inContext = (absolutePath: string) =>
     path.relative(build.context, absolutePath).split(path.sep).join("/");
   const files = entries.filter(({ type }) => !type.isDirectory()).map(entry => entry.name);
-  const secrets = stack.secretFiles.map(inContext).filter(file => files.includes(file));
+  const { copies, inputs } = imageOf(build);
+  const inImage = (name: string) => {
+    const file = path.join(build.context, name);
+    // An earlier stage may copy a file into its output.
+    return destinationsOf(file, build, hasPassword(file) ? [...copies, ...inputs] : copies)[0];
+  };
+  const envFiles = files.filter(isEnvFile).filter(inImage);
+  const secrets = [...stack.secretFiles.map(inContext).filter(file => files.includes(file)), ...envFiles];
   const data = Object.values(stack.folders)
     .filter(({ hasFiles }) => hasFiles)
     .map(({ absolutePath }) => inContext(absolutePath))
@@ -69,7 +81,16 @@ export function privateFilesIn(
   const found = [...new Set([...secrets, ...data])];
   if (found.length === 0) return [];
   const kinds = [secrets.length > 0 && "secrets", data.length > 0 && "data"].filter(Boolean).join(" and ");
+  const [first] = envFiles;
+  const keep = first
+    ? ` If the application reads ${envFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` where it was, such as ${inImage(first)}. Values that the build needs belong in \`build.args\`.`
+    : "";
   return [
-    `services.${name}.build: the build context has files with ${kinds}, which \`COPY\` can put into the image. Add these lines at the end of ${ignoreFileOf(build)}:${found.map(file => `\n    ${lineFor(file)}`).join("")}`,
+    `services.${name}.build: the build context has files with ${kinds}, which \`COPY\` can put into the image.${keep} Add these lines at the end of ${ignoreFileOf(build)}:${found.map(file => `\n    ${lineFor(file)}`).join("")}`,
   ];
+}
+
+function hasPassword(envFile: string): boolean {
+  const settings = parseEnvFile(unlessUnreadable(() => readFileSync(envFile, "utf8")) ?? "", () => undefined);
+  return settings.some(({ name, value }) => value && !isOptional(name) && !PUBLIC_NAME.test(name));
 }

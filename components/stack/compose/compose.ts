@@ -7,7 +7,7 @@ import { ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
 import { Disk } from "./load/disk";
 import { Files, folderOf, overridesBeside } from "./load/files";
-import { passwordsIn, plainValues, type Variables } from "./load/variables";
+import { type LookUp, passwordsIn, plainValues, type Variables } from "./load/variables";
 import { emptyOptionalVariables } from "./optional-variables";
 import { type ComposeFile, FILE } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
@@ -22,8 +22,9 @@ import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
 import { withoutDots, withOwnName } from "./translate/service-names";
+import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./translate/source-mounts";
 import { Uploads } from "./translate/uploads";
-import { warnOfExtensions, warnOfHostMounts } from "./translate/warnings";
+import { warnOfDiscardedVolumes, warnOfExtensions, warnOfHostMounts } from "./translate/warnings";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
 
 /** The inputs from which a stack is read. */
@@ -33,6 +34,8 @@ export interface Sources {
   readonly files: readonly string[];
   readonly variables: Variables;
   readonly profiles: readonly string[];
+  /** The files with further variables. @default the `.env` beside the first compose file */
+  readonly envFiles?: readonly string[];
   /** The values of the secret variables. @default none */
   readonly secrets?: readonly string[];
   /** Whether services may have a `build` instead of an `image`. @default false */
@@ -75,6 +78,19 @@ export interface Compose {
   readonly faults: Fault[];
 }
 
+/** The merged compose files before their translation. */
+export interface Merged {
+  /** The valid keys, with the services of the active profiles. */
+  readonly file: ComposeFile;
+  /** All keys of the services of all profiles. */
+  readonly written: Tree;
+  /** The services that are written under `jobs`. */
+  readonly jobs: readonly string[];
+  /** The names of the variables that the files refer to. */
+  readonly used: ReadonlySet<string>;
+  readonly lookUp: LookUp;
+}
+
 const NOTHING: Omit<Compose, "faults"> = {
   file: { services: {}, volumes: {} },
   contents: { configs: {}, secrets: {} },
@@ -92,23 +108,30 @@ const NOTHING: Omit<Compose, "faults"> = {
 };
 
 /** Reads and translates a stack's compose files, collecting all validation errors instead of stopping at the first. */
-export function readCompose(sources: Sources): Compose {
+export const readCompose = (sources: Sources): Compose => inspectCompose(sources).compose;
+
+/** Like `readCompose`, but also returns the merged files, unless they are too large. */
+export function inspectCompose(sources: Sources): { compose: Compose; merged?: Merged } {
   const errors = new ErrorCollector();
   try {
-    return { ...read(sources, errors), faults: errors.all };
+    const { merged, ...compose } = read(sources, errors);
+    return { compose: { ...compose, faults: errors.all }, merged };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
-    return { ...NOTHING, faults: [{ path: "compose", reason: error.message }] };
+    return { compose: { ...NOTHING, faults: [{ path: "compose", reason: error.message }] } };
   }
 }
 
-function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults"> {
+function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults"> & { merged: Merged } {
   const { name: stack, variables, hides = false } = sources;
   const project = folderOf(sources.files);
   const disk = new Disk(errors, hides);
   const files = new Files(project, disk, errors);
   const given = { COMPOSE_PROJECT_NAME: stack, ...variables };
-  const lookUp = files.variables(name => own(given, name), project);
+  const used = new Set<string>();
+  const report = (reason: string) => errors.add("", "envFiles", reason);
+  const envFiles = sources.envFiles?.map(envFile => ({ path: envFile, report }));
+  const lookUp = files.variables(name => (used.add(name), own(given, name)), project, envFiles);
   const notes = new Set<string>();
   const note = (at: string, text: string) => void notes.add(`${errors.asWritten(at)}: ${text}`);
   const warnings: string[] = [];
@@ -117,6 +140,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     stack,
     project,
     lookUp,
+    variables,
     disk,
     complain: errors.complain,
     note,
@@ -134,6 +158,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   // Parse the services of all profiles, and ignore errors for now. Only the services in active profiles are validated
   // later.
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
+  const written = treeOf(tree.services);
   if (isTree(tree.services))
     tree.services = errors.services = inProfiles(tree.services, sources.profiles, translation);
   for (const [name, service] of Object.entries(treeOf(tree.services)))
@@ -165,9 +190,12 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     checkService(name, service, file, translation);
     checkLifecycle(name, service, awaited, translation);
     warnOfHostMounts(name, service, sources.deployed ?? "", translation);
+    const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), project);
+    warnOfFrozenCode(name, sourceMounts.keys(), file, translation);
     const reachable = routes.of(name, withOwnName(name, service, translation));
-    return translate(name, local.of(name, reachable), awaited.completed.has(name), translation);
+    return translate(name, local.of(name, reachable, sourceMounts), awaited.completed.has(name), translation);
   });
+  warnOfDiscardedVolumes(file, errors.layers, translation);
   const folders = Object.fromEntries(local.folders);
   const forSwarm = {
     services,
@@ -183,6 +211,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     secrets: contents.secrets.declared,
   };
   return {
+    merged: { file, written, jobs: errors.jobs, used: new Set(used), lookUp },
     file: forSwarm,
     contents: { configs: contents.configs.data, secrets: contents.secrets.data },
     hidden: disk.values.map(([, value]) => value),

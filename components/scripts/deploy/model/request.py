@@ -28,7 +28,12 @@ class Release(TypedDict, total=False):
     container_name: str
 
 
-class FilledFolder(TypedDict):
+class WithAdvice(TypedDict, total=False):
+    # Replaces the usual advice, for a folder with code that is also in the image.
+    advice: str
+
+
+class FilledFolder(WithAdvice):
     """A non-empty folder on the user's machine whose mount becomes a named volume in the swarm."""
 
     key: str
@@ -47,7 +52,7 @@ class NestedFolder(TypedDict):
     outer: str
 
 
-class UploadedMount(TypedDict):
+class UploadedMount(WithAdvice):
     """A mount of a local folder whose files are uploaded as configs and secrets, unless the swarm already has
     the volume named by `key`."""
 

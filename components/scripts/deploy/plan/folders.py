@@ -34,11 +34,12 @@ def keep_volumes(request: Request, swarm: Swarm, earlier: Collection[str]) -> tu
     for kind in CONTENT_KINDS:
         used = {entry["source"] for service in services.values() for entry in service.get(kind, [])}
         contents[kind] = {key: data for key, data in request.contents[kind].items() if key in used}
+    usual = "If the service needs them, move them to another folder, and mount that with `:ro`"
     warnings = [
         Notice(
             f"services.{mount['service']}.volumes: {mount['path']} stays the volume"
-            f" {request.scoped(mount['key'])}, which does not get the local files. If the service needs"
-            " them, move them to another folder, and mount that with `:ro`"
+            f" {request.scoped(mount['key'])}, which does not get the local files."
+            f" {mount.get('advice', usual)}"
         )
         for mount in kept
     ]
@@ -61,10 +62,10 @@ def folder_refusals(request: Request, swarm: Swarm, awaited: Collection[str]) ->
     """awaited: the lost volumes, for which the files of a local folder are no substitute."""
     for folder in request.filled:
         if not has_volume(request, swarm, folder["key"]) and request.scoped(folder["key"]) not in awaited:
+            usual = f"If the service only reads them, add `:ro`. Otherwise import them: {folder['command']}"
             yield (
                 f"{folder['at']}: {folder['path']} has files, and its volume {request.scoped(folder['key'])}"
-                " would begin empty. If the service only reads them, add `:ro`. Otherwise import them:"
-                f" {folder['command']}"
+                f" would begin empty. {folder.get('advice', usual)}"
             )
     for inner in request.nested:
         if has_volume(request, swarm, inner["outer"]) and not has_volume(request, swarm, inner["key"]):

@@ -108,7 +108,10 @@ def missing(request: Request, swarm: Swarm) -> Iterator[str]:
         if not declared.get("external") or name in (INGRESS_NETWORK, *PREDEFINED_NETWORKS):
             continue
         if name not in swarm.networks:
-            yield f"networks.{key}: is external, but the swarm has no {name}; create it first"
+            yield (
+                f"networks.{key}: is external, but the swarm has no {name}; create it first, with"
+                " `--driver overlay`, or remove `external`"
+            )
         elif not swarm.networks[name].is_swarm_scoped:
             yield f"networks.{key}: {name} exists only on the manager; create it with `--driver overlay`"
 

@@ -11,6 +11,16 @@ export interface Setting {
   readonly isLiteral?: boolean;
 }
 
+const ENV_NAME = /(^|\/)(\.env([._-][^/]*)?|[^/]+\.env|\.envs\/.+)$/;
+/** Matches the name of a file that is meant to be copied and filled in. */
+export const SAMPLE_NAME = /(\b|_)(example|sample|template|tmpl|tpl|dist|defaults?|schema)\b[^/]*$/i;
+
+/** Returns whether a path is named like an env file with real values. */
+export const isEnvFile = (file: string): boolean =>
+  ENV_NAME.test(file) &&
+  !SAMPLE_NAME.test(file) &&
+  !/\.([cm]?[jt]s|md|enc|gpg|vault)$|(^|\/)(node_modules|vendor|\.?venv)\//.test(file);
+
 /** Reports a syntax error at a line of the env file. */
 type Report = (line: number, reason: string) => void;
 

@@ -46,11 +46,15 @@ const isText = (source: string): boolean => /\n|^\{/.test(source);
 export const folderOf = ([first = ""]: readonly string[]): string =>
   isText(first) ? "." : path.dirname(first);
 
-/** Returns the `compose.override.yaml` next to the first compose file, if it exists and the stack sets no `overrides`. */
+/** Returns the `compose.override.yaml` next to the first compose file, if it exists and is not among the stack's files. */
 export function overridesBeside([first = "", ...others]: readonly string[]): string[] {
   const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(isText(first) ? "" : first) ?? [];
-  return stem && others.length === 0
-    ? ["yaml", "yml"].map(end => `${stem}.override.${end}`).filter(isFile)
+  const isUnread = (file: string) => !others.some(other => path.resolve(other) === path.resolve(file));
+  return stem
+    ? ["yaml", "yml"]
+        .map(end => `${stem}.override.${end}`)
+        .filter(isFile)
+        .filter(isUnread)
     : [];
 }
 
@@ -200,7 +204,7 @@ function mergeAll(trees: readonly Tree[]): Tree {
 }
 
 /** Checks that a path exists and is not a directory. `.env` is also a common name for a Python virtual environment. */
-function isFile(file: string): boolean {
+export function isFile(file: string): boolean {
   try {
     return !statSync(file).isDirectory();
   } catch (error) {

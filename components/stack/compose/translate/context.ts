@@ -1,5 +1,5 @@
 import type { Disk } from "../load/disk";
-import type { LookUp } from "../load/variables";
+import type { LookUp, Variables } from "../load/variables";
 import type { Complain } from "../tree";
 
 /** The context shared by the steps that translate merged compose files into a Swarm stack. */
@@ -9,6 +9,8 @@ export interface TranslationContext {
   /** The folder of the stack's first compose file. */
   readonly project: string;
   readonly lookUp: LookUp;
+  /** The stack's argument `variables`. */
+  readonly variables: Variables;
   readonly disk: Disk;
   readonly complain: Complain;
   /** Adds an informational message to the preview about how a key was translated. */

@@ -7,7 +7,7 @@ import * as path from "node:path";
 import { within } from "../load/disk";
 import type { Service } from "../table";
 import { TOO_LARGE } from "./contents";
-import { filesToUpload, foldersAbove, hasFiles, statsOf } from "./folders";
+import { filesToUpload, foldersAbove, hasFiles, statsOf, unlessUnreadable } from "./folders";
 import { digest } from "./uploads";
 
 export type Mount = NonNullable<Service["volumes"]>[number];
@@ -131,21 +131,9 @@ export class FolderKinds {
 
 const isWritable = (mount: Mount): boolean => !mount.read_only;
 
-function isNamedLikeData(absolutePath: string, target: string): boolean {
+export function isNamedLikeData(absolutePath: string, target: string): boolean {
   const folder = path.posix.resolve("/", target);
   if (CONFIG_TARGET.test(folder)) return false;
   const names = [path.basename(absolutePath), path.posix.basename(folder)];
   return DATA_TARGET.test(folder) || names.some(name => DATA_NAME.test(name.replace(/datasources?/, "")));
-}
-
-/**
- * Returns `undefined` if `read` fails with a file system error. The error is reported later, when the mount is translated.
- */
-function unlessUnreadable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (!(error as NodeJS.ErrnoException).code) throw error;
-    return undefined;
-  }
 }

@@ -63,3 +63,39 @@ export function foldersAbove(folder: string): string[] {
   const parent = path.dirname(folder);
   return parent === folder ? [] : [parent, ...foldersAbove(parent)];
 }
+
+/** Returns whether a path is the folder `outer`, or lies below it. */
+export const isInside = (inner = "", outer = ""): boolean =>
+  `${inner}/`.startsWith(path.posix.join(outer, "/"));
+
+export const isFolder = (file: string): boolean =>
+  unlessUnreadable(() => statsOf(file)?.isDirectory()) ?? false;
+
+export const CODE_FILE =
+  /\.([cm]?[jt]sx?|vue|svelte|astro|py|rb|php|go|rs|java|kt|scala|clj|cs|exs?|c|cpp|pl|cgi)$/;
+
+/** Returns whether a path is a source file, or a folder that has one among its first files. */
+export function hasCode(local: string): boolean {
+  if (!isFolder(local)) return CODE_FILE.test(local) && !/\.config\.\w+$|\/(setup\.py|mix\.exs)$/.test(local);
+  const search = () => {
+    let count = 0;
+    for (const file of filesIn(local, new Set([path.join(local, ".git")]))) {
+      if (CODE_FILE.test(file)) return true;
+      if (++count > 10 * MAX_FILES) break;
+    }
+    return false;
+  };
+  return unlessUnreadable(search) ?? false;
+}
+
+/**
+ * Returns `undefined` if `read` fails with a file system error. The error is reported later, when the mount is translated.
+ */
+export function unlessUnreadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error as NodeJS.ErrnoException).code) throw error;
+    return undefined;
+  }
+}

@@ -10,7 +10,16 @@ import { own } from "../tree";
 import type { Kind } from "./contents";
 import type { TranslationContext } from "./context";
 import { type FolderKinds, isLocal, keyOf, type Mount, shownPath } from "./folder-kinds";
-import { filesToUpload, foldersAbove, hasFiles, MAX_FILES, MAX_FOLDER_BYTES, statsOf } from "./folders";
+import {
+  filesToUpload,
+  foldersAbove,
+  hasFiles,
+  isInside,
+  MAX_FILES,
+  MAX_FOLDER_BYTES,
+  statsOf,
+} from "./folders";
+import { exportFirst, REMOVE_SOURCE } from "./source-mounts";
 import type { Upload, Uploads } from "./uploads";
 
 /**
@@ -31,6 +40,8 @@ export interface Folder {
   readonly hasFiles: boolean;
   /** The keys of the volumes for this folder's parent folders, if those are also mounted and may become volumes. */
   readonly inside: readonly string[];
+  /** Set if the folder has code that is also in the service's image. */
+  readonly isSource?: true;
 }
 
 /**
@@ -45,6 +56,8 @@ export interface UploadedMount {
   /** The paths in the container at which the folder's files are mounted as configs and secrets. */
   readonly files: readonly string[];
   readonly volumes: readonly Mount[];
+  /** Replaces the usual advice for a folder that stays a volume. */
+  readonly advice?: string;
 }
 
 /** One bind mount of a local path in one service. */
@@ -55,6 +68,7 @@ interface Use {
   readonly at: string;
   readonly list: string;
   readonly absolutePath: string;
+  readonly isSource: boolean;
   /** Returns whether a container path inside this mount is covered by another mount of the same service. */
   readonly isHidden: (target: string) => boolean;
 }
@@ -78,7 +92,7 @@ export class LocalMounts {
   ) {}
 
   /** Returns the service with its mounts of local paths replaced by configs, secrets and volumes. */
-  public of(name: string, service: Service): Service {
+  public of(name: string, service: Service, sourceMounts: ReadonlyMap<Mount, string>): Service {
     if (!service.volumes?.some(isLocal)) return service;
     const targets = [service.volumes, service.configs ?? []].flat().map(({ target = "" }) => target);
     const list = `services.${name}.volumes`;
@@ -92,6 +106,7 @@ export class LocalMounts {
         at: `${list}[${i}]`,
         list,
         absolutePath: this.kinds.absolutePathOf(mount),
+        isSource: sourceMounts.has(mount),
         isHidden,
       };
       try {
@@ -126,8 +141,11 @@ export class LocalMounts {
     return this.uploadFolder(use);
   }
 
-  private refuse({ at, mount }: Use, reason: string): Translated {
-    this.translation.complain(at, `${shownPath(mount)} ${reason}`);
+  private refuse({ at, mount, isSource }: Use, reason: string): Translated {
+    this.translation.complain(
+      at,
+      `${shownPath(mount)} ${isSource ? `cannot be mounted on a swarm. ${REMOVE_SOURCE}` : reason}`,
+    );
     return {};
   }
 
@@ -171,6 +189,7 @@ export class LocalMounts {
         absolutePath: use.absolutePath,
         hasFiles: hasFiles(use.absolutePath, volumes),
         inside: outer.map(absolutePath => keyOf(this.kinds.shown(absolutePath))),
+        ...(use.isSource && { isSource: true }),
       });
     return { mounts: this.volumesFor(use) };
   }
@@ -217,6 +236,7 @@ export class LocalMounts {
     const files = all.filter(file => !use.isHidden(file.target));
     const secrets = all.filter(({ kind }) => kind === "secrets").length;
     const text = `${shown} is uploaded as ${describeCounts(all.length - secrets, secrets)}`;
+    if (use.isSource) this.translation.warn(list, `${text}. ${REMOVE_SOURCE}`);
     for (const inner of this.innerVolumes(use))
       this.translation.warn(
         list,
@@ -225,16 +245,26 @@ export class LocalMounts {
     // Mount an empty tmpfs at the folder's path, and the uploaded files on top of it. The tmpfs hides the image's own
     // files in that folder, as a bind mount would.
     if (!this.kinds.undecided.has(absolutePath)) {
-      this.translation.note(list, text);
+      if (!use.isSource) this.translation.note(list, text);
       return { mounts: [{ type: "tmpfs", target }], files };
     }
     const key = keyOf(shown);
-    this.translation.warn(
-      list,
-      `${text}, ${WRITES_FAIL}. If the swarm already has the volume ${this.translation.stack}_${key}, that volume is mounted instead`,
-    );
+    const volume = `${this.translation.stack}_${key}`;
+    if (!use.isSource)
+      this.translation.warn(
+        list,
+        `${text}, ${WRITES_FAIL}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
+      );
     const targets = files.map(file => file.target);
-    this.uploaded.push({ key, path: shown, service, target, files: targets, volumes: this.volumesFor(use) });
+    this.uploaded.push({
+      key,
+      path: shown,
+      service,
+      target,
+      files: targets,
+      volumes: this.volumesFor(use),
+      ...(use.isSource && { advice: `${REMOVE_SOURCE}. ${exportFirst(volume)}` }),
+    });
     return { mounts: [{ type: "tmpfs", target, read_only: true }], files };
   }
 }
@@ -245,7 +275,6 @@ const WRITES_FAIL =
 /** Returns the container path of a file or subfolder inside a mounted folder. */
 const targetOf = (inner: string, folder: string, { target = "" }: Mount): string =>
   path.posix.join(target, path.relative(folder, inner));
-const isInside = (inner = "", outer = ""): boolean => `${inner}/`.startsWith(path.posix.join(outer, "/"));
 
 function describeCounts(configs: number, secrets: number): string {
   const counted = (count: number, what: string) =>

@@ -9,6 +9,7 @@ import { type Service, tmpfsMode } from "../table";
 import { type Complain, mapValues, own, type Tree } from "../tree";
 import type { TranslationContext } from "./context";
 import { publishedPorts } from "./ports";
+import { warnOfContradictions } from "./warnings";
 
 /** Maps the architectures in `platform` to the names that nodes report. */
 const ARCHITECTURES: Variables = { amd64: "x86_64", x86_64: "x86_64", arm64: "aarch64" };
@@ -68,9 +69,15 @@ export function translate(
       for (const reason of markedErrors(String(value))) complain(`${key}.${variable}`, reason);
     return values;
   };
+  const fromFiles = valuesOf(
+    "env_file",
+    env_file,
+    key => translation.lookUp(key) ?? own(environment, key) ?? undefined,
+  );
+  warnOfContradictions(name, fromFiles, environment, translation);
   const translated = {
     environment: reportMarkedErrors("environment", {
-      ...valuesOf("env_file", env_file, key => translation.lookUp(key) ?? own(environment, key) ?? undefined),
+      ...fromFiles,
       ...withValues(environment),
     }),
     pre_start: pre_start.map(step => ({

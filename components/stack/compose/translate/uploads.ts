@@ -6,12 +6,13 @@ import type { Service } from "../table";
 import type { Tree } from "../tree";
 import { type Contents, type Kind, TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
-import { statsOf } from "./folders";
+import { CODE_FILE, statsOf } from "./folders";
 
 /** An entry of a service's `configs` or `secrets`. */
 export type Upload = NonNullable<Service["configs"]>[number] & { readonly kind: Kind };
 
 const KEY_NAME = /\.(env|jks|key|keystore|p12|pem|pfx)$|\/id_\w+$|htpasswd|secret|passw|credential|token/i;
+const TEMPLATE = /\.(html?|erb|h?eex|ejs|hbs|pug|twig|s?css|md)$|(^|\/)templates\//;
 const SECRET_TEXT =
   /PRIVATE KEY|(pass(word|wd|phrase)?|secret|token|key)\w{0,20}["']?[ \t]{0,20}[:=>]|:\/\/[^\s/:@]{0,99}:[^\s/@]{1,99}@/i;
 
@@ -44,9 +45,13 @@ export class Uploads {
     if (!bytes) return undefined;
     const name = path.relative(this.translation.project, file);
     const text = bytes.toString();
-    const isSurelySecret = KEY_NAME.test(`/${name}`) || this.secrets.some(secret => text.includes(secret));
-    if (isSurelySecret) this.secretFiles.push(file);
-    const isSecret = isSurelySecret || SECRET_TEXT.test(text);
+    const [isKey, hasSecret] = [
+      KEY_NAME.test(`/${name}`),
+      this.secrets.some(secret => text.includes(secret)),
+    ];
+    // An image needs source files such as token.js and password_reset.html.
+    if (hasSecret || (isKey && !CODE_FILE.test(name) && !TEMPLATE.test(name))) this.secretFiles.push(file);
+    const isSecret = isKey || hasSecret || SECRET_TEXT.test(text);
     const kind = isSecret && bytes.length < TOO_LARGE.secrets.bytes ? "secrets" : "configs";
     const stem = path.basename(file).replaceAll(/[^\w.-]/g, "-");
     const source = `${stem.slice(0, 30)}-${digest(name)}`;

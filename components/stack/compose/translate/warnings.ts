@@ -1,7 +1,7 @@
 /** Warns about settings that work with Docker Compose but may not work on a swarm. */
 import { isTypoOf } from "../../../common/typos";
-import type { Service } from "../table";
-import { type Tree, treeOf } from "../tree";
+import type { ComposeFile, Service } from "../table";
+import { listOf, own, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 
 const DOCKER_SOCKET = /^(\/var)?\/run\/docker\.sock$/;
@@ -62,4 +62,47 @@ export function warnOfExtensions(name: string, service: Tree, { warn }: Translat
     warn(`services.${name}.${key}`, "is ignored; did you mean x-ports?");
   for (const key of Object.keys(treeOf(service.deploy)).filter(isOurs))
     warn(`services.${name}.deploy.${key}`, "is ignored; `x-ports` belongs next to `deploy`, not under it");
+}
+
+/** Warns about each of the stack's `variables` for which a service gets another value from its `env_file`. */
+export function warnOfContradictions(
+  name: string,
+  fromFiles: Tree,
+  environment: Tree,
+  { variables, warn }: TranslationContext,
+): void {
+  for (const [key, value] of Object.entries(variables))
+    if ((own(fromFiles, key) ?? value) !== value && !Object.hasOwn(environment, key))
+      warn(
+        `services.${name}.env_file`,
+        `the service gets ${key} from this file, and not the other value in \`variables\`. To use that value, add \`${key}: \${${key}}\` to the service's \`environment\``,
+      );
+}
+
+/**
+ * Warns about a named volume that a service loses because a later file replaces its `volumes`. The volume may have been
+ * added after that file was written.
+ */
+export function warnOfDiscardedVolumes(
+  file: ComposeFile,
+  layers: readonly { readonly tree: Tree }[],
+  { warn }: TranslationContext,
+): void {
+  const mounted = new Set(
+    Object.values(file.services ?? {}).flatMap(({ volumes = [] }) => volumes.map(({ source }) => source)),
+  );
+  for (const [name, { volumes = [] }] of Object.entries(file.services ?? {})) {
+    const written = layers.flatMap(({ tree }) => listOf(treeOf(own(treeOf(tree.services), name)).volumes));
+    for (const { source, target } of written.map(treeOf))
+      if (
+        typeof source === "string" &&
+        own(file.volumes, source) &&
+        !mounted.has(source) &&
+        !volumes.some(mount => mount.target === target)
+      )
+        warn(
+          `services.${name}.volumes`,
+          `an override file replaces this list, so the volume ${source} is not mounted, and its files are lost at each release. Add the mount to that file, or \`${source}: !reset null\` to its top-level \`volumes\``,
+        );
+  }
 }

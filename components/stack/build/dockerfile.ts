@@ -1,0 +1,161 @@
+/**
+ * Reads what a Dockerfile says about its image: https://docs.docker.com/reference/dockerfile/. The result is only for
+ * advice, because the base image and the effects of `RUN` are not known.
+ */
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import { interpolate } from "../compose/load/variables";
+import type { Build } from "../compose/translate/builds";
+import { isFolder, isInside, unlessUnreadable } from "../compose/translate/folders";
+import { own } from "../compose/tree";
+import { isIgnored } from "./context";
+
+/** A local file or folder, and its path in a stage. Both are absolute. */
+export interface Copy {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface Stage {
+  name: string;
+  /** The image from which this stage or its first ancestor starts. */
+  base: string;
+  workdir: string;
+  copies: Copy[];
+  /** The copies of the stages from which this one takes files, such as a compiler's input. */
+  inputs: Copy[];
+  environment: Record<string, string>;
+  args: Record<string, string>;
+  exposed: number[];
+  command?: string;
+  entrypoint?: string;
+}
+
+const emptyStage = (base = ""): Stage => ({
+  name: "",
+  base,
+  workdir: "/",
+  copies: [],
+  inputs: [],
+  environment: {},
+  args: {},
+  exposed: [],
+});
+
+/** Returns the stages of a build's Dockerfile; none if it cannot be read. */
+export function stagesOf(build: Build): Stage[] {
+  const stages: Stage[] = [];
+  const preamble = emptyStage();
+  const find = (name = "") =>
+    stages.find((stage, i) => [stage.name || undefined, String(i)].includes(name.toLowerCase()));
+  for (const line of instructionsOf(build)) {
+    const stage = stages.at(-1) ?? preamble;
+    const [, keyword = "", flags = "", rest = ""] = /^(\w+)\s+((?:--\S+\s+)*)(.*)/.exec(line) ?? [];
+    const lookUp = (name: string) =>
+      own({ ...preamble.args, ...stage.args, ...build.args, ...stage.environment }, name) ?? "";
+    const words = wordsOf(rest).map(word => interpolate(word, lookUp).replaceAll("\0", ""));
+    const [first = ""] = words;
+    switch (keyword.toUpperCase()) {
+      case "FROM":
+        stages.push({
+          ...structuredClone(find(first) ?? emptyStage(first)),
+          name: words[2]?.toLowerCase() ?? "",
+        });
+        break;
+      case "ARG":
+        Object.assign(stage.args, pairsOf(words));
+        break;
+      case "ENV":
+        Object.assign(
+          stage.environment,
+          first.includes("=") ? pairsOf(words) : { [first]: words.slice(1).join(" ") },
+        );
+        break;
+      case "WORKDIR":
+        stage.workdir = path.resolve(stage.workdir, first);
+        break;
+      case "EXPOSE":
+        stage.exposed.push(...words.filter(word => /^\d+(\/tcp)?$/.test(word)).map(word => parseInt(word)));
+        break;
+      case "CMD":
+        stage.command = words.join(" ");
+        break;
+      case "ENTRYPOINT":
+        stage.entrypoint = words.join(" ");
+        break;
+      case "ADD":
+      case "COPY": {
+        const other = /--from=(\S+)/.exec(flags)?.[1];
+        if (other) copyFromStage(stage, words, find(other) ?? emptyStage());
+        else copyFromContext(stage, words, build.context);
+      }
+    }
+  }
+  return stages;
+}
+
+/** Returns the stage that becomes the image. */
+export function imageOf(build: Build): Stage {
+  const target = build.target?.toLowerCase();
+  return stagesOf(build).findLast(({ name }) => !target || name === target) ?? emptyStage();
+}
+
+/** Returns the paths at which a build's `copies` put a local file or folder. */
+export function destinationsOf(local: string, build: Build, copies: readonly Copy[]): string[] {
+  if (isIgnored(build, local)) return [];
+  return copies
+    .filter(({ from }) => isInside(local, from))
+    .map(({ from, to }) => path.join(to, path.relative(from, local)));
+}
+
+function instructionsOf({ context, dockerfile }: Build): string[] {
+  const text =
+    "text" in dockerfile
+      ? dockerfile.text
+      : unlessUnreadable(() => readFileSync(path.resolve(context, dockerfile.path), "utf8"));
+  return (text ?? "")
+    .split("\n")
+    .map(line => line.trim())
+    .filter(line => line && !line.startsWith("#"))
+    .join("\n")
+    .replaceAll("\\\n", " ")
+    .replaceAll(/<<-?["']?(\w+)\b[^]*?\n\1$/gm, "")
+    .split("\n");
+}
+
+/** Splits the arguments of an instruction, in its JSON form or its shell form. */
+function wordsOf(text: string): string[] {
+  const words = text.match(/^\[\s*"/.test(text) ? /"(\\.|[^"\\])*"/g : /("[^"]*"|'[^']*'|\S)+/g) ?? [];
+  return words.map(word => word.replaceAll(/["']/g, ""));
+}
+
+const pairsOf = (words: readonly string[]): object =>
+  Object.fromEntries(
+    words.filter(word => word.includes("=")).map(word => word.split(/=(.*)/, 2) as [string, string]),
+  );
+
+function copyFromContext(stage: Stage, words: readonly string[], context: string): void {
+  const destination = words.at(-1) ?? "";
+  const to = path.resolve(stage.workdir, destination);
+  const isIntoFolder = /[/.]$/.test(destination) || to === stage.workdir;
+  for (const source of words.slice(0, -1)) {
+    // A trailing "*" usually marks an optional file, or stands for a whole folder.
+    const from = path.resolve(context, `./${source.replace(/\*$/, "")}`);
+    stage.copies.push({
+      from,
+      to: isIntoFolder && !isFolder(from) ? path.join(to, path.basename(from)) : to,
+    });
+  }
+}
+
+function copyFromStage(stage: Stage, words: readonly string[], other: Stage): void {
+  const destination = path.resolve(stage.workdir, words.at(-1) ?? "");
+  stage.inputs = [...new Set([...stage.inputs, ...other.inputs, ...other.copies])];
+  for (const source of words.slice(0, -1).map(word => path.resolve("/", word)))
+    for (const { from, to } of [...other.copies])
+      if (isInside(to, source))
+        stage.copies.push({ from, to: path.join(destination, path.relative(source, to)) });
+      else if (isInside(source, to))
+        stage.copies.push({ from: path.join(from, path.relative(to, source)), to: destination });
+}

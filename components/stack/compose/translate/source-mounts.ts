@@ -1,0 +1,106 @@
+/** Finds mounts that cover the code in a service's own image. This changes only the advice, never the deployment. */
+import * as path from "node:path";
+
+import { isIgnored } from "../../build/context";
+import { destinationsOf, imageOf } from "../../build/dockerfile";
+import { within } from "../load/disk";
+import type { ComposeFile, Service } from "../table";
+import { own } from "../tree";
+import type { Build } from "./builds";
+import type { TranslationContext } from "./context";
+import { isLocal, isNamedLikeData, type Mount } from "./folder-kinds";
+import { hasCode, isFolder, isInside } from "./folders";
+
+export const REMOVE_SOURCE =
+  "The service's image already contains this code, so remove the mount. Files that the service writes there are then lost at each release, unless their own folder is mounted";
+
+export const exportFirst = (volume: string): string =>
+  `First save what was written there: \`digitalocean-swarm volumes export ${volume} >${volume}.tar\``;
+
+/** Returns the build of a service's image, which may belong to another service with the same `image`. */
+export function buildFor(
+  name: string,
+  { services = {} }: ComposeFile,
+  builds: Readonly<Record<string, Build>>,
+): Build | undefined {
+  const image = own(services, name)?.image;
+  return (
+    own(builds, name) ??
+    Object.entries(builds).find(([other]) => image && services[other]?.image === image)?.[1]
+  );
+}
+
+/** Maps each mount that covers the image's code to the local folder of that code. */
+export function sourceMountsOf(
+  service: Service,
+  build: Build | undefined,
+  project: string,
+): Map<Mount, string> {
+  const found = new Map<Mount, string>();
+  if (!build) return found;
+  for (const mount of service.volumes ?? []) {
+    const target = path.resolve("/", mount.target ?? "");
+    if (isLocal(mount)) {
+      const folder = path.resolve(within(project, mount.source ?? ""));
+      if (isCode(folder, target, build) && isInImage(folder, target, service, build))
+        found.set(mount, folder);
+    } else if (mount.type === "volume" && mount.source) {
+      const { copies, workdir } = imageOf(build);
+      const copy = copies.find(
+        ({ from, to }) =>
+          to === target && (from === build.context || to === workdir) && isCode(from, to, build),
+      );
+      if (copy) found.set(mount, copy.from);
+    }
+  }
+  return found;
+}
+
+/** `COPY . .` also copies a data folder, which must keep its volume. */
+const isCode = (folder: string, target: string, { context }: Build): boolean =>
+  isFolder(folder) &&
+  !isNamedLikeData(isInside(context, folder) ? "" : folder, target) &&
+  (isInside(context, folder) || hasCode(folder));
+
+function isInImage(folder: string, target: string, service: Service, build: Build): boolean {
+  const { copies, inputs, command, entrypoint, workdir } = imageOf(build);
+  const isProject = isInside(build.context, folder) || path.basename(folder) === "src";
+  const all = isProject ? [...copies, ...inputs] : copies;
+  const destinations = destinationsOf(folder, build, all);
+  if (destinations.includes(target)) return true;
+  const parts = all.filter(
+    ({ from, to }) => isInside(from, folder) && to === path.join(target, path.relative(folder, from)),
+  );
+  if (parts.some(({ from }) => !isIgnored(build, from) && (from === build.context || hasCode(from))))
+    return true;
+  // The image has the code at another path, so the mount is needed only if the service starts from it.
+  const start = [
+    service.command ?? command,
+    service.entrypoint ?? entrypoint,
+    service.working_dir ?? workdir,
+  ];
+  const startsThere = start
+    .flat()
+    .join(" ")
+    .split(/[\s=]/)
+    .some(word => isInside(word, target));
+  return folder === build.context && destinations.length > 0 && !startsThere;
+}
+
+/** Warns about named volumes among a service's source mounts. Docker fills a volume from the image only once. */
+export function warnOfFrozenCode(
+  name: string,
+  mounts: Iterable<Mount>,
+  file: ComposeFile,
+  { stack, warn }: TranslationContext,
+): void {
+  for (const { type, source = "", target } of mounts) {
+    if (type !== "volume") continue;
+    const declared = own(file.volumes, source);
+    const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);
+    warn(
+      `services.${name}.volumes`,
+      `the volume ${source} keeps the code at ${target} as it was in the first release. ${REMOVE_SOURCE}. ${exportFirst(volume)}`,
+    );
+  }
+}
