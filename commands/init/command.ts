@@ -8,12 +8,23 @@ Secrets come from a prompt, or from these environment variables:
   DIGITALOCEAN_TOKEN, REGISTRY_PASSWORD, PULUMI_CONFIG_PASSPHRASE,
   BACKUP_SECRET_ACCESS_KEY, BACKUP_PASSWORD, ALERTS_URL`;
 
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
 /** Adds the command `init`, which has a flag for each of its questions. */
 export function addInit(program: Command): void {
   program
     .command("init")
     .description("writes a Pulumi project for the compose file in this folder; it creates no droplet")
-    .option("--compose <file>", "the compose file; by default the one that Docker Compose uses")
+    .option("--compose <file>", "a compose file; repeat it for overlays", collect)
+    .option("--profile <name>", "a Compose profile to deploy; can be repeated", collect)
+    .option(
+      "--env-file <file>",
+      "a file with the values of ${NAME}, instead of .env; can be repeated",
+      collect,
+    )
+    .option("--apply-changes", "apply all proposed changes of development settings")
+    .option("--no-apply-changes", "apply none")
+    .option("--volumes <paths>", "the folders of a removed source mount that need a volume, or `none`")
     .option("--dir <folder>", "the new folder for the project", "deploy")
     .option("--name <name>", "the name of the project and the stack; by default the application folder's")
     .option("--stack <name>", 'the Pulumi stack to create (default: "prod")')

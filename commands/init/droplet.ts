@@ -13,17 +13,22 @@ export interface Droplet {
   readonly size: string;
   /** In US dollars. */
   readonly monthlyPrice: number;
+  /** In MiB. */
+  readonly memory: number;
+  readonly vcpus: number;
   readonly sshFrom: string;
 }
 
 export const apiOf = (token: string): Api => new Api(token, process.env.DIGITALOCEAN_API_URL);
 
-export function askToken(questions: Questions): Promise<string> {
+export function askToken(questions: Questions, isRepeated = false): Promise<string> {
   const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
+  const variable =
+    DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN";
   return questions.ask({
-    text: "DigitalOcean API token",
-    variable:
-      DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN",
+    text: `DigitalOcean API token${isRepeated ? " (Enter for the same)" : ""}`,
+    byDefault: isRepeated ? "" : undefined,
+    variable: isRepeated ? undefined : variable,
     isSecret: true,
     async parse(token) {
       // fetch would quote an invalid header in its error.
@@ -35,7 +40,7 @@ export function askToken(questions: Questions): Promise<string> {
 }
 
 export async function askDroplet(questions: Questions, api: Api): Promise<Droplet> {
-  const sizes = await api.list<Size & { readonly price_monthly: number }>("sizes", "sizes");
+  const sizes = await api.list<Size & Record<"price_monthly" | "memory" | "vcpus", number>>("sizes", "sizes");
   const regions = [...new Set(sizes.flatMap(size => size.regions))].sort();
   const region = await questions.ask({
     text: "Region",
@@ -53,8 +58,12 @@ export async function askDroplet(questions: Questions, api: Api): Promise<Drople
       return typed.toLowerCase();
     },
   });
-  const monthlyPrice = sizes.find(({ slug }) => slug === size)?.price_monthly ?? NaN;
-  return { region, size, monthlyPrice, sshFrom: `${await askAddress(questions)}/32` };
+  const {
+    price_monthly: monthlyPrice = NaN,
+    memory = NaN,
+    vcpus = NaN,
+  } = sizes.find(({ slug }) => slug === size) ?? {};
+  return { region, size, monthlyPrice, memory, vcpus, sshFrom: `${await askAddress(questions)}/32` };
 }
 
 async function askAddress(questions: Questions): Promise<string> {

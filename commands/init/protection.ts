@@ -3,16 +3,17 @@ import { Reader } from "../../components/common/reader";
 import type { Compose } from "../../components/stack/compose/compose";
 import { listOf, treeOf } from "../../components/stack/compose/tree";
 import { resolveAlerts } from "../../components/swarm/alerts";
-import { AWS_GLOBAL, DEFAULT_REGION, readEndpoint } from "../../components/swarm/backup/endpoint";
+import { AWS_GLOBAL, bucketIn, DEFAULT_REGION, readEndpoint } from "../../components/swarm/backup/endpoint";
 import { resolveVolumeBackups } from "../../components/swarm/backup/volumes";
-import { type Question, type Questions, refuse, say, yesOrNo } from "./questions";
+import { type Question, type Questions, refuse, say, warn, yesOrNo } from "./questions";
 
 const SYSTEM_PATH = /^\/(dev|proc|sys|run|tmp|var\/(run|log))(\/|$)/;
 
 type Key = "bucket" | "endpoint" | "accessKeyId" | "secretAccessKey" | "password";
 export type Backups = Readonly<Record<Key, string>> & { readonly region?: string };
 
-export async function askBackups(questions: Questions): Promise<Backups | undefined> {
+/** @param state - The URL of Pulumi's state. */
+export async function askBackups(questions: Questions, state: string): Promise<Backups | undefined> {
   const answers: Record<Key, string> & { region?: string } = {
     bucket: "",
     endpoint: "",
@@ -23,23 +24,42 @@ export async function askBackups(questions: Questions): Promise<Backups | undefi
   const ask = (key: keyof Backups, question: Question) =>
     questions.ask({
       ...question,
-      parse(typed) {
+      async parse(written) {
+        const typed = (await question.parse?.(written)) ?? written;
         answers[key] = typed;
-        validate(`volumeBackups.${key}`, reader => resolveVolumeBackups(reader, "swarm", answers));
+        if (typed) validate(`volumeBackups.${key}`, reader => resolveVolumeBackups(reader, "swarm", answers));
         return typed;
       },
     });
   const { backupEndpoint, backupRegion, backupAccessKey } = questions.flags;
   const isWanted = backupEndpoint ?? backupRegion ?? backupAccessKey;
+  let pasted: string | undefined;
   const bucket = await ask("bucket", {
     text: `S3 bucket for daily backups of your volumes${isWanted ? "" : " (Enter for none)"}`,
     flag: "backupBucket",
     byDefault: isWanted ? undefined : "",
+    parse(typed) {
+      if (!isWanted && /^(none|no|n|skip|-)$/i.test(typed)) return "";
+      const { name, endpoint } = readBucket(typed);
+      pasted = endpoint;
+      if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
+        (questions.isInteractive ? refuse : warn)(
+          `${name} has Pulumi's state, which the droplet could then overwrite. Use another bucket for backups, with its own key`,
+        );
+      return name;
+    },
   });
   if (!bucket) return undefined;
   await ask("endpoint", {
     text: "Its endpoint, such as https://ams3.digitaloceanspaces.com",
     flag: "backupEndpoint",
+    byDefault: pasted,
+    parse: typed =>
+      /[.:]/.test(typed)
+        ? typed
+        : refuse(
+            `"${typed}" is not an address. For that region of Spaces, write https://${typed.toLowerCase()}.digitaloceanspaces.com`,
+          ),
   });
   const derived = readEndpoint(answers, refuse);
   if (backupRegion ?? !derived.region)
@@ -62,6 +82,19 @@ export async function askBackups(questions: Questions): Promise<Backups | undefi
   });
   const { endpoint, region } = readEndpoint(answers, refuse);
   return { ...answers, endpoint, region: region === DEFAULT_REGION ? answers.region : region };
+}
+
+/** Reads a bucket's name, its `s3://` URL, its ARN, or its address at a provider. */
+function readBucket(typed: string): { name: string; endpoint?: string } {
+  const page =
+    /^https:\/\/(?:cloud\.digitalocean\.com\/spaces|[\w.-]*(?:console\.aws\.amazon|dash\.cloudflare)\.com\/.*buckets)\/([^/?#]+)/.exec(
+      typed,
+    )?.[1];
+  const inAddress = page ? undefined : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
+  const name = page ?? inAddress ?? typed.replaceAll(/^s3:\/\/|^arn:aws:s3:::|\/$/gi, "");
+  if (/^(yes|y)?$|[/:]/i.test(name))
+    refuse("write only the bucket's name, such as shop-volumes. Its endpoint is the next question");
+  return { name, endpoint: inAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint };
 }
 
 /** Returns the region to propose for an endpoint that implies none. */
@@ -99,6 +132,7 @@ export function askAlerts(questions: Questions): Promise<string> {
     isSecret: true,
     byDefault: "",
     parse(url) {
+      if (/^(none|no|n|skip|-)$/i.test(url)) return "";
       validate("alerts.url", reader => resolveAlerts(reader, { url }));
       return url;
     },

@@ -6,7 +6,11 @@ import { prompt } from "../prompt";
 
 /** The flags of `init`, which command.ts describes. */
 export interface Flags {
-  readonly compose?: string;
+  readonly compose?: string | readonly string[];
+  readonly profile?: readonly string[];
+  readonly envFile?: readonly string[];
+  readonly applyChanges?: boolean;
+  readonly volumes?: string;
   readonly dir: string;
   readonly name?: string;
   readonly stack?: string;
@@ -44,6 +48,11 @@ export interface Question {
 
 export const say = (line = ""): void => void process.stdout.write(`${line}\n`);
 
+export const warn = (text: string): void => say(`warning: ${text}`);
+
+/** Splits a typed list. */
+export const itemsOf = (typed: string): string[] => typed.match(/[^\s,;"']+/g) ?? [];
+
 export function refuse(reason: string): never {
   throw new CommandFailed(reason);
 }
@@ -79,7 +88,40 @@ export class Questions {
         `"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`,
       );
     const answer = await parsed(question, given ?? "");
-    return typeof answer === "string" ? answer : refuse(`${source}: ${answer.message}`);
+    if (typeof answer === "string") return answer;
+    if (!this.isInteractive) refuse(`${source}: ${answer.message}`);
+    say(`${source}: ${answer.message}`);
+    return askUser(question);
+  }
+
+  /**
+   * In a terminal, repeats a failed step, so that the user can fix the cause without losing earlier answers.
+   * @param skip - If given, the user may also skip the step, and this returns its result.
+   */
+  public async retry<T>(step: (isRepeated: boolean) => T | Promise<T>, skip?: () => T): Promise<T> {
+    const choices = skip ? ["retry", "skip", "quit"] : ["retry", "quit"];
+    for (let isRepeated = false; ; isRepeated = true)
+      try {
+        return await step(isRepeated);
+      } catch (error) {
+        if (!this.isInteractive || !(error instanceof CommandFailed) || error.message === "interrupted")
+          throw error;
+        say(`  ${error.message.replace("run `init` again", "retry")}`);
+        const answer = await askUser({
+          text: `Your answers are kept. Type ${skip ? "retry, skip (this check)" : "retry"} or quit`,
+          byDefault: "retry",
+          parse: typed =>
+            choices.find(choice => choice.startsWith(typed.toLowerCase())) ??
+            refuse(`answer ${choices.join(" or ")}`),
+        });
+        if (answer === "quit") throw error;
+        if (skip && answer === "skip") return skip();
+      }
+  }
+
+  /** Runs a check that may be mistaken. In a terminal, the user can repeat or skip it. */
+  public async check(step: (isRepeated: boolean) => unknown): Promise<void> {
+    await this.retry(step, () => undefined);
   }
 }
 

@@ -17,6 +17,10 @@ export function resolveAlerts(reader: Reader, { url }: AlertOptions): pulumi.Out
     reader.read("alerts.url", url, (text, report) => {
       if (!/^https?:\/\/[\w.:[\]-]+(\/[!-~]*)?$/.test(text.trim()))
         report("is not a ping URL such as `https://hc-ping.com/UUID`");
+      else if (/\/checks\/[\da-f-]{36}\/details\b|\/projects\/[\da-f-]{36}\/checks\b/.test(text))
+        report(
+          "is a page of the dashboard: copy the ping URL that it shows, such as `https://hc-ping.com/UUID`",
+        );
       else if (/\/(fail|start|log)\/?$/.test(text.trim()))
         report("must be the plain ping URL: remove the last part of its path");
       return text.trim().replace(/\/+$/, "");

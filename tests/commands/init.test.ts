@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync } from "node:fs";
 import type { AddressInfo } from "node:net";
+import * as path from "node:path";
 
 import { parse } from "yaml";
 
@@ -8,11 +9,12 @@ import type { Flags } from "../../commands/init/questions";
 import * as terminal from "../../commands/prompt";
 import { readCompose } from "../../components/stack/compose/compose";
 import { Lab } from "../../lab/tests/api/helpers";
+import { type Contents, save } from "../compose/folder";
 import { FakePrograms } from "./fake-programs";
 
 const PULUMI = `case "$1 $2" in
   "version "*) echo v3.248.0 ;;
-  whoami*) echo '{"url": "file://~"}' ;;
+  whoami*) echo "$CURSOR_TRACE_ID" >"$DIR/editor" && [ ! -e "$DIR/logged-out" ] && echo '{"url": "file://~"}' ;;
   "stack ls") echo '[{"name": "organization/shop/old"}]' ;;
   "config set") echo "\${!#}=$(cat)" >>"$DIR/secrets" && [ ! -e "$DIR/broken" ] ;;
 esac`;
@@ -25,6 +27,7 @@ let [programs, lab, printed] = [] as unknown as [FakePrograms, Lab, string];
 
 /** A registry with bearer tokens, in which `me` may read `team/`. */
 function registry({ pathname, searchParams }: URL, authorization: string | null): Response {
+  if (pathname.startsWith("/v2/open/")) return new Response("");
   const isMine = authorization === `Basic ${btoa("me:pull-secret")}`;
   if (pathname === "/token") return Response.json({ token: isMine ? searchParams.get("scope") : "nobody" });
   if (authorization?.startsWith("Bearer repository:team/")) return new Response("", { status: 404 });
@@ -45,8 +48,14 @@ beforeEach(async () => {
     PULUMI_CONFIG_PASSPHRASE: "state-secret",
     REGISTRY_PASSWORD: "pull-secret",
   };
-  programs = new FakePrograms({ pulumi: PULUMI, npm: "", ssh: "", docker: '[ "$2" != stranger.example ]' });
+  programs = new FakePrograms({
+    pulumi: PULUMI,
+    npm: "",
+    ssh: "",
+    docker: '[ "$2" != stranger.example ] && [ ! -e "$DIR/no-$1" ]',
+  });
   programs.write("Dockerfile", "FROM scratch");
+  process.env.HOME = programs.dir;
   printed = "";
   jest.spyOn(process.stdout, "write").mockImplementation(text => Boolean((printed += String(text))));
   jest.spyOn(globalThis, "fetch").mockImplementation(async (input, options) => {
@@ -209,4 +218,303 @@ test("a failure leaves no folder and no Pulumi stack, and an existing folder is 
   mkdirSync("deploy");
   await expect(run(BUILT, PUSH)).rejects.toThrow("deploy already exists");
   expect(existsSync("deploy")).toBe(true);
+});
+
+const APP = { Dockerfile: 'FROM node\nWORKDIR /app\nCOPY . .\nCMD ["node", "app.js"]', "app.js": "1" };
+const built = (keys = "", others = "") =>
+  `services: { ${others} web: { build: ., ports: ["8080:3000"], ${keys} } }\n`;
+
+/**
+ * Runs `init` in a terminal, and reads the stack that it has written.
+ * @param typed - The answers to the questions that start with each key, in order. Enter answers all others.
+ */
+async function interview(files: Contents, typed: Record<string, string[]> = {}, flags: Partial<Flags> = {}) {
+  save(programs.dir, { ...APP, ...files });
+  const { isTTY } = process.stdin;
+  process.stdin.isTTY = true;
+  const prompt: jest.SpyInstance = jest.spyOn(terminal, "prompt").mockImplementation(question => {
+    printed += `${question}\n`;
+    if (prompt.mock.calls.length > 40) throw new Error(printed);
+    return Promise.resolve(
+      Object.entries(typed)
+        .find(([start]) => question.startsWith(start))?.[1]
+        .shift() ?? "",
+    );
+  });
+  await init({
+    dir: "deploy",
+    name: "shop",
+    address: "192.0.2.7",
+    domain: "example.com",
+    ...PUSH,
+    ...flags,
+  }).finally(() => (process.stdin.isTTY = isTTY));
+  expect(Object.values(typed).flat()).toEqual([]);
+  for (const [name, text] of Object.entries(files))
+    if (name.includes("compose")) expect(programs.read(name)).toBe(text);
+  type Stack = { compose: string; variables?: object } & Partial<
+    Record<"overrides" | "profiles" | "envFiles", string[]>
+  >;
+  const { config } = parse(programs.read("deploy/Pulumi.prod.yaml")) as {
+    config: { "shop:stacks": { shop: Stack }; "shop:volumeBackups"?: object };
+  };
+  const { compose, overrides = [], profiles = [], envFiles, variables } = config["shop:stacks"].shop;
+  const secrets = [...programs.read("secrets").matchAll(/variables\.(\w+)=(.*)/g)].map(
+    ([, name = "", value = ""]) => [name, value] as const,
+  );
+  const inProject = (file: string) => path.join("deploy", file);
+  const used = [compose, ...overrides].map(inProject);
+  const stack = readCompose({
+    name: "shop",
+    files: used,
+    profiles,
+    envFiles: envFiles?.map(inProject),
+    variables: { ...variables, ...Object.fromEntries(secrets) },
+    builds: true,
+  });
+  expect(stack.faults).toEqual([]);
+  return {
+    ...stack,
+    config,
+    used: used.filter(file => !file.startsWith("deploy/")),
+    services: stack.file.services,
+  };
+}
+
+describe("compose files", () => {
+  test.each<[string, Partial<Flags>, string[], RegExp]>([
+    [built(), {}, ["compose.prod.yaml"], /Not used: compose.yaml/],
+    [
+      "services: { web: { command: serve } }",
+      {},
+      ["compose.yaml", "compose.prod.yaml"],
+      /an overlay of compose.yaml/,
+    ],
+    ["\ufeffservices:\r\n  web: { build: . }", {}, ["compose.yaml", "compose.prod.yaml"], /an overlay/],
+    [built(), { yes: true }, ["compose.yaml"], /warning: .* add --compose compose.prod.yaml/],
+    [
+      built(),
+      { compose: ["compose.yaml", "./compose.prod.yaml"] },
+      ["compose.yaml", "compose.prod.yaml"],
+      /Files/,
+    ],
+  ])("the production file %j with %j deploys %j", async (production, flags, files, message) => {
+    expect(
+      (await interview({ "compose.yaml": built(), "compose.prod.yaml": production }, {}, flags)).used,
+    ).toEqual(files);
+    expect(printed).toMatch(message);
+  });
+
+  test("--env-file replaces .env, --profile adds a service, and a missing variable is asked for", async () => {
+    const compose = built(
+      'profiles: [site], environment: ["A=${A}", "B=${B:-default}", "API_KEY=${API_KEY}"]',
+    );
+    const files = {
+      "compose.yaml": compose,
+      ".env": "A=1\nB=1",
+      "other.env": "A=2",
+      ".dockerignore": "*.env",
+      "compose.override.yaml": built(),
+    };
+    const { services, notes } = await interview(
+      files,
+      { "Production's value of API_KEY": ["typed"] },
+      { profile: ["site"], envFile: ["other.env"] },
+    );
+    expect(services.web?.environment).toEqual({ A: "2", B: "default", API_KEY: "typed" });
+    expect(notes.join()).toContain("compose.override.yaml: is not read");
+  });
+});
+
+describe("development settings", () => {
+  const DEVELOPMENT = {
+    "compose.yaml": `services:
+  mail: { image: mailpit, ports: ["8025:8025"] }
+  web:
+    build: { context: ., target: dev }
+    command: npm start
+    env_file: .env
+    depends_on: [mail]
+    ports: ["5173:5173"]
+    volumes: [".:/app", "modules:/app/node_modules", "logs:/app/logs"]
+volumes: { modules: , logs: }`,
+    Dockerfile:
+      "FROM node AS dev\nWORKDIR /app\nCOPY . .\nFROM node AS prod\nWORKDIR /srv\nCOPY . .\nEXPOSE 3000\nCMD node app.js",
+    "package.json": '{ "scripts": { "start": "nodemon app.js" } }',
+    ".env": "DEBUG=true\r\nSECRET_KEY=changethis\r\nPAYMENT_KEY='Zq8$vT1xKp0wLm4N'\r\n",
+    "uploads/.keep": "",
+  };
+
+  test("Enter turns them into a stack for production, which needs no local env file", async () => {
+    const { services, builds, warnings, secretFiles, config } = await interview(DEVELOPMENT);
+    expect([Object.keys(services), builds.web?.target, services.web?.command, warnings, secretFiles]).toEqual(
+      [["web"], "prod", undefined, [], []],
+    );
+    expect(services.web).toMatchObject({
+      environment: {
+        DEBUG: "false",
+        SECRET_KEY: expect.stringMatching(/^[\da-f]{64}$/) as string,
+        PAYMENT_KEY: "Zq8$vT1xKp0wLm4N",
+      },
+      volumes: [
+        { source: "logs", target: "/srv/logs" },
+        { source: "uploads", target: "/srv/uploads" },
+      ],
+    });
+    expect(printed).toMatch(/^\nDevelopment settings[^]*Service {2}web:3000/);
+    expect(programs.read(".dockerignore")).toContain("\n.env\n");
+    expect(
+      JSON.stringify([printed, config, programs.calls(), programs.read("deploy/compose.swarm.yaml")]),
+    ).not.toMatch(/Zq8|[\da-f]{64}/);
+  });
+
+  test("a change can be left out, but a volume may not cover the code", async () => {
+    const { services } = await interview(DEVELOPMENT, {
+      Apply: ["99", "no", "1"],
+      "Which folders": ["/srv", "db.sqlite3", "./media/"],
+    });
+    expect(services).toMatchObject({ mail: {}, web: { volumes: [{}, { target: "/srv/media" }] } });
+  });
+
+  test("--yes warns, and removes only the mount that would be refused", async () => {
+    const { services, builds } = await interview(DEVELOPMENT, {}, { yes: true });
+    expect([Object.keys(services), builds.web?.target]).toEqual([["mail", "web"], "dev"]);
+    expect(printed).toMatch(
+      /warning: web: DEBUG is true[^]*--apply-changes[^]*Service {2}web:5173[^]*Values {3}.env, read/,
+    );
+  });
+
+  test("a .env that the Dockerfile names stays in the build context, with a warning", async () => {
+    await interview({ "compose.yaml": built(), Dockerfile: "FROM node\nCOPY .env /app/", ".env": "A=1" });
+    expect(programs.read(".dockerignore")).not.toContain(".env");
+    expect(printed).toContain("reads .env from its image");
+  });
+
+  test("two services keep their different values of one name", async () => {
+    const compose = built("env_file: web.dev.env", "api.v1: { image: api, env_file: api.dev.env },");
+    const { services } = await interview({
+      "compose.yaml": compose,
+      "web.dev.env": "PORT=1",
+      "api.dev.env": "PORT=2",
+    });
+    expect(services).toMatchObject({
+      web: { environment: { PORT: "1" } },
+      "api-v1": { environment: { PORT: "2" } },
+    });
+  });
+
+  test.each<[Contents, RegExp]>([
+    [
+      { "compose.yaml": built("entrypoint: ./start.sh"), "start.sh": "python manage.py flush" },
+      /DELETE DATA/,
+    ],
+    [{ "compose.yaml": built("volumes: [.:/app]"), "db.sqlite3": "1" }, /db.sqlite3 lies among the code/],
+    [
+      { "compose.yaml": built("volumes: [./data:/data]"), "data/a.db": "1" },
+      /`pulumi up` refuses this mount/,
+    ],
+    [
+      { "compose.yaml": built("deploy: { placement: { constraints: [node.role == worker] } }") },
+      /will refuse .*node.role/,
+    ],
+    [{ "compose.yaml": built("mem_reservation: 4g") }, /will refuse .*reserves more/],
+    [
+      { "compose.yaml": `${built("secrets: [a]")}secrets: { a: { external: true } }` },
+      /will refuse secrets.a/,
+    ],
+  ])("%j gets the warning %s", async (files, warning) => {
+    await interview(files);
+    expect(printed).toMatch(warning);
+  });
+
+  test.each<[Contents, RegExp]>([
+    [{ "compose.yaml": built("env_file: .env"), ".env.example": "A=1" }, /Copy .env.example to .env/],
+    [
+      { "compose.yaml": built("volumes: [.:/app:ro]"), Dockerfile: "FROM node" },
+      /Dockerfile copies that folder to \/app/,
+    ],
+    [{ "compose.yaml": built('volumes: [.:/app, "${DATA}:/data"]') }, /DATA has no value/],
+  ])("%j is refused with %s", (files, error) => expect(interview(files)).rejects.toThrow(error));
+});
+
+describe("answers", () => {
+  const PROXIED = built("", 'edge: { image: nginx, ports: ["80:80"] },');
+  const PLAIN = { "compose.yaml": built() };
+
+  test.each([
+    [PROXIED, [], "edge:80"],
+    [PROXIED, ["web:3000"], "edge:80"],
+    [built(), ["api", "web:8080"], "web:3000"],
+    [built().replace("8080", "127.0.0.1:8080"), [], "web:3000"],
+  ])("in %j, the services %j and then Enter lead to %s", async (compose, typed, front) => {
+    await interview({ "compose.yaml": compose }, { "The service": typed });
+    expect(printed).toContain(`Service  ${front}\n`);
+  });
+
+  test("without a domain, a port on 127.0.0.1 can be opened", async () => {
+    const { services } = await interview(
+      { "compose.yaml": built().replace("8080", "127.0.0.1:8080") },
+      {},
+      { domain: undefined },
+    );
+    expect(services.web?.ports).toMatchObject([{ published: 8080, target: 3000 }]);
+  });
+
+  test("a Pulumi without a login, whatever it prints, leads to the question and cannot sign up", async () => {
+    process.env.CURSOR_TRACE_ID = "1";
+    await interview(
+      { ...PLAIN, "logged-out": "" },
+      { "Where to store": ["https://state.fra1.digitaloceanspaces.com"], "S3 bucket": ["state", "none"] },
+    );
+    expect(programs.read("editor")).toBe("\n");
+    expect(programs.calls().join()).toContain(
+      "pulumi login s3://state?endpoint=https://fra1.digitaloceanspaces.com",
+    );
+    expect(printed).toContain("state has Pulumi's state");
+  });
+
+  test("a login that fails is reported before any question", async () => {
+    await expect(
+      interview({ ...PLAIN, "logged-out": "", ".pulumi/credentials.json": '{"current": "s3://state"}' }),
+    ).rejects.toThrow("cannot reach its state");
+    expect(printed).toBe("");
+  });
+
+  test("a wrong flag is asked again, and the checks of Docker and the registry can be skipped", async () => {
+    await interview(
+      { ...PLAIN, "no-version": "" },
+      { "Your answers": ["skip", "retry", "S"], Region: ["ams3"] },
+      { region: "paris", registryUser: "you" },
+    );
+    expect(printed).toMatch(/^ {2}this machine's Docker engine[^]*in ams3/);
+    expect(programs.read("secrets")).toContain("password=pull-secret");
+  });
+
+  test.each([
+    ["registry.example/open/shop", /are public/],
+    ["team/shop", /Docker Hub makes a new repository public/],
+  ])("the repository %s gets a warning", async (repository, warning) => {
+    await interview(PLAIN, {}, { repository });
+    expect(printed).toMatch(warning);
+  });
+
+  test.each([
+    ["https://files.fra1.digitaloceanspaces.com/", []],
+    ["files.fra1.cdn.digitaloceanspaces.com", []],
+    ["s3://files/", ["fra1", "fra1.digitaloceanspaces.com"]],
+    ["https://cloud.digitalocean.com/spaces/files?i=1", ["fra1.digitaloceanspaces.com"]],
+  ])("the bucket %s is understood, and a check's page is not a ping URL", async (bucket, endpoints) => {
+    Object.assign(process.env, { BACKUP_SECRET_ACCESS_KEY: "key", BACKUP_PASSWORD: "password" });
+    const page = `https://hc.example/checks/${crypto.randomUUID()}/details/`;
+    const { config } = await interview(PLAIN, {
+      "S3 bucket": [bucket],
+      "Its endpoint": endpoints,
+      "Access key": ["id"],
+      "Its ping": [page, "none"],
+    });
+    expect(config["shop:volumeBackups"]).toMatchObject({
+      bucket: "files",
+      endpoint: "https://fra1.digitaloceanspaces.com",
+    });
+  });
 });

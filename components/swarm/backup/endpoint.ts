@@ -30,16 +30,26 @@ export interface Endpoint {
   readonly region?: string;
 }
 
+function partsOf(written: string) {
+  const address = written.toLowerCase().replace(".cdn.digitaloceanspaces.com", ".digitaloceanspaces.com");
+  const [, host = "", port = "", path] = ADDRESS.exec(address) ?? [];
+  return { host, port, path, provider: PROVIDERS.map(pattern => pattern.exec(host)?.groups).find(Boolean) };
+}
+
+/** Returns the bucket in an address of a known provider: "" if it has none, and `undefined` for any other text. */
+export function bucketIn(address: string): string | undefined {
+  const { provider, path } = partsOf(address);
+  return provider && (provider.inHost ?? path ?? "");
+}
+
 /** Normalizes an endpoint, and derives its region unless one is given. */
 export function readEndpoint(given: Endpoint & { readonly bucket: string }, report: Report): Endpoint {
   const written = given.endpoint.trim();
-  const address = written.toLowerCase().replace(".cdn.digitaloceanspaces.com", ".digitaloceanspaces.com");
-  const [, host, port = "", path] = ADDRESS.exec(address) ?? [];
+  const { host, port, path, provider } = partsOf(written);
   if (!host) {
     report(`"${written}" is not the https URL of an S3 API, such as https://ams3.digitaloceanspaces.com`);
     return { endpoint: written };
   }
-  const provider = PROVIDERS.map(pattern => pattern.exec(host)?.groups).find(Boolean);
   const endpoint = `https://${provider?.api ?? host}${port}`;
   const other = [provider?.inHost, path].find(name => name && name !== given.bucket);
   if (other)

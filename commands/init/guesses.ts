@@ -1,0 +1,91 @@
+/** What `init` guesses from names and texts. It shows each guess to the user, and no deployment depends on this table. */
+
+/** Matches any of the words as a part of a name, such as `dev` in `compose.dev.yaml`. */
+const word = (words: string) => new RegExp(`(?<![a-z])(${words})(?![a-z])`, "i");
+
+// Names of files, folders, profiles and build stages
+export const DEVELOPMENT = word(
+  "dev|develop|development|devcontainer|local|debug|tests?|testing|ci|e2e|watch",
+);
+export const PRODUCTION = word("prod|production|prd|deploy|release|live");
+export const FINAL_STAGE = word("final|runner|runtime");
+export const DEVELOPMENT_PROFILE = word("assets|tools|seed");
+export const COMPOSE_FOLDER = /^(\.?docker|compose|deploy\w*|infra\w*|ops|prod(uction)?)$/i;
+export const DEPENDENCY_FOLDER =
+  /(^|\/)(node_modules|vendor|\.?venv|\.?bundle|\.next|\.nuxt|__pycache__|_build|deps|target|dist)\/?$/;
+export const DATA_FOLDER = /^(uploads?|media|mediafiles|storage|instance|data|attachments)$/;
+export const ASSET_FOLDER = /\/(public|dist|build|assets|static\w*)\/?$/;
+export const DATABASE_FILE = /\.(db|sqlite3?)$/;
+
+// Names of services and images
+export const TOOL = word(
+  "mail-?(dev|hog|pit|catcher|crab)|smtp4dev|inbucket|adminer|phpmyadmin|pgadmin|pgweb|mongo-express|redis-?(commander|insight)|selenium|cypress|storybook|localstack|ngrok|stripe-cli|watchtower",
+);
+export const DASHBOARD = word(
+  "flower|grafana|prometheus|jaeger(tracing)?|zipkin|kibana|minio|portainer|dozzle|swagger|docs|admin|kafka-ui",
+);
+export const DATA_STORE = word(
+  "postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|mssql|mongo(db)?|redis\\w*|valkey|memcached|rabbitmq|nats|kafka|zookeeper|(elastic|open|meili)search",
+);
+export const DATABASE = /^(postgres|postgis|pgvector|mysql|mariadb|mongo)$/;
+export const PROXY = word("nginx|caddy|traefik|haproxy|httpd|envoy|proxy|gateway");
+export const FRONT = word("front|frontend|client|ui|web|www|site");
+/** Debuggers and live reloading. */
+export const DEBUG_PORTS = [2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729];
+
+// Commands and source files
+export const DEVELOPMENT_SERVER =
+  /\b(runserver\w*|flask (--\S+ (\S+ )?)*run|manage\.py run|fastapi dev|nodemon|ts-node-dev|tsx watch|(next|nuxt|nuxi|astro|remix) dev|(ng|webpack|artisan|vue-cli-service) serve|webpack-dev-server|react-scripts start|vite(?![\w./-]| build)|(npm|yarn|pnpm|bun)( run)? (\w+:)?(dev|debug|watch)|bin\/dev|dev\.sh|php -S|(dotnet|cargo) watch|bootRun|spring-boot:run|debugpy|watchfiles|watchmedo)\b|--(reload|watch|inspect|debug)\b|^air\b|\bdebug ?= ?True/;
+export const DELETES_DATA =
+  /\b(manage\.py flush|migrate:(fresh|refresh)|db:(reset|drop)|schema:drop|migrate reset|ecto\.reset|drop_all|force-reset)\b/;
+/** A service with only this entrypoint exists for `docker compose run`. */
+export const BARE_COMMAND = /^(composer|npm|npx|yarn|php \S*artisan)( --\S+)*$/;
+export const SETTINGS_FILE = /(^|\/)(settings|settings\/base|config)\.py$/;
+/** A line of a settings file, its description, and the variable that may override it. */
+export const IN_SETTINGS: readonly (readonly [RegExp, string, RegExp])[] = [
+  [/^DEBUG\s*=.*(?<!==\s?["'])\bTrue\b/m, "DEBUG on", /DEBUG/],
+  [
+    /^\s*(\w+_)?SECRET(_KEY)?(: \w+)?\s*=\s*(.*(,|\bor|default=)\s*)?["'][^"']/m,
+    "a secret key in the code",
+    /SECRET/,
+  ],
+  [
+    /^ALLOWED_HOSTS\s*=\s*(\[(\s*["'](localhost|[\d.]+)["'],?)*\s*\]|\w.*["']\.?(localhost|127\.))/m,
+    "only local ALLOWED_HOSTS (your site gets status 400)",
+    /ALLOWED_HOSTS/,
+  ],
+  [/^SERVER_NAME\s*=[^=]*?["']localhost/m, "a local SERVER_NAME", /SERVER_NAME/],
+];
+export const LOCAL_SERVER_NAME = /server_name\s+(\S+\.(lvh\.me|localhost|local|test))\s*;/;
+export const SQLITE = /sqlite[\w+]*:\/\/|backends\.sqlite3|^file:.*\.db$/m;
+
+// Environment variables
+/** A variable's name, its value in development, and its value in production. */
+export const SWITCHES: readonly (readonly [RegExp, RegExp, string])[] = [
+  [/(^|_)DEBUG(_MODE)?$/, /^1$/, "0"],
+  [/(^|_)DEBUG(_MODE)?$|_RELOAD$/, /^True$/, "False"],
+  [/(^|_)DEBUG(_MODE)?$|_RELOAD$/, /^(true|yes|on)$/i, "false"],
+  [/(^|_)ENV(IRONMENT)?$|^SPRING_PROFILES_ACTIVE$/, /^dev$/, "prod"],
+  [/(^|_)ENV(IRONMENT)?$/, /^Development$/, "Production"],
+  [/(^|_)ENV(IRONMENT)?$|^(APP_)?(MODE|STAGE)$/, /^(development|local)$/, "production"],
+  [/^DISABLE_AUTH$/, /^(true|yes|1)$/i, "false"],
+  [/^GIN_MODE$/, /^debug$/, "release"],
+  [/^XDEBUG_MODE$/, /debug|develop/, "off"],
+];
+export const SETTINGS_VARIABLE = /SETTINGS(_MODULE)?$|^FLASK_CONFIG$/;
+export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(yes|true|1)$/;
+export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
+/** A key that only the application itself checks, so that any random value works. */
+export const SIGNING_KEY =
+  /^((DJANGO|FLASK|APP|JWT|JWT_ACCESS|SESSION|COOKIE|AUTH|NEXTAUTH|BETTER|REFRESH|FORGOT|CONFIRM_EMAIL)_)*SECRET(_KEY(_BASE)?)?$/;
+/** Further secrets that a stack usually shares with nobody else. */
+export const OWN_SECRET = /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;
+export const SAMPLE_SECRET =
+  /^.{1,11}$|^password|change|insecure|example|sample|secret|replace|your|dummy|laptop|12345|xxx|(\b|_)(dev|local|test)/i;
+export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b/;
+/** Bundlers read these variables during the build. */
+export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
+
+/** Service keys that Swarm lacks, and without which an application usually runs. */
+export const DISPENSABLE_KEY =
+  /^(pid|ipc|userns_mode|cpu_\w+|cpuset|mem_swappiness|memswap_limit|oom_kill_disable|domainname)$/;
