@@ -99,7 +99,7 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   await reader.save("page.sh", PAGE);
   const [install = "", init = "", up = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
   await reader.paste(install.replace("SOURCE", source));
-  await reader.paste(init, [
+  const interview = await reader.paste(init, [
     [/API token: /, world.lab.token],
     [/(Region|Droplet size|Where to store).*\]: /, ""],
     [/Add a load balancer.*: /, hasBalancer ? "yes" : ""],
@@ -109,6 +109,7 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
     [/Protect the cluster.*: /, "no"],
     ...(protection ?? [[/\(Enter for none\): /, ""] as const]),
   ]);
+  assert.doesNotMatch(interview, /warning|Development settings/);
   reader.workIn("deploy");
   const script = awaitingOnStock(...PROXY, "postgres:17") + outside.trust;
   await reader.configure(

@@ -11,6 +11,7 @@ import { CONSOLE } from "./console";
 import { DATA } from "./data";
 import { DELETION_PROTECTION } from "./deletion-protection";
 import { DESTROY } from "./destroy";
+import { DEVELOPMENT_FILES } from "./development-files";
 import { SURVIVED } from "./disasters";
 import { DOCS } from "./docs";
 import { RANDOM_EDITS } from "./edits";
@@ -99,7 +100,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
     ...ROOM_AND_DRAINS,
     ...RULES_IN_PULUMI,
   ],
-  ...inParts([...FIRST_EXAMPLE, ...DOCS], 1),
+  ...inParts([...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,

@@ -1,0 +1,146 @@
+/** `init` on compose files for development. The applications join the cluster of the README's example. */
+import * as assert from "node:assert/strict";
+import * as path from "node:path";
+
+import { type Contents, save } from "../../compose/folder";
+import { type Example, withFirstExample } from "../first-example";
+import { pageOf } from "../https";
+import type { Scenario } from "../scenario";
+
+/** Returns a site that stores the request's user agent as an order, if that starts with "order". */
+const site = (folder: string, data = "/app/uploads", port = 8000): Contents => ({
+  [`${folder}/Dockerfile`]: `FROM lab/workload:1\nWORKDIR /app\nCOPY . .\nRUN chmod +x cgi-bin/*\nSTOPSIGNAL SIGKILL\nCMD ["httpd", "-f", "-p", "${port}"]\n`,
+  [`${folder}/uploads/.keep`]: "",
+  [`${folder}/cgi-bin/index.cgi`]: `#!/bin/sh
+[ -e /app/.env ] && . /app/.env
+case $HTTP_USER_AGENT in order*) echo "$HTTP_USER_AGENT" >${data}/orders ;; esac
+printf 'Content-Type: text/plain\\r\\n\\r\\n'
+echo ${folder} version 1 $(cat ${data}/orders) $DEBUG $SECRET_KEY $INTERPOLATED
+`,
+});
+const web = (keys: string) => `services: { web: { ports: ["8000:8000"], ${keys} } }\n`;
+
+/** Each application's files, and its page after the second release. */
+const APPLICATIONS: Readonly<Record<string, readonly [Contents, RegExp]>> = {
+  "dev-beside-prod": [
+    {
+      ...site("app", "/data"),
+      "app/dev.sh": "#!/bin/sh\n: >/data/orders\nexec httpd -f -p 8000\n",
+      ".env.dev": "DEBUG=1\nSECRET_KEY=dev\n",
+      ".env.prod": "DEBUG=0\nSECRET_KEY=long-production-value\n",
+      "docker-compose.yml": `${web('build: app, command: /app/dev.sh, env_file: .env.dev, volumes: ["./app:/app", "orders:/data"]')}volumes: { orders: }`,
+      "docker-compose.prod.yml": `${web('build: app, env_file: .env.prod, volumes: ["orders:/data"]')}volumes: { orders: }`,
+    },
+    /^app version 2 order-1 0 long-production-value$/,
+  ],
+  "dot-ro": [
+    { ...site("."), "compose.yaml": web('build: ., volumes: [".:/app"]') },
+    /^\. version 2 order-1$/,
+  ],
+  "source-volume": [
+    {
+      ...site("web"),
+      "web/yarn.lock": "# lock\n",
+      "compose.yaml": web('build: web, volumes: ["./web:/app"]'),
+    },
+    /^web version 2 order-1$/,
+  ],
+  "mail-first": [
+    {
+      ...site("mail", "/tmp", 1080),
+      ...site("api"),
+      "compose.yaml":
+        'services: { maildev: { build: mail, ports: ["1080:1080"] }, api: { build: api, ports: ["3000:8000"] } }',
+    },
+    /^api version 2$/,
+  ],
+  "variables-vs-env-file": [
+    {
+      ...site("."),
+      ".dockerignore": ".env\n",
+      ".env": "SECRET_KEY=only-for-my-laptop\nDEBUG=true\n",
+      "compose.yaml": web('build: ., env_file: .env, environment: { INTERPOLATED: "${SECRET_KEY}" }'),
+    },
+    /^\. version 2 false set-for-production set-for-production$/,
+  ],
+  "dotenv-in-image": [
+    { ...site("."), ".env": "SECRET_KEY=changethis\nDEBUG=1\n", "compose.yaml": web("build: .") },
+    /^\. version 2 0 [\da-f]{64}$/,
+  ],
+};
+const NAMES = Object.keys(APPLICATIONS);
+
+export const DEVELOPMENT_FILES: readonly Scenario[] = [
+  {
+    name: "init: by its proposals, development files serve their second release with their data and production's values",
+    run: world => withFirstExample(world, {}, twoReleases),
+  },
+];
+
+async function twoReleases(example: Example): Promise<void> {
+  const { world, reader } = example;
+  const root = path.resolve(reader.clone, "../applications");
+  for (const [name, [files]] of Object.entries(APPLICATIONS))
+    await initialize(example, name, save(path.join(root, name), files));
+  await reader.configure(
+    { "ingress.domains": ["shop", ...NAMES].map(name => `${name}.example.org`) },
+    "prod",
+  );
+  const up = async () =>
+    assert.doesNotMatch(
+      await reader.run("pulumi up --yes --skip-preview 2>&1"),
+      /warning: (services|variables)\S*:/,
+    );
+  const visit = (name: string, agent: string, page: RegExp) =>
+    world.eventually(120, `the page of ${name}`, async () =>
+      assert.match(
+        (await pageOf({ ...example.site, name: `${name}.example.org` }, { "user-agent": agent })).trim(),
+        page,
+      ),
+    );
+  await up();
+  for (const name of NAMES) await visit(name, "order-1", /version 1 order-1/);
+
+  // CI has no .env.
+  await reader.run(`rm ${root}/*/.env
+    find ${root} -name index.cgi -exec sed -i 's/version 1/version 2/' {} +
+    printf set-for-production | pulumi config set --secret --path stacks.variables-vs-env-file.variables.SECRET_KEY`);
+  await up();
+  for (const [name, [, page]] of Object.entries(APPLICATIONS)) await visit(name, "visitor", page);
+  assert.doesNotMatch(await example.swarm("ssh manager-0 docker service ls"), /maildev/);
+  assert.doesNotMatch(
+    await reader.run("cat Pulumi.prod.yaml && pulumi stack export"),
+    /set-for-production|long-production-value/,
+  );
+}
+
+interface Written {
+  readonly compose: string;
+  readonly overrides: readonly string[];
+  readonly variables?: { readonly SECRET_KEY?: string };
+}
+
+/** Accepts every proposal of `init`, and copies the stack that it has written into the running cluster's configuration. */
+async function initialize({ world, reader, outside }: Example, name: string, folder: string): Promise<void> {
+  // The new project never runs, so it needs no packages.
+  const bin = path.resolve(folder, "../bin");
+  await reader.run(`mkdir -p ${bin} && ln -sf /bin/true ${bin}/npm`);
+  await reader.paste(`cd ${folder} && PATH=${bin}:$PATH digitalocean-swarm init`, [
+    [/API token: /, world.lab.token],
+    [/Domain for HTTPS.*: /, `${name}.example.org`],
+    [/Repository for.*: /, outside.repository],
+    [/User at .*: /, "me"],
+    [/Password or token: /, "lab"],
+    [/Your answers are kept.*: /, "quit"],
+    [/\]: |\(Enter for none\): /, ""],
+  ]);
+  const dir = path.join(folder, "deploy");
+  const stack = JSON.parse(
+    await reader.run(`pulumi config get --cwd ${dir} --path stacks.${name}`),
+  ) as Written;
+  const [compose, ...overrides] = [stack.compose, ...stack.overrides].map(file => path.join(dir, file));
+  await reader.configure({ [`stacks.${name}`]: { ...stack, compose, overrides } }, "prod");
+  const key = `--path stacks.${name}.variables.SECRET_KEY`;
+  if (stack.variables?.SECRET_KEY)
+    await reader.run(`pulumi config get --cwd ${dir} ${key} | pulumi config set --secret ${key}`);
+}
