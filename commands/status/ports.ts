@@ -3,7 +3,7 @@ import { connect } from "node:net";
 
 import { INGRESS_LABEL } from "../../components/network/ingress";
 import { cutsConnections } from "../../components/network/mesh";
-import { accessTo } from "../../components/network/ports";
+import { accessTo, mayBeHttp } from "../../components/network/ports";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Cluster } from "../cluster";
 import type { EngineService } from "../inspect/engine-objects";
@@ -127,7 +127,10 @@ function causesOf(
   const access = service.Spec.Labels?.[INGRESS_LABEL]
     ? "all"
     : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
-  const open = `To open it to everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``;
+  const open =
+    protocol !== "tcp" || mayBeHttp(number)
+      ? `To open it to everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``
+      : "A database should not be open to everyone. To let a client in, add its address to `firewall.inbound`";
   if (!answersOn?.length && access === "nobody") note(true, "is closed in the firewall", open);
   if (answersOn?.length === 0 && access === "some")
     note(true, "is open only to the sources in `firewall.inbound`", open);

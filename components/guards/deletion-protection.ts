@@ -6,7 +6,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { known } from "../common/run";
-import { lastState } from "../last-state/read";
+import { protectedMarkers } from "../last-state/protection";
 
 /** Protects a cluster, and the components that run on it. */
 export class DeletionProtection {
@@ -21,7 +21,8 @@ export class DeletionProtection {
     complete: pulumi.Input<unknown>,
   ) {
     const shared = (this.shared = [cluster]);
-    void lastState().then(() => {
+    // Reading the state is asynchronous, so the program has constructed its stacks by then.
+    void protectedMarkers().then(() => {
       this.shared = undefined;
       return mark(name, cluster, isOn ? known(complete).then(() => shared) : undefined);
     });
@@ -45,8 +46,7 @@ type Resources = pulumi.Input<pulumi.Resource[]>;
  */
 async function mark(stem: string, parent: pulumi.Resource, resources?: Resources): Promise<void> {
   const name = `${stem}-deletionProtection`;
-  const markers = (await lastState()).all<{ isOn: boolean }>("DeletionProtection");
-  const wasOn = markers.some(marker => marker.name === name && marker.outputs.isOn !== false);
+  const wasOn = (await protectedMarkers()).includes(name);
   if (resources ?? wasOn) new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });
 }
 

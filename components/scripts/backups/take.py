@@ -142,7 +142,7 @@ class Run:
             doubt = doubts[source]
             if doubt and not runs.has_server(source):
                 repository.run("tag", "--add", INCOMPLETE, snapshot)
-                self.fail(
+                self.add_error(
                     source.target,
                     f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete. Take a backup after"
                     " a successful run. If a run takes long, set `volumeBackups.schedule` to a later time",
@@ -204,9 +204,9 @@ class Run:
             yield
         except ERRORS as error:
             for target in targets:
-                self.fail(target, str(error))
+                self.add_error(target, str(error))
 
-    def fail(self, target: Target, reason: str) -> None:
+    def add_error(self, target: Target, reason: str) -> None:
         self.errors[target.key] = reason
         self.log(f"error: the backup of {target.name} failed: {reason}")
 

@@ -85,7 +85,7 @@ def log_of(console: Console, task: Task) -> list[str]:
     return quoted(console, excerpt(tail.decode(errors="replace").splitlines(), LOG_LINES))
 
 
-def why_it_is_slow(monitor: Monitor, name: str) -> str:
+def remark_if_slow(monitor: Monitor, name: str) -> str:
     """Returns a remark for the progress message, or nothing."""
     if name in monitor.watched and monitor.watched[name].is_initializing:
         return f" ({INITIALIZING})"

@@ -9,7 +9,7 @@ from deploy.apply.failures import Failure, FailureDetector, Reason
 from deploy.apply.handover import release_for
 from deploy.apply.journal import UNPROVEN
 from deploy.apply.monitor import Health, Monitor
-from deploy.apply.report import why_it_is_slow
+from deploy.apply.report import remark_if_slow
 from deploy.plan.operations import Action, Condition, Plan, ServicePlan
 from model.health import NO_NODE_SECONDS
 from model.service import Lifecycle, State
@@ -63,7 +63,7 @@ class Stages:
             self.monitor.pause_and_poll()
 
     def announce(self, names: Sequence[str]) -> None:
-        awaited = [f"{name}{why_it_is_slow(self.monitor, name)}" for name in names]
+        awaited = [f"{name}{remark_if_slow(self.monitor, name)}" for name in names]
         if awaited != self.announced:
             self.client.console.say(f"waits for {', '.join(awaited)}")
         self.announced = awaited
