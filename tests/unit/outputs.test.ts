@@ -65,7 +65,7 @@ describe("stack outputs", () => {
       tag: "swarm-tag",
       firewallId: "swarm-id",
       openPorts: { toAll: [], toSome: [] },
-      stateFormat: 5,
+      stateFormat: 6,
       vpcId: "the-default",
       vpcRange: "10.114.0.0/20",
     });

@@ -120,6 +120,8 @@ const JOBS = {
   },
 };
 
+const DATABASE_PORTS = [5432, 15432];
+
 /** With data, volume backups, alerts and a job. The released commit takes a backup, and the current code restores it. */
 const withBackups: Cluster = (world, use) =>
   Storage.with(world, storage =>
@@ -129,11 +131,18 @@ const withBackups: Cluster = (world, use) =>
         cloudInit: storage.cloudInit(),
         volumeBackups: { ...storage.forVolumes, schedule: "2099-01-01" },
         alerts: { url },
+        firewall: { sshFrom: ["198.18.0.0/15"], publish: [80, 443, ...DATABASE_PORTS] },
       });
       return use({
         configs: [config()],
         redeploy: { config: config(OTHER_TIMEOUT) },
         async prepare(released) {
+          const ports = DATABASE_PORTS.map(port => `--publish mode=host,published=${port},target=5432`).join(
+            " ",
+          );
+          await world.onControl(
+            `docker service create --quiet --name no-http ${ports} lab/workload:1 nc -ll -p 5432 -e echo hello`,
+          );
           await write(world, "shop_plain");
           assert.ok(world.driver instanceof CliDriver);
           const args = [...cli(path.join(released, "commands/cli.ts")), "volumes", "backup"];
@@ -142,14 +151,17 @@ const withBackups: Cluster = (world, use) =>
           await inContainer(world, "shop_plain", "rm /data/file");
         },
         async check() {
-          pings.length = 0;
           await command(world, "volumes restore shop_rows --yes");
           await world.eventually(60, "the restored file", () => hasFile(world, "shop_plain"));
           assert.match(await command(world, "run report"), /reported/);
           await world.eventually(180, "a heartbeat without a problem", () => {
-            assert.equal(pings.at(-1)?.isFailure, false, pings.at(-1)?.body);
+            assert.match(pings.at(-1)?.body ?? "", /^Nothing is wrong.\nChecked/);
             return Promise.resolve();
           });
+          assert.deepEqual(
+            pings.filter(ping => ping.isFailure),
+            [],
+          );
         },
       });
     }),
