@@ -5,6 +5,8 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { quote } from "../../../components/swarm/commands/script";
+import { BYTES } from "../../../components/swarm/commands/script-archive";
+import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ask } from "../account-api";
 import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
@@ -83,6 +85,11 @@ function tutorial(world: World, storage: Storage, url: string, pings: readonly P
 
       world.adopt(await reader.run("pulumi stack output --json --show-secrets"));
       await ask(world, "POST", "domains/example.org/records", { type: "A", name: "*", data: site.address });
+      // The package from Git lacks changes that are not committed.
+      await world.onControl(
+        `mkdir -p ${PLACE} && base64 -d | tar -xmC ${PLACE}`,
+        Buffer.from(BYTES).toString("base64"),
+      );
       await ordinaryReleases(world, outside);
     },
   );
