@@ -53,6 +53,8 @@ async function install(): Promise<void> {
 export class Storage {
   /** Makes the storage refuse all changes or only deletions, or respond to nothing. */
   public fault?: "read-only" | "append-only" | "hangs";
+  /** Whether it allows only one write a second to an object, as Cloudflare R2 does. */
+  public limitsWrites = true;
   /** The number of requests so far. */
   public requests = 0;
   private readonly writtenAt = new Map<string | undefined, number>();
@@ -171,8 +173,7 @@ export class Storage {
       response.writeHead(400).end("<Error><Message>Content-MD5 is missing</Message></Error>");
       return;
     }
-    // Cloudflare R2 allows one write a second to an object.
-    if (method === "PUT" && Date.now() - (this.writtenAt.get(url) ?? 0) < 1000) {
+    if (this.limitsWrites && method === "PUT" && Date.now() - (this.writtenAt.get(url) ?? 0) < 1000) {
       response.writeHead(429).end();
       return;
     }

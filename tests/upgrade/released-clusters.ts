@@ -126,6 +126,8 @@ const DATABASE_PORTS = [5432, 15432];
 const withBackups: Cluster = (world, use) =>
   Storage.with(world, storage =>
     withHeartbeat(world, (url, pings) => {
+      // Version 0.6.0 does not retry such a write.
+      storage.limitsWrites = false;
       const config = (more: object = {}) => ({
         ...withData(more, JOBS),
         cloudInit: storage.cloudInit(),

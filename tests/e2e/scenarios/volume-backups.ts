@@ -94,7 +94,7 @@ async function settings(world: World, storage: Storage): Promise<void> {
   assert.match(await world.upFails(configOf(storage, { password: "new" })), /have another password/);
   assert.match(await world.upFails(configOf(storage, { bucket: "absent" })), /404 .* Check the bucket/);
   storage.fault = "append-only";
-  assert.match(await world.upFails(configOf(storage)), /refused DELETE/);
+  assert.match(await world.upFails(configOf(storage, { keepDays: 7 })), /refused DELETE/);
   storage.fault = undefined;
   await world.up({ ...configOf(storage), volumeBackups: undefined });
   await must(
