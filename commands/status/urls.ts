@@ -1,8 +1,8 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
 import { ADDRESS_LABEL } from "../../components/network/ingress";
 import { hasUrl } from "../../components/network/ports";
-import type { Cluster } from "../cluster";
 import { checkPort, checkUrl, type UrlStatus } from "../../components/network/url-check";
+import type { Cluster } from "../cluster";
 import type { SwarmView } from "../inspect/swarm";
 import { eachOf } from "../process";
 import { table } from "../table";

@@ -9,8 +9,8 @@ import * as path from "node:path";
 
 import { causesOfUrls, urlTable } from "../../commands/status/urls";
 import { lookUp } from "../../components/network/name-lookup";
-import { checkPort, checkUrl } from "../../components/network/url-check";
 import { httpRanges } from "../../components/network/ports";
+import { checkPort, checkUrl } from "../../components/network/url-check";
 import { needing } from "../needs";
 
 const test = needing("openssl");

@@ -62,7 +62,8 @@ export const LOCAL_PATHS: readonly Scenario[] = [
         "app:stacks": JSON.stringify({ shop: { compose: path.join(folder, "compose.yaml") } }),
       });
       const web = (script: string) => inContainer(world, "shop_web", script);
-      const sql = (text: string) => inContainer(world, "shop_db", `psql -h 127.0.0.1 -U postgres -Atqc "${text}"`);
+      const sql = (text: string) =>
+        inContainer(world, "shop_db", `psql -h 127.0.0.1 -U postgres -Atqc "${text}"`);
       const tasks = async () => [
         (await containerOf(world, "shop_web")).id,
         (await containerOf(world, "shop_db")).id,

@@ -194,9 +194,9 @@ async function idle(world: World, storage: Storage): Promise<void> {
   const minute = () => tick(world, "minute", [world.node("manager-0")]).then(() => tick(world));
   await command(world, "volumes backup");
   await minute();
-  storage.requests = 0;
+  const before = storage.requests;
   for (let i = 0; i < 5; i++) await minute();
-  assert.equal(storage.requests, 0);
+  assert.equal(storage.requests, before);
   await command(world, "status");
-  assert.ok(storage.requests > 5);
+  assert.ok(storage.requests > before + 5);
 }
