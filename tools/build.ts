@@ -10,11 +10,13 @@ const ROOT = path.resolve(__dirname, "..");
 const DIST = path.join(ROOT, "dist");
 
 rmSync(DIST, { recursive: true, force: true });
-execa.sync(
-  process.execPath,
-  [require.resolve("typescript/bin/tsc"), "--project", "tools/tsconfig.build.json"],
-  { cwd: ROOT, stdio: "inherit" },
-);
+// The declarations and the sources have the comments, so the package needs no third copy of them.
+for (const flags of ["--emitDeclarationOnly", "--removeComments --declaration false --declarationMap false"])
+  execa.sync(
+    process.execPath,
+    [require.resolve("typescript/bin/tsc"), "--project", "tools/tsconfig.build.json", ...flags.split(" ")],
+    { cwd: ROOT, stdio: "inherit" },
+  );
 for (const source of ["components", "commands"])
   for (const folder of readdirSync(path.join(ROOT, source), { recursive: true, encoding: "utf8" }))
     if (path.basename(folder) === "scripts")
