@@ -288,7 +288,7 @@ test.each([
   async (_, readStackResourceOutputs) => {
     const world = await startRecording({ answers: { readStackResourceOutputs } });
     await expect(program()).rejects.toThrow(
-      /newer version of this program: its state has format 6, and this version writes 5\. Nothing was changed\. Update/,
+      /newer version of this program: its state has format 7, and this version writes 6\. Nothing was changed\. Update/,
     );
     expect(world.resources).toEqual([]);
   },
