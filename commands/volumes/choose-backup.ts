@@ -63,9 +63,6 @@ export function chooseBackup(
   return newest;
 }
 
-/** Quotes a name for a command that the user copies, if the shell needs that. */
-export const shellWord = (name: string): string => (/^[\w./-]+$/.test(name) ? name : quote(name));
-
 /** Returns the command that restores other data or another time, with the same options. */
 export function restoreCommand(
   names: readonly string[],
@@ -75,7 +72,7 @@ export function restoreCommand(
   const flags = Object.entries({ as, from, prefix }).flatMap(([key, value]) =>
     value ? [`--${key}`, value] : [],
   );
-  return `\`digitalocean-swarm volumes restore ${[...names, ...flags].map(shellWord).join(" ")} --at ${at}\``;
+  return `\`digitalocean-swarm volumes restore ${[...names, ...flags].map(quote).join(" ")} --at ${at}\``;
 }
 
 /** Returns the time that selects a backup, and the backups of other data that are closest to it. */

@@ -1,8 +1,9 @@
 /** Puts backups on the nodes. Data arrives by the rules of an import, and replaces existing data only once it is verified. */
+import { quote } from "../../components/swarm/commands/script";
 import { nodeOf } from "../cluster";
 import { CommandFailed, messageOf } from "../process";
 import { type Backup, sizeOf } from "./backups";
-import { type RestoreOptions, shellWord } from "./choose-backup";
+import type { RestoreOptions } from "./choose-backup";
 import type { Disk, Session } from "./disk";
 import { awaitStop, type Hold, Manager, type Places, reportCompleted } from "./manager";
 import { removeData } from "./remove";
@@ -141,7 +142,7 @@ async function removeIfEmpty(session: Session, { kept, inner, disk }: Swap): Pro
 /** `volumes remove` deletes no files of a host path. */
 function removal({ kept, disk }: Swap): string {
   const files = kept.startsWith("/")
-    ? ` && digitalocean-swarm ssh ${disk.name} ${shellWord(`rm -r ${shellWord(kept)}`)}`
+    ? ` && digitalocean-swarm ssh ${disk.name} ${quote(`rm -r ${quote(kept)}`)}`
     : "";
-  return `digitalocean-swarm volumes remove ${shellWord(kept)}${files}`;
+  return `digitalocean-swarm volumes remove ${quote(kept)}${files}`;
 }
