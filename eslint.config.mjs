@@ -89,6 +89,10 @@ export default tseslint.config(
     files: ["components/**/*.ts", "commands/**/*.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: ["**/lab/*"] }] },
   },
+  {
+    files: ["commands/{common,inspect,pulumi,remote,usage}/**/*.ts"],
+    rules: { "no-restricted-imports": ["error", { patterns: ["**/lab/*", "**/verbs/*"] }] },
+  },
   ...LAYERS.flatMap(layered),
   {
     files: ["lab/rehearsal/**/*.ts"],

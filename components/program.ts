@@ -1,7 +1,8 @@
 import { applicationsOn } from "./applications";
 import { readConfig } from "./config";
 import { refuseOtherName } from "./guards/fixed-settings";
-import { refuseNewerState, STATE_FORMAT } from "./guards/state-format";
+import { refuseNewerState } from "./guards/state-format";
+import { STATE_FORMAT } from "./last-state/format";
 import { outputsOf } from "./outputs";
 import { SwarmCluster } from "./released-programs";
 import { skipUnusedTraces } from "./stack-traces";

@@ -6,7 +6,7 @@ import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Po
 import { warnOfUnknownKeys } from "./common/arguments";
 import { known } from "./common/run";
 import { DeletionProtection } from "./guards/deletion-protection";
-import { STATE_FORMAT } from "./guards/state-format";
+import { STATE_FORMAT } from "./last-state/format";
 import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
 import { cutsConnections } from "./network/mesh";

@@ -1,5 +1,5 @@
 /** The lab's command line: `npm run lab -- up | down | status | logs | shell | prepare`. */
-import "../commands/broken-pipe";
+import "../commands/common/broken-pipe";
 
 import { spawnSync } from "node:child_process";
 

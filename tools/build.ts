@@ -1,5 +1,5 @@
 /** `npm run build` compiles the component into `dist/`. The scripts for the nodes are copied beside the code that reads them. */
-import "../commands/broken-pipe";
+import "../commands/common/broken-pipe";
 
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";

@@ -1,5 +1,5 @@
 /** `npm run reference` regenerates docs/reference.md. */
-import "../commands/broken-pipe";
+import "../commands/common/broken-pipe";
 
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";

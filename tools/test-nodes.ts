@@ -3,7 +3,7 @@
  * the time when the version was set here. Both are installed as npm packages into `.nodes/`. If there is no such
  * package for this machine, the command says so. Its arguments go to `npm run e2e`: `--lab NAME`.
  */
-import "../commands/broken-pipe";
+import "../commands/common/broken-pipe";
 
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";

@@ -3,16 +3,16 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import type { Ssh } from "../ssh";
-import type { Finding } from "../status/finding";
-import { type Inventory, inventoryIn } from "../volumes/inventory";
+import type { Ssh } from "../remote/ssh";
+import type { Finding } from "./finding";
+import { type Inventory, inventoryIn } from "../remote/inventory";
 import type { EngineInfo } from "./engine-objects";
 import { tasksIn, type TaskView } from "./listeners";
 
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",
   "../../components/scripts/shared/disk-problems.sh",
-  "../volumes/scripts/inventory.sh",
+  "../remote/scripts/inventory.sh",
   "scripts/inspect.sh",
 ]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))

@@ -2,9 +2,9 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Cluster } from "../cluster";
-import { eachOf } from "../process";
-import { type Ssh, TOO_SLOW } from "../ssh";
+import type { Cluster } from "../pulumi/cluster";
+import { eachOf } from "../common/process";
+import { type Ssh, TOO_SLOW } from "../remote/ssh";
 import { type HostView, inspectHost } from "./host";
 import { type Inspected, inspected, querySwarm, type SwarmView } from "./swarm";
 
@@ -35,7 +35,7 @@ export async function inspectCluster(
   const [done, began] = [new AbortController(), Date.now()];
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
-  const { control, first } = querySwarm(cluster, ssh);
+  const { control, first } = querySwarm(cluster, ssh, "status");
   const hasSwarm = first.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
   );

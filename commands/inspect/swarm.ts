@@ -1,14 +1,14 @@
-/** Asks a manager for the state of the swarm and the results of its checks: see components/scripts/volumes/status.py. */
+/** Asks a manager for the state of the swarm and the results of its checks: see components/scripts/cli/status.py. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { PortRoute, Route } from "../../components/network/url-check";
-import type { Cluster } from "../cluster";
-import { messageOf } from "../process";
-import type { Ssh } from "../ssh";
-import { CONTROL } from "../ssh-files";
-import type { Finding } from "../status/finding";
-import { Manager } from "../volumes/manager";
-import type { DataView } from "../volumes/view";
+import { type Cluster, managerNames } from "../pulumi/cluster";
+import { CommandFailed, messageOf } from "../common/process";
+import type { Ssh } from "../remote/ssh";
+import { CONTROL } from "../remote/ssh-files";
+import type { Finding } from "./finding";
+import { Manager } from "../remote/manager";
+import type { DataView } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
 
 /** How long the control endpoint may take before the other managers are asked too. */
@@ -47,56 +47,76 @@ export interface JobStatus {
   readonly log: string;
 }
 
-/** The state of the swarm, as one of its managers knows it. */
-export interface SwarmView {
+/** The services of the swarm, as one of its managers knows them. */
+export interface ServiceList {
   /** The name of the manager that responded, or `CONTROL` if the query went through the control endpoint. */
   readonly from: string;
-  readonly clusterId: string;
   readonly nodes: readonly EngineNode[];
   readonly services: readonly EngineService[];
   /** The tasks whose desired state is `running`. */
   readonly tasks: readonly EngineTask[];
+}
+
+export interface JobList {
+  readonly jobs: readonly JobStatus[];
+  /** The jobs that are no longer deployed, but still have a run or its log. */
+  readonly removedJobs?: readonly Pick<JobStatus, "name" | "service" | "log">[];
+}
+
+/** The state of the swarm, and the results of its checks. */
+export interface SwarmView extends ServiceList, JobList {
+  readonly clusterId: string;
   readonly data: DataView;
   /** The URLs of the services that should have a task. */
   readonly routes: readonly Route[];
   /** Their published ports, if the swarm has no ingress. */
   readonly ports?: readonly PortRoute[];
-  readonly jobs: readonly JobStatus[];
-  /** The jobs that are no longer deployed, but still have a run or its log. */
-  readonly removedJobs?: readonly Pick<JobStatus, "name" | "service" | "log">[];
   /** Whether `volumeBackups` and `backup` are set. */
   readonly backsUp?: { readonly volumes: boolean; readonly swarm: boolean };
   readonly raft: Raft;
   readonly violations: readonly Violation[];
 }
 
-/** Returns the first response of any manager. */
-export async function inspectSwarm(cluster: Cluster, ssh: Ssh): Promise<Inspected<SwarmView>> {
+interface Views {
+  readonly status: SwarmView;
+  readonly services: ServiceList;
+}
+
+/** Returns the first response of any manager. @throws CommandFailed if none responds. */
+export async function inspectSwarm<Action extends keyof Views>(
+  cluster: Cluster,
+  ssh: Ssh,
+  action: Action,
+  preferred = CONTROL,
+): Promise<Views[Action]> {
   const done = new AbortController();
-  return querySwarm(cluster, ssh.until(done.signal)).first.finally(() => done.abort());
+  const swarm = await querySwarm(cluster, ssh.until(done.signal), action, preferred).first.finally(() =>
+    done.abort(),
+  );
+  if ("error" in swarm) throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
+  return swarm.view;
 }
 
 /**
- * Queries the control endpoint, and all managers if that fails or is slow. The caller closes the connections that remain.
- * @returns The control endpoint's result, and the first view of any manager.
+ * Queries the preferred host, and all managers if that fails or is slow. The caller closes the connections that remain.
+ * @returns The preferred host's result, and the first view of any manager.
  */
-export function querySwarm(
+export function querySwarm<Action extends keyof Views>(
   cluster: Cluster,
   ssh: Ssh,
-): Record<"control" | "first", Promise<Inspected<SwarmView>>> {
-  const query = async (from: string): Promise<SwarmView> => {
-    const session = { cluster, ssh, report: () => undefined };
-    return {
-      ...(await Manager.request<SwarmView>(session, { action: "status" }, from)),
-      from,
-    };
-  };
-  const direct = query(CONTROL);
+  action: Action,
+  preferred = CONTROL,
+): Record<"control" | "first", Promise<Inspected<Views[Action]>>> {
+  const session = { cluster, ssh, report: () => undefined };
+  const query = async (from: string): Promise<Views[Action]> => ({
+    ...(await Manager.request<Views[Action]>(session, { action }, from)),
+    from,
+  });
+  const fallbacks = [CONTROL, ...managerNames(cluster)].filter(host => host !== preferred);
+  const direct = query(preferred);
   const control = inspected(direct);
   const others = Promise.race([control, sleep(HEAD_START_MS, {}, { ref: false })]).then(result =>
-    "view" in result
-      ? direct
-      : Promise.any(cluster.nodes.filter(({ role }) => role === "manager").map(({ name }) => query(name))),
+    "view" in result ? direct : Promise.any(fallbacks.map(query)),
   );
   return {
     control,

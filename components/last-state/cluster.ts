@@ -1,4 +1,5 @@
 /** Extracts facts about a stack's clusters from the Pulumi state saved by the last update. */
+import { formatIn } from "./format";
 import { type LastResource, type LastState, lastState } from "./read";
 import { type RunningSettings, runningSettings } from "./settings";
 
@@ -100,8 +101,7 @@ interface Assignment {
 /** Returns the highest `stateFormat` recorded in the last state, or 0 if none is recorded. */
 export async function lastFormat(): Promise<number> {
   const state = await lastState();
-  const all = [state.outputs, ...state.byName<ClusterOutputs>("SwarmCluster").values()];
-  return Math.max(0, ...all.map(({ stateFormat }) => (typeof stateFormat === "number" ? stateFormat : 0)));
+  return formatIn([state.outputs, ...state.byName<ClusterOutputs>("SwarmCluster").values()]);
 }
 
 /** Returns the names of all fully created clusters in the last state. */

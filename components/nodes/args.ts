@@ -266,3 +266,6 @@ export interface DaemonOptions {
   // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the schema has no `unknown`
   readonly raw?: pulumi.Input<Record<string, any>>;
 }
+
+/** Docker's own package repository. */
+export const DOCKER_MIRROR = "https://download.docker.com";

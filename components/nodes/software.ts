@@ -1,3 +1,4 @@
+import { DOCKER_MIRROR } from "./args";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { map, parseEnum, type Reader, type Report } from "../common/reader";
@@ -5,7 +6,7 @@ import { type PoolOptions, SecurityUpdates } from "./args";
 import { mergeExtras, parseCloudInit } from "./cloud-init";
 import { mergeDaemons, parseDaemon } from "./daemon";
 import type { SOFTWARE } from "./table";
-import { DOCKER_MIRROR, type HostSoftware } from "./user-data";
+import type { HostSoftware } from "./user-data";
 
 /** The valid format of `dockerMirror`. It is strict because the URL is written into an apt sources line. */
 const MIRROR = /^https?:\/\/([a-z0-9.-]+|\[[0-9a-f:.]+\])(:\d{1,5})?(\/[\w.~-]+)*$/i;

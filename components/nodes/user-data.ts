@@ -44,9 +44,6 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
   readonly hostPublicKey: string;
 }
 
-/** Docker's own package repository. */
-export const DOCKER_MIRROR = "https://download.docker.com";
-
 /**
  * Reads a script and compresses it, because user data is limited in size; cloud-init decompresses it. fflate gives the
  * same bytes on every machine, whereas the output of Node.js' own gzip depends on the CPU.

@@ -3,7 +3,7 @@
  * describes those replacements for the preview and for the deployment script. Only that script, which runs on the manager,
  * can see which of the volumes already exist.
  */
-import { quote } from "../swarm/commands/script";
+import { quote } from "../common/quote";
 import type { Compose } from "./compose/compose";
 import { exportFirst, REMOVE_SOURCE } from "./compose/translate/source-mounts";
 

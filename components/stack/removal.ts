@@ -5,7 +5,7 @@ import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
-import { quote } from "../swarm/commands/script";
+import { quote } from "../common/quote";
 import { SCRIPTS } from "../swarm/commands/script-copy";
 import type { StackContext } from "./context";
 

@@ -1,7 +1,7 @@
 /** Compares the backup and the restore of a volume with `cp -a` and restic alone, on one droplet. */
 import * as assert from "node:assert/strict";
 
-import { quote } from "../../components/swarm/commands/script";
+import { quote } from "../../components/common/quote";
 import { swarm } from "../../tests/e2e/commands";
 import { DirectStack } from "../../tests/e2e/direct-stack";
 import { withWorlds } from "../../tests/e2e/make-world";

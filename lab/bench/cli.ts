@@ -1,5 +1,5 @@
 /** `npm run bench` runs the benchmarks, and prints a table for each. */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import { cpus, release, totalmem } from "node:os";
 import * as path from "node:path";

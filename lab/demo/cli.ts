@@ -1,5 +1,5 @@
 /** `npm run demo` creates a swarm in the lab and deploys a test page. `npm run demo -- down` removes the swarm and the lab. */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";

@@ -1,4 +1,4 @@
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
-import { Api } from "../../commands/api";
+import { Api } from "../../commands/common/api";
 
 test.each<["GET" | "POST" | "DELETE", number[], string, number, number]>([
   ["POST", [429, 429], "0", 200, 3],

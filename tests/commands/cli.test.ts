@@ -15,7 +15,7 @@ test.each([
   [["--outputs", "missing.json", "status"], /^error: missing\.json cannot be read: ENOENT[^\n]*\n$/],
   [
     ["status"],
-    /^error: `pulumi stack output --json --show-secrets` failed; run this in the directory .*\nno stack\n$/,
+    /^error: `pulumi stack export --show-secrets` failed; run this in the directory .*\nno stack\n$/,
   ],
 ])(
   "a command that cannot do its work ends with status 2, and without a stack trace: %j",

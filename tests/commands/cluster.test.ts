@@ -1,4 +1,4 @@
-import { nodeOf, readCluster, secretsIn } from "../../commands/cluster";
+import { nodeOf, readCluster, secretsIn } from "../../commands/pulumi/cluster";
 import { KEY, OUTPUTS } from "./fixtures";
 
 const API = { host: "tcp://198.51.100.1:2376", ca: "CA", certificate: "CERT", key: KEY };

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 
-import { makeSshContext, makeTlsContext, removeContext } from "../../commands/context";
+import { makeSshContext, makeTlsContext, removeContext } from "../../commands/verbs/context";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER, KEY } from "./fixtures";
 

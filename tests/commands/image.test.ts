@@ -1,7 +1,7 @@
 import type { AddressInfo } from "node:net";
 
-import { Api } from "../../commands/api";
-import { makeImage } from "../../commands/image/image";
+import { Api } from "../../commands/common/api";
+import { makeImage } from "../../commands/verbs/image/image";
 import { Lab } from "../../lab/tests/api/helpers";
 
 const OPTIONS = {

@@ -1,6 +1,6 @@
-import type { Api } from "../../commands/api";
-import { findOrphans, orphansText } from "../../commands/orphans";
-import { resourcesOf } from "../../commands/state";
+import type { Api } from "../../commands/common/api";
+import { findOrphans, orphansText } from "../../commands/verbs/orphans";
+import { resourcesOf } from "../../commands/pulumi/state";
 
 const STATE = JSON.stringify({
   deployment: {

@@ -3,8 +3,8 @@ import { type AddressInfo, createServer } from "node:net";
 
 import type { EnginePort } from "../../commands/inspect/engine-objects";
 import { tasksIn } from "../../commands/inspect/listeners";
-import { checkPorts } from "../../commands/status/ports";
-import { reportOn, textOf } from "../../commands/status/report";
+import { checkPorts } from "../../commands/verbs/status/ports";
+import { reportOn, textOf } from "../../commands/verbs/status/report";
 import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
 const OPEN = { toAll: ["80/tcp", "5000-5001/udp"], toSome: ["81/tcp"] };

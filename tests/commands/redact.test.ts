@@ -1,4 +1,4 @@
-import { REDACTED, redactor, textsIn } from "../../commands/redact";
+import { REDACTED, redactor, textsIn } from "../../commands/common/redact";
 import { KEY, OUTPUTS } from "./fixtures";
 
 const PASSWORD = 'correct/horse\'battery & "staple"';

@@ -1,6 +1,7 @@
+import { readState } from "../../commands/pulumi/state";
 import { existsSync, rmSync } from "node:fs";
 
-import { batchesOf, PLAN_FILE, planOf, replace } from "../../commands/replace";
+import { batchesOf, PLAN_FILE, planOf, replace } from "../../commands/verbs/replace/plan";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER } from "./fixtures";
 
@@ -40,7 +41,12 @@ afterEach(() => fake.remove());
 
 /** Replaces a node or a pool, and returns the `pulumi up` commands that ran. */
 async function run(target: string, parallel = 1, moveData = () => Promise.resolve(false)): Promise<string[]> {
-  await replace(await planOf(CLUSTER, { stack: "dev" }, target), { stack: "dev" }, parallel, moveData);
+  await replace(
+    planOf(CLUSTER, await readState({ stack: "dev" }), target),
+    { stack: "dev" },
+    parallel,
+    moveData,
+  );
   return ups();
 }
 const ups = () => fake.calls().filter(call => call.startsWith("pulumi up"));

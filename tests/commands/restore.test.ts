@@ -1,10 +1,6 @@
-import type { Backup } from "../../commands/volumes/backups";
-import {
-  chooseBackup,
-  commonTime,
-  parseTime,
-  type RestoreOptions,
-} from "../../commands/volumes/choose-backup";
+import { parseTime } from "../../commands/usage/time";
+import type { Backup } from "../../commands/verbs/volumes/backups";
+import { chooseBackup, commonTime, type RestoreOptions } from "../../commands/verbs/volumes/choose-backup";
 
 test.each([
   ["2026-12-24", "2026-12-24T23:59:59Z"],

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { writeSshFiles } from "../../commands/ssh-files";
+import { writeSshFiles } from "../../commands/remote/ssh-files";
 import { needing } from "../needs";
 import { CLUSTER, KEY } from "./fixtures";
 

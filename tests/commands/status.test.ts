@@ -1,6 +1,6 @@
-import { diagnose } from "../../commands/status/diagnose";
-import { reportOn, textOf } from "../../commands/status/report";
-import { topologyOf } from "../../commands/topology/model";
+import { diagnose } from "../../commands/verbs/status/diagnose";
+import { reportOn, textOf } from "../../commands/verbs/status/report";
+import { topologyOf } from "../../commands/verbs/topology/model";
 import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));

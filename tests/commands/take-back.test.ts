@@ -1,4 +1,4 @@
-import { swapBack } from "../../commands/take-back";
+import { swapBack } from "../../commands/verbs/take-back";
 
 const resource = (kind: string, name: string, id: string, outputs: object = {}, more: object = {}) => {
   const type = `digitalocean:index/${kind[0]?.toLowerCase() ?? ""}${kind.slice(1)}:${kind}`;

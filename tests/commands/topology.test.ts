@@ -1,6 +1,6 @@
-import { mermaid } from "../../commands/topology/mermaid";
-import { type Topology, topologyOf } from "../../commands/topology/model";
-import { svg } from "../../commands/topology/svg";
+import { mermaid } from "../../commands/verbs/topology/mermaid";
+import { type Topology, topologyOf } from "../../commands/verbs/topology/model";
+import { svg } from "../../commands/verbs/topology/svg";
 import { checked, CLUSTER, counted, engineNode, found, service, task } from "./fixtures";
 
 const names = ["manager-0", "manager-1", "manager-2", "web-0", "web-1"];

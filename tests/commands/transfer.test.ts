@@ -3,7 +3,7 @@ import { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { finished } from "node:stream/promises";
 
-import { archiveOutput, transfer } from "../../commands/volumes/transfer";
+import { archiveOutput, transfer } from "../../commands/verbs/volumes/transfer";
 
 const CHUNK = 65536;
 const chunks = (count: number, byte: number) =>

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { causesOfUrls, urlTable } from "../../commands/status/urls";
+import { causesOfUrls, urlTable } from "../../commands/verbs/status/urls";
 import { lookUp } from "../../components/network/name-lookup";
 import { httpRanges } from "../../components/network/ports";
 import { checkPort, checkUrl } from "../../components/network/url-check";

@@ -71,12 +71,7 @@ test.each(COMMANDS)(
       const files = [
         file ?? "",
         ...(script === "swarm"
-          ? [
-              "commands/volumes/commands.ts",
-              "commands/tasks.ts",
-              "commands/access.ts",
-              "commands/init/command.ts",
-            ]
+          ? ["program", "options", "init", "volumes"].map(name => `commands/usage/${name}.ts`)
           : []),
       ];
       for (const word of own)

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import { eachOf } from "../../commands/process";
+import { eachOf } from "../../commands/common/process";
 import { PLACE } from "../../components/swarm/commands/script-copy";
 import { ssh, type SshResult } from "../../lab/ssh";
 import { type Contents, save } from "../compose/folder";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
-import { interruptible } from "../../commands/process";
+import { interruptible } from "../../commands/common/process";
 import { chooseDriver, type Driver, labConfig } from "../../lab/drivers";
 import { killOwnChildren } from "../../lab/drivers/processes";
 import { type Lab, labDown, labUp } from "../../lab/lab";

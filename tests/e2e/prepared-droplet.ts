@@ -1,3 +1,4 @@
+import { DOCKER_MIRROR } from "../../components/nodes/args";
 import * as assert from "node:assert/strict";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,7 +9,7 @@ import { parse, stringify } from "yaml";
 
 import { swarmPorts } from "../../components/network/ports";
 import { parseDaemon } from "../../components/nodes/daemon";
-import { DOCKER_MIRROR, userData } from "../../components/nodes/user-data";
+import { userData } from "../../components/nodes/user-data";
 import type { ExecResult } from "../../lab/hosts/exec";
 import { ensureRepository, packageVersions, whyNoPackages } from "../../lab/packages/repository";
 import { ask } from "./account-api";

@@ -1,5 +1,5 @@
 /** Runs the end-to-end scenarios on a lab of their own: `npm run e2e -- --grep "<name>"`. */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import { writeFile } from "node:fs/promises";
 

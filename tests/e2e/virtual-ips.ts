@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import { quote } from "../../components/swarm/commands/script";
+import { quote } from "../../components/common/quote";
 import { hasMesh } from "../../lab/engine/mesh";
 import { onEachDroplet } from "./images/images";
 import { inside } from "./prepared-droplet";

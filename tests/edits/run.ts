@@ -1,5 +1,5 @@
 /** Runs random edits of a compose file: `npm run edits -- --seed 1 --seeds 10 --steps 50`. */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import * as path from "node:path";
 

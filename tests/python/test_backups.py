@@ -7,10 +7,9 @@ from types import SimpleNamespace
 import pytest
 from cluster import Cluster, request, said, service
 
-from backups import job_runs, restore, results
+from backups import BackupError, job_runs, restore, results
 from backups.plan import BackupPlan, WritingJob
 from backups.restic import cause_in, only_lacks_deleted_files
-from backups.settings import BackupError
 from backups.sources import Container, Source, groups_of
 from checks import backups as checks
 from model.backups import BACKUP_LABEL, Target, backup_targets, name_in_key

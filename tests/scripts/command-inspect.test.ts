@@ -3,11 +3,11 @@ import { mkdirSync, rmSync } from "node:fs";
 
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
 
-import type { Cluster } from "../../commands/cluster";
+import type { Cluster } from "../../commands/pulumi/cluster";
 import { inspectCluster } from "../../commands/inspect/inspect";
-import { Ssh } from "../../commands/ssh";
-import { reportOn, type StatusReport } from "../../commands/status/report";
-import { unlock } from "../../commands/unlock";
+import { Ssh } from "../../commands/remote/ssh";
+import { reportOn, type StatusReport } from "../../commands/verbs/status/report";
+import { unlock } from "../../commands/verbs/unlock";
 import { FakePrograms } from "../commands/fake-programs";
 import { CLUSTER, found, OUTPUTS } from "../commands/fixtures";
 
@@ -35,7 +35,7 @@ path="\${!#}"
 path="\${path#http://docker/}"
 cat "$DIR/$HOST/\${path%%\\?*}"`,
   python3: `
-cat "$DIR/$HOST/status" || { echo "volumes: error: the swarm has no leader" >&2; exit 1; }`,
+cat "$DIR/$HOST/status" || { echo "manager: error: the swarm has no leader" >&2; exit 1; }`,
   docker: `
 case "$1 $2" in
 "info --format") cat "$DIR/$HOST/state" ;;

@@ -1,6 +1,7 @@
 /** The manager's part of the command `volumes`. Each run gets all that the command would say, at once. */
+import { callOf, type Request } from "../../commands/remote/requests";
 import type { SwarmView } from "../../commands/inspect/swarm";
-import type { OnDisk } from "../../commands/volumes/disk";
+import type { OnDisk } from "../../commands/remote/disk";
 import { DATA, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import { type FakeHost, SCRIPTS } from "./fake-host";
@@ -23,7 +24,7 @@ const replicas = (Replicas: number) => ({ Replicated: { Replicas } });
 /** Runs the script, and answers its questions about disks from disks.json. By default only web-0 has files. */
 const MAIN = `
 import json, os, sys
-from volumes.main import main
+from cli.main import main
 
 disks = json.load(open("disks.json")) if os.path.exists("disks.json") else {}
 
@@ -74,7 +75,7 @@ async function talk(host: FakeHost, request: object, ...words: string[]) {
   host.write("main.py", MAIN);
   const { code, stdout, stderr } = await host.bash(
     ["-c", "python3 -ES main.py"],
-    [JSON.stringify(request), ...words, ""].join("\n"),
+    [JSON.stringify(callOf(request as Request)), ...words, ""].join("\n"),
     { PYTHONPATH: SCRIPTS },
   );
   return {

@@ -22,16 +22,17 @@ async function unread(script: string): Promise<{ code: number | null; stderr: st
 const WRITE =
   'process.stdin.once("data", () => { process.stdout.write("one\\n"); setTimeout(() => { process.stdout.write("two\\n"); process.exitCode = 3; }, 50); });';
 
-test("without commands/broken-pipe, a reader that closes the pipe early causes a stack trace", async () => {
+test("without commands/common/broken-pipe, a reader that closes the pipe early causes a stack trace", async () => {
   expect((await unread(WRITE)).stderr).toContain("EPIPE");
 });
 
-test("with commands/broken-pipe, the program runs to its end, and keeps its exit status", async () => {
-  expect(await unread(`require("./commands/broken-pipe"); ${WRITE}`)).toEqual({ code: 3, stderr: "" });
+test("with commands/common/broken-pipe, the program runs to its end, and keeps its exit status", async () => {
+  expect(await unread(`require("./commands/common/broken-pipe"); ${WRITE}`)).toEqual({ code: 3, stderr: "" });
 });
 
 test("other errors of the output stay errors", async () => {
-  const script = 'require("./commands/broken-pipe"); process.stdout.emit("error", new Error("disk full"));';
+  const script =
+    'require("./commands/common/broken-pipe"); process.stdout.emit("error", new Error("disk full"));';
   expect((await unread(script)).stderr).toContain("disk full");
 });
 

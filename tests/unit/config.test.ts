@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { Table } from "../../components/common/kinds";
 import { readConfig } from "../../components/config";
-import { STATE_FORMAT } from "../../components/guards/state-format";
+import { STATE_FORMAT } from "../../components/last-state/format";
 import { CLUSTER } from "../../components/table";
 import program from "../../index";
 import { quiet, startRecording } from "./mocks";

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "../../components";
 import { refuseOtherName } from "../../components/guards/fixed-settings";
-import { STATE_FORMAT } from "../../components/guards/state-format";
+import { STATE_FORMAT } from "../../components/last-state/format";
 import { REPLACED_DROPLETS } from "../../components/nodes/node";
 import { keptStates } from "../upgrade/kept-state";
 import { makeCluster, ONE_NODE, sharedCluster } from "./cluster";

@@ -8,7 +8,7 @@ import { contains, isNetworkAddress, overlap, parseCidr } from "../../components
 import { guardedPorts } from "../../components/network/firewall";
 import { swarmPorts } from "../../components/network/ports";
 import { indices, resolvePool } from "../../components/nodes/resolve";
-import { quote } from "../../components/swarm/commands/script";
+import { quote } from "../../components/common/quote";
 import { rosterOf } from "../../components/swarm/membership/reconcile-pool";
 import { faultsOf } from "./cluster";
 

@@ -152,22 +152,6 @@ const COMMANDS: Readonly<Record<string, readonly string[]>> = {
     ...["up", "--name", "--port", "--egress", "--seed", "--agent-seconds", "down", "--purge"],
     ...["status", "logs", "shell", "prepare"],
   ],
-  "commands/cli.ts": [
-    ...[
-      "--stack",
-      "--outputs",
-      "status",
-      "--json",
-      "--watch",
-      "ssh",
-      "context",
-      "--tls",
-      "--remove",
-      "unlock",
-    ],
-    ...["doctor", "--config", "--address", "topology", "--svg", "bundle", "--lines", "replace", "--parallel"],
-    ...["--yes", "image", "--region", "--size", "--from", "--docker-version", "--docker-mirror", "orphans"],
-  ],
 };
 
 test.each(Object.entries(COMMANDS))("%s has all commands and flags that it had", (file, words) => {

@@ -7,7 +7,7 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { checkMachine } from "../../commands/doctor/machine";
+import { checkMachine } from "../../commands/verbs/doctor/machine";
 import { SwarmCluster } from "../../components";
 import { deadAgent } from "../../components/ssh/agent";
 import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../components/ssh/silence";

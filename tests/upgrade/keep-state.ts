@@ -2,7 +2,7 @@
  * `npm run keep-state -- COMMIT` makes clusters on a lab of its own with the program of a released commit and the Pulumi CLI, and
  * writes the states that it leaves behind, without their secrets, for the tests of upgrades.
  */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import * as assert from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { STATE_FORMAT } from "../../components/guards/state-format";
+import { STATE_FORMAT } from "../../components/last-state/format";
 import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
 import { needing } from "../needs";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";

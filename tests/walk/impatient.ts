@@ -8,7 +8,7 @@ import * as path from "node:path";
 
 import * as fc from "fast-check";
 
-import { PLAN_FILE } from "../../commands/replace";
+import { PLAN_FILE } from "../../commands/verbs/replace/plan";
 import { RunFailed, type UpOptions } from "../../lab/drivers";
 import { askedNodes } from "../e2e/asked";
 import { inContainer, keeper, startCommand } from "../e2e/data";

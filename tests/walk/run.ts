@@ -1,5 +1,5 @@
 /** Runs random walks: `npm run walk -- --steps 500 --seed 1`. */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import { Command, Option } from "commander";
 

@@ -1,8 +1,8 @@
 /** Destroys the cluster of a smoke test, and asks DigitalOcean what is left. */
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Api } from "../../commands/api";
-import { CommandFailed } from "../../commands/process";
+import type { Api } from "../../commands/common/api";
+import { CommandFailed } from "../../commands/common/process";
 import type { Project } from "./project";
 
 /** The API's lists, each with its key in the answer. */

@@ -1,5 +1,5 @@
 /** `npm run smoke`: tests the product on DigitalOcean, with a small cluster that it destroys again. */
-import "../../commands/broken-pipe";
+import "../../commands/common/broken-pipe";
 
 import { isIP } from "node:net";
 import { homedir } from "node:os";
@@ -8,12 +8,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { Command } from "commander";
 
-import { Api } from "../../commands/api";
-import { checkMachine, ownAddress } from "../../commands/doctor/machine";
-import { wantedOf } from "../../commands/doctor/wanted";
-import { CommandFailed, interruptible, messageOf, run } from "../../commands/process";
-import { confirm } from "../../commands/prompt";
-import { redactor } from "../../commands/redact";
+import { Api } from "../../commands/common/api";
+import { checkMachine, ownAddress } from "../../commands/verbs/doctor/machine";
+import { wantedOf } from "../../commands/pulumi/wanted";
+import { CommandFailed, interruptible, messageOf, run } from "../../commands/common/process";
+import { confirm } from "../../commands/common/prompt";
+import { redactor } from "../../commands/common/redact";
 import { checkLeftovers, destroy, inventory } from "./cleanup";
 import { Project, ROOT } from "./project";
 import { Report } from "./report";

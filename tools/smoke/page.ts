@@ -5,7 +5,7 @@ import { isIP } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { CommandFailed, messageOf } from "../../commands/process";
+import { CommandFailed, messageOf } from "../../commands/common/process";
 import { lookUp } from "../../components/network/name-lookup";
 
 /** The longest wait, in seconds. It includes the time that a new DNS record takes. */

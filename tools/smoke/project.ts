@@ -5,7 +5,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
-import { CommandFailed } from "../../commands/process";
+import { CommandFailed } from "../../commands/common/process";
 
 export const ROOT = path.resolve(__dirname, "../..");
 /** The longest that a command may run, and then take to stop, in minutes. */

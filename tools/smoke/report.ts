@@ -1,5 +1,5 @@
 /** Runs the steps of a smoke test, and writes their results in Markdown, for a bug report. */
-import { messageOf } from "../../commands/process";
+import { messageOf } from "../../commands/common/process";
 import type { Step } from "./steps";
 
 /** The most lines of an error that the report shows. */

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
-import { CommandFailed } from "../../commands/process";
+import { CommandFailed } from "../../commands/common/process";
 import { awaitPage } from "./page";
 import type { Project } from "./project";
 

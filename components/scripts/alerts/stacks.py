@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 
 from alerts import URL_FILE
-from checks.violation import Rule, Violation
+from checks.violation import Rule, Violation, redeploy_setting
 from client.inspect import list_objects
 from client.state import State, find_config
 from model.swarm import Swarm
@@ -92,7 +92,7 @@ def missing_stacks(swarm: Swarm, records: Mapping[str, StackRecord]) -> Iterator
                 Rule.STACK,
                 stack,
                 f"the stack {stack} is missing, or waits for its data",
-                "Run `pulumi up`, which deploys it or names the data. If that changes nothing, change the"
-                " stack's `redeploy`. If no program has the stack any more, run `docker config rm"
-                f" {name_of(stack)}` on a manager",
+                "Run `pulumi up`, which deploys it or names the data. If that changes nothing, change"
+                f" `{redeploy_setting(stack)}`. If no program has the stack any more, run `docker config"
+                f" rm {name_of(stack)}` on a manager",
             )

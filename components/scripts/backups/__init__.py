@@ -13,3 +13,7 @@ off.json           when data was last seen with its backups turned off
 
 KEY is made of the value and the name of the data's node label, so the history follows a volume that is moved.
 """
+
+
+class BackupError(Exception):
+    """A backup or a restore has failed. The message says why, and what to do."""

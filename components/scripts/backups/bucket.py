@@ -9,7 +9,8 @@ import time
 from dataclasses import dataclass
 from typing import Optional
 
-from backups.settings import BackupError, Settings
+from backups import BackupError
+from backups.settings import Settings
 from shared.engine import Json
 from shared.storage import Storage, StorageError, request_storage
 

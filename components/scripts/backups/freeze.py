@@ -8,8 +8,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from backups import BackupError
 from backups.journal import Journal
-from backups.settings import BackupError
 from backups.sources import Container, Source, disk_usage, writers_of
 from model.backups import BACKUP_LABEL, DUMP_RECIPE
 from shared.engine import EngineError, ask

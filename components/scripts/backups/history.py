@@ -5,9 +5,10 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
+from backups import BackupError
 from backups.bucket import SHORT_SECONDS, Bucket, require_ownership
 from backups.restic import Repository
-from backups.settings import BackupError, load_settings
+from backups.settings import load_settings
 from data.history import deletions
 from model.backups import name_in_key
 from model.labels import DELETED_LABEL

@@ -11,8 +11,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from threading import Thread
 
+from backups import BackupError
 from backups.plan import SKEW_SECONDS, BackupPlan, WritingJob
-from backups.settings import BackupError
 from backups.sources import Source, writers_of
 from model.mounts import overlaps
 from shared.engine import EngineError

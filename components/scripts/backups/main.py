@@ -4,6 +4,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from backups import BackupError
 from backups.bucket import Bucket, require_ownership
 from backups.first import COVERED, HANDLED, awaited_plan, changed_plan, without_backup
 from backups.freeze import release
@@ -11,7 +12,7 @@ from backups.journal import STARTED, Journal, lock
 from backups.plan import current_plan, swarm_if_manager
 from backups.restic import Repository
 from backups.results import CACHE
-from backups.settings import BackupError, Settings, load_settings, parse_settings
+from backups.settings import Settings, load_settings, parse_settings
 from backups.take import ERRORS, Run
 from shared.progress import fail
 

@@ -5,9 +5,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Optional
 
+from backups import BackupError
 from backups.bucket import Bucket
 from backups.history import save_times
-from backups.settings import BackupError
 from checks.jobs import jobs_with_histories
 from data.history import deletions, undeployed_data
 from data.inventory import take_inventory

@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
+from backups import BackupError
 from backups.bucket import Bucket
-from backups.settings import BackupError, Settings
+from backups.settings import Settings
 from client.parse import parse_time
 from model.snapshots import Snapshot
 from shared.engine import Json

@@ -11,9 +11,9 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
+from backups import BackupError
 from backups.freeze import MIB, SPARE_BYTES
 from backups.restic import Repository
-from backups.settings import BackupError
 from backups.sources import path_of, writers_of
 from model.mounts import is_path
 from shared.engine import ask

@@ -5,13 +5,10 @@ import os
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from backups import BackupError
 from shared.storage import Storage
 
 FILE = Path(os.environ.get("TIMER_INPUTS", "/etc/digitalocean-swarm")) / "volume-backups.json"
-
-
-class BackupError(Exception):
-    """A backup or a restore has failed. The message says why, and what to do."""
 
 
 @dataclass(frozen=True)

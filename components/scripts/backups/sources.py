@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
-from backups.settings import BackupError
+from backups import BackupError
 from model.backups import PAUSE, Target, backup_key
 from model.mounts import is_path, name_on_node, overlaps, own_path
 from shared.engine import EngineError, ask

@@ -10,13 +10,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
+from backups import BackupError
 from backups.bucket import Bucket, require_ownership
 from backups.freeze import MIB, frozen_copy, prepare_copy, release, require_no_writes
 from backups.job_runs import JobRuns, JobStarted, between_runs, following_runs
 from backups.journal import Journal
 from backups.plan import BackupPlan
 from backups.restic import GOOD, INCOMPLETE, Repository
-from backups.settings import BackupError, Settings
+from backups.settings import Settings
 from backups.sources import Source, containers, disk_usage, groups_of, has_files, sources_of, writers_of
 from client.parse import iso_time
 from model.backups import PAUSE, Target

@@ -5,9 +5,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 
+from backups import BackupError
 from backups.bucket import SHORT_SECONDS, Bucket
 from backups.results import Results
-from backups.settings import BackupError, load_settings
+from backups.settings import load_settings
 from checks.violation import Rule, Violation
 from client.parse import iso_time, parse_time
 from model.backups import OFF, Target, backup_targets

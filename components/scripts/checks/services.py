@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from checks.violation import Rule, Violation
+from checks.violation import Rule, Violation, redeploy_setting
 from model.exposure import running_exposures
 from model.health import crash_loop, lacks_tasks, last_error, task_counts
 from model.isolation import NameIndex, how_to_close
@@ -23,7 +23,6 @@ from shared.service_labels import (
     SERVICES_LABEL,
 )
 
-REDEPLOY = "give its `SwarmStack` another value of `redeploy`, and run `pulumi up`"
 IF_A_CACHE = (
     f"If the data is a cache or a network file system, give the service the label {DISPOSABLE_LABEL}=true"
 )
@@ -60,7 +59,8 @@ def scaled_to_zero(_: Swarm, service: Service) -> Iterator[Violation]:
             Rule.HANDED_OVER,
             spec.name,
             f"{title_of(service)} has no task, as a deployment has passed its data to another service",
-            f"If it is still needed, {REDEPLOY}. Otherwise remove it: `docker service rm {spec.name}`",
+            f"If it is still needed, {redeploy(spec.stack)}. Otherwise remove it:"
+            f" `docker service rm {spec.name}`",
         )
     elif not scale and spec.label(OWNER_LABEL) and service.lifecycle is Lifecycle.SERVER:
         yield Violation(
@@ -96,7 +96,7 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
         why = "it is a server, and has exited with status 0"
     todo = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
-        todo = f"The swarm does not start it again. To start it, {REDEPLOY}"
+        todo = f"The swarm does not start it again. To start it, {redeploy(spec.stack)}"
     what = f"{title_of(service)} runs {running} of {wanted} tasks"
     if failures and failures[-1].has_container:
         yield replace(repeated_exits(swarm, service, failures), rule=Rule.RUNNING)
@@ -129,8 +129,8 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
             todo = (
-                "Change the value of `redeploy` on its `SwarmStack`, and run `pulumi up`. If it is a one-off"
-                " that failed, the rollback has removed it: fix it first, because it runs again"
+                f"To create it again, {redeploy(stack)}. If it is a one-off that failed, the rollback has"
+                " removed it: fix it first, because it runs again"
             )
             yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", todo)
 
@@ -206,12 +206,12 @@ def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> s
     if others and others != [name]:
         return (
             f"Bring its volumes together: `digitalocean-swarm volumes move {shlex.quote(others[0])}"
-            f" {node.hostname}`, then {REDEPLOY}"
+            f" {node.hostname}`, then {redeploy(spec.stack)}"
         )
     if not node.meets(spec.own_constraints) or spec.asks_to_be_spread:
         return f"Change its placement, so that all its tasks may run on {node.title}. {IF_A_CACHE}"
     if spec.label(OWNER_LABEL) and not is_path(name):
-        return f"A deployment moves the service to that node: {REDEPLOY}"
+        return f"A deployment moves the service to that node: {redeploy(spec.stack)}"
     return f"Give it the constraint `node.hostname=={node.hostname}`. {IF_A_CACHE}"
 
 
@@ -232,3 +232,7 @@ def several_owners(swarm: Swarm, service: Service) -> Iterator[Violation]:
 def title_of(service: Service) -> str:
     stack = service.spec.stack
     return f"the service {service.name}{f' of the stack {stack}' if stack else ''}"
+
+
+def redeploy(stack: str) -> str:
+    return f"give `{redeploy_setting(stack)}` another value, and run `pulumi up`"

@@ -54,3 +54,8 @@ class Violation:
     # The IDs of the containers that have failed. Only their nodes know whether they ran out of memory.
     containers: Sequence[str] = ()
     node_id: str = ""
+
+
+def redeploy_setting(stack: str) -> str:
+    """Returns the path of a stack's `redeploy` in the configuration, where the proxy is the stack ingress."""
+    return "ingress.redeploy" if stack == "ingress" else f"stacks.{stack}.redeploy"

@@ -23,3 +23,17 @@ def update_service(who: str, name: str, change: Change, login: Optional[Json] = 
         return spec
 
     return retry(who, attempt)
+
+
+def restore_service(who: str, spec: ServiceSpec) -> None:
+    """Restores an earlier spec of a service. If that spec is the service's PreviousSpec, this uses the
+    swarm's own rollback, which follows `rollback_config` and restores the registry login."""
+
+    def attempt() -> None:
+        current = ask("GET", f"/services/{spec.name}")
+        if current["Spec"] != spec.body:
+            rollback = "previous" if current.get("PreviousSpec") == spec.body else "none"
+            version = current["Version"]["Index"]
+            ask("POST", f"/services/{current['ID']}/update", spec.body, version=version, rollback=rollback)
+
+    retry(who, attempt)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Optional
 
+from cli.dialog import COMMAND, Refusal, expect, reply
 from data.inventory import take_inventory
 from data.pins import pin_services
 from model.labels import INCOMING, MOVED, key_of
@@ -13,7 +14,7 @@ from model.volume_templates import is_template, template_of
 from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import membership_lock
 from volumes import obstacles
-from volumes.dialog import COMMAND, Content, OnDisk, Refusal, expect, inspect_disk, reply
+from volumes.disks import Content, OnDisk, inspect_disk
 from volumes.group import group_to_export, pinned_group
 from volumes.hold import held, prepare, restart
 from volumes.records import LISTED, find_node, find_origin, refuse_tmpfs

@@ -12,13 +12,13 @@ from backups.plan import make_plan, publish_plan
 from backups.restic import Repository
 from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
+from cli.dialog import COMMAND, reply
 from client.parse import iso_time
 from data.inventory import take_inventory
 from model.backups import name_in_key
 from model.mounts import overlaps
 from model.snapshots import shrinkages
 from shared.engine import Json
-from volumes.dialog import COMMAND, reply
 
 UNIT = "digitalocean-swarm-volume-backups.service"
 # The CLI gives up on a script that is silent for long, so an unchanged step is repeated.

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from cli.dialog import COMMAND
 from client.inspect import inspect_swarm
 from client.update import update_service
 from data.inventory import Inventory
@@ -13,7 +14,6 @@ from model.service import Lifecycle, Service
 from model.spec import Mode, Scale, ServiceSpec
 from shared.engine import Json
 from shared.service_labels import LIFECYCLE_LABEL
-from volumes.dialog import COMMAND
 from volumes.group import Group, would_run_again
 
 # How long a container may take to stop, beyond its `stop_grace_period`.

@@ -4,6 +4,7 @@ import posixpath
 from collections.abc import Sequence
 
 from checks.backups import BackupState, volume_backups
+from cli.dialog import COMMAND, reply
 from data.inventory import take_inventory
 from model import records
 from model.backups import not_backed_up
@@ -14,7 +15,6 @@ from model.service import Lifecycle, Service
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, patterns_of
 from shared.engine import Json
-from volumes.dialog import COMMAND, reply
 
 
 def look() -> None:

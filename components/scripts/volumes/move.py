@@ -5,6 +5,7 @@ import time
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
+from cli.dialog import COMMAND, Refusal, expect, reply
 from data.inventory import Inventory, take_inventory
 from drain.prepare import prepare_drain
 from model.health import STEADY_SECONDS, follows_failure, most_of_one_replica
@@ -18,7 +19,7 @@ from model.volume_templates import template_of
 from shared.engine import Json
 from shared.swarm import membership_lock
 from volumes import obstacles
-from volumes.dialog import COMMAND, Content, Refusal, expect, inspect_disk, reply
+from volumes.disks import Content, inspect_disk
 from volumes.group import Group, group_to_move
 from volumes.hold import held, poll, restart
 from volumes.records import find_node, find_origin, refuse_tmpfs

@@ -4,13 +4,14 @@ import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
+from cli.dialog import Refusal
 from model.capacity import Capacity
 from model.health import unfinished_tasks
 from model.mounts import is_path
 from model.service import Lifecycle, Service, State
 from model.swarm import Availability, Node, Swarm, titles
 from model.volume_templates import is_template
-from volumes.dialog import Content, OnDisk, Refusal
+from volumes.disks import Content, OnDisk
 from volumes.group import Group, would_run_again
 
 MIB = 2**20

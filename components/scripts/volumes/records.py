@@ -1,8 +1,8 @@
 """Finds the node that a request refers to."""
 
+from cli.dialog import Refusal
 from model.labels import HERE, MEMORY
 from model.swarm import Node, Swarm
-from volumes.dialog import Refusal
 
 LISTED = "`digitalocean-swarm volumes` lists the names"
 

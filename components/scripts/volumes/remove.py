@@ -1,10 +1,10 @@
 """The manager's part of `volumes remove`."""
 
 from backups.history import record_deletions
+from cli.dialog import COMMAND, Refusal, expect, reply
 from data.inventory import take_inventory
 from model.swarm import titles
 from shared.swarm import membership_lock
-from volumes.dialog import COMMAND, Refusal, expect, reply
 from volumes.records import LISTED, find_node
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 
+from cli.dialog import COMMAND, expect, reply
 from client.update import update_service
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
@@ -16,7 +17,7 @@ from model.volume_templates import template_of
 from shared.service_labels import PRE_START_LABEL
 from shared.swarm import membership_lock
 from volumes import obstacles
-from volumes.dialog import COMMAND, Content, expect, inspect_disk, reply
+from volumes.disks import Content, inspect_disk
 from volumes.group import Group, users_of
 from volumes.hold import held, restart
 from volumes.records import find_node

@@ -1,3 +1,4 @@
+import { quote } from "../../common/quote";
 import type { Availability } from "../../nodes/args";
 import type { Role } from "../../nodes/node";
 import { FOLDER, UNPACK, VERSION_FOLDER } from "./script-archive";
@@ -260,11 +261,6 @@ export const BOUNDS = {
   /** How long to wait for the lock that a script must hold to change the swarm's membership. */
   LOCK_SECONDS: 3600,
 } as const;
-
-/** Quotes a word for bash, if it needs quotes. */
-export function quote(word: string): string {
-  return /^[\w.:/-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-}
 
 /**
  * Serializes a script's parameters as JSON, with one parameter per line. They are passed on stdin because they may be

@@ -1,4 +1,5 @@
 /** Creates droplets in the lab for benchmarks, either set up by this project's cloud-init user data or left unconfigured. */
+import { DOCKER_MIRROR } from "../../../components/nodes/args";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -6,7 +7,7 @@ import execa from "execa";
 
 import { swarmPorts } from "../../../components/network/ports";
 import { parseDaemon } from "../../../components/nodes/daemon";
-import { DOCKER_MIRROR, userData } from "../../../components/nodes/user-data";
+import { userData } from "../../../components/nodes/user-data";
 import { ApiClient, POLL_MS } from "../../client";
 import { waitFor } from "../../engine/wait";
 import type { Lab } from "../../lab";

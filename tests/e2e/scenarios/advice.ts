@@ -49,7 +49,7 @@ export const ADVICE: readonly Scenario[] = [
       await world.onControl("docker service rm shop_idle");
       await advises(
         world,
-        /shop_idle of the stack shop is gone\.\s+Change the value of `redeploy` on its `SwarmStack`/,
+        /shop_idle of the stack shop is gone\.\s+To create it again, give `stacks\.shop\.redeploy` another value/,
       );
       const again = { redeploy: "again" };
       await world.up(cluster({}, again));

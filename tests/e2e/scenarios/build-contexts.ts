@@ -6,7 +6,7 @@ import * as path from "node:path";
 import execa from "execa";
 import fc from "fast-check";
 
-import { eachOf } from "../../../commands/process";
+import { eachOf } from "../../../commands/common/process";
 import { InvalidPattern } from "../../../components/stack/build/dockerignore";
 import { Hasher } from "../../../components/stack/build/hash";
 import { say } from "../make-world";

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { generatePrivateKey } from "sshpk";
 
-import type { StatusReport } from "../../../commands/status/report";
+import type { StatusReport } from "../../../commands/verbs/status/report";
 import { CliDriver } from "../../../lab/drivers/cli";
 import { type CommandOptions, swarm, withConfig } from "../commands";
 import { powerOff, powerOn } from "../disasters/disaster";

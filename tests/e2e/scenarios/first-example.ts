@@ -1,10 +1,11 @@
 /** The README's first example: one droplet with a site and a database. */
+import { dailyCommands } from "./daily-commands";
 import * as assert from "node:assert/strict";
 import { access } from "node:fs/promises";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { quote } from "../../../components/swarm/commands/script";
+import { quote } from "../../../components/common/quote";
 import { BYTES } from "../../../components/swarm/commands/script-archive";
 import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ask } from "../account-api";
@@ -96,7 +97,8 @@ function tutorial(world: World, storage: Storage, url: string, pings: readonly P
 }
 
 /** Follows docs/volume-backups.md, while a client writes rows. */
-async function drill({ world, reader, site, swarm }: Example, storage: Storage): Promise<void> {
+async function drill(example: Example, storage: Storage): Promise<void> {
+  const { world, reader, site, swarm } = example;
   const up = (flags = "") => reader.run(`pulumi up --yes --skip-preview ${flags} 2>&1`);
   const set = (values: Readonly<Record<string, string>>) =>
     reader.run(
@@ -115,6 +117,8 @@ async function drill({ world, reader, site, swarm }: Example, storage: Storage):
   await world.eventually(240, "a scheduled backup", () => access(storage.file("results")));
   assert.match(await swarm("status"), /shop_data .* \d{4}-\S+Z\n/);
   assert.equal(await containers(), before);
+  await dailyCommands(example, storage);
+  await ledger.check();
 
   const lost = await managerOf(world);
   await world.lab.deleteDroplet(lost);

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
-import type { StatusReport } from "../../../commands/status/report";
+import type { StatusReport } from "../../../commands/verbs/status/report";
 import { releasedProgram } from "../../upgrade/released-program";
 import { ask } from "../account-api";
 import { swarm } from "../commands";

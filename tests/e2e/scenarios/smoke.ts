@@ -1,7 +1,7 @@
 /** `npm run smoke` in a terminal, with the lab in place of DigitalOcean. */
 import * as assert from "node:assert/strict";
 
-import { quote } from "../../../components/swarm/commands/script";
+import { quote } from "../../../components/common/quote";
 import { hasMesh } from "../../../lab/engine/mesh";
 import { ask, limitDroplets } from "../account-api";
 import { provideProxy, PROXY } from "../https";

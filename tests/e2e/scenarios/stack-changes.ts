@@ -1,6 +1,6 @@
 import * as assert from "node:assert/strict";
 
-import { eachOf } from "../../../commands/process";
+import { eachOf } from "../../../commands/common/process";
 import { type Change, CHANGES, DECLARED, SERVICE_VALUES } from "../../stack-changes";
 import { deployDirectly } from "../direct-stack";
 import { provideBusybox } from "../images/images";

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 
-import type { BackupList } from "../../../commands/volumes/backups";
+import type { BackupList } from "../../../commands/verbs/volumes/backups";
 import { BANK_NAMES, banksOn, transactionsIn } from "../banks";
 import { swarm } from "../commands";
 import { advised, DirectStack } from "../direct-stack";

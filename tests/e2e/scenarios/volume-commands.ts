@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 
 import execa from "execa";
 
-import type { StatusReport } from "../../../commands/status/report";
+import type { StatusReport } from "../../../commands/verbs/status/report";
 import { swarm } from "../commands";
 import {
   command,

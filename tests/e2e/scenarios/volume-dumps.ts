@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 
 import { parse } from "yaml";
 
-import type { BackupList } from "../../../commands/volumes/backups";
+import type { BackupList } from "../../../commands/verbs/volumes/backups";
 import { command, containerOf, containersOf, inContainer, withStacks } from "../data";
 import { advised } from "../direct-stack";
 import { nextGeneration } from "../disasters/disaster";

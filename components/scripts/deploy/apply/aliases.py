@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from functools import partial
 
-from client.update import update_service
+from client.update import restore_service, update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import FailureDetector
 from deploy.apply.monitor import Monitor
@@ -32,7 +32,7 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
         errors = update(client, swarm, service, own)
         if not errors:
             continue
-        client.restore(service.spec)
+        restore_service(client.who, service.spec)
         text = f"{name} could not be restarted without the alias {aliases}, and was rolled back"
         if any(removal.is_required for removal in own):
             client.console.fail("\n".join([f"{text}. Repair that service, and try again.", *errors]))

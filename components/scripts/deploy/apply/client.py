@@ -51,21 +51,6 @@ class StackClient:
         except EngineError as error:
             raise EngineError(error.status, f"Docker refused the stack: {spec.name}: {error}") from error
 
-    def restore(self, spec: ServiceSpec) -> None:
-        """Restores an earlier spec of a service. If that spec is the service's PreviousSpec, this uses the
-        swarm's own rollback, which follows `rollback_config` and restores the registry login."""
-
-        def attempt() -> None:
-            current = ask("GET", f"/services/{spec.name}")
-            if current["Spec"] != spec.body:
-                rollback = "previous" if current.get("PreviousSpec") == spec.body else "none"
-                version = current["Version"]["Index"]
-                ask(
-                    "POST", f"/services/{current['ID']}/update", spec.body, version=version, rollback=rollback
-                )
-
-        retry(self.who, attempt)
-
     def remove(self, name: str) -> None:
         if name.startswith(f"{self.request.name}_"):
             self.console.say(f"removes {name}")

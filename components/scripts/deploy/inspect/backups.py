@@ -3,8 +3,8 @@
 import re
 from dataclasses import replace
 
+from backups import BackupError
 from backups.history import read_history
-from backups.settings import BackupError
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.folders import has_volume

@@ -1,0 +1,135 @@
+/** A client of DigitalOcean's API. */
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { AccountDroplet } from "../../components/account/checks";
+import { CommandFailed, messageOf } from "./process";
+
+/** A response of the API, which may be an error response. */
+export interface ApiResponse {
+  readonly status: number;
+  /** The pause that the API asks for before the next request, in seconds. */
+  readonly retryAfter?: number;
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
+interface Droplet {
+  readonly id: number;
+  readonly name: string;
+  readonly status: string;
+  readonly vpc_uuid: string;
+  readonly tags: readonly string[];
+  readonly volume_ids: readonly string[];
+}
+
+/** The timeout of each request, in ms. */
+const TIMEOUT_MS = 30_000;
+/** The pauses before the retries of a request, in seconds, unless the response asks for another pause. */
+const BACKOFF = [1, 2, 4, 8, 16, 32];
+/** DigitalOcean's short rate limit lasts a minute. A longer pause is not waited for. */
+const LONGEST_PAUSE = 60;
+
+type Method = "GET" | "POST" | "DELETE";
+
+/** Calls DigitalOcean's API with the token of one account. */
+export class Api {
+  /** @param endpoint - The URL of the API. */
+  public constructor(
+    private readonly token: string,
+    public readonly endpoint = "https://api.digitalocean.com",
+  ) {}
+
+  /**
+   * Sends a request and returns the response, even if its status is an error. Retries after a 429. Also retries
+   * after a 5xx, except for a POST, which may have created its resource.
+   * @param path - The part of the URL after `/v2/`.
+   * @throws CommandFailed if the API does not respond.
+   */
+  public async request(method: Method, path: string, body?: object): Promise<ApiResponse> {
+    for (const backoff of BACKOFF) {
+      const response = await this.send(method, path, body);
+      const { status, retryAfter: seconds = backoff } = response;
+      const mayRetry = status === 429 || (status >= 500 && method !== "POST");
+      if (!mayRetry || seconds > LONGEST_PAUSE) return response;
+      process.stderr.write(
+        `DigitalOcean responded with ${status} to ${method} ${path}; retrying in ${seconds} s\n`,
+      );
+      await sleep(seconds * 1000);
+    }
+    return this.send(method, path, body);
+  }
+
+  private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
+    const url = new URL(`/v2/${path}`, this.endpoint).href;
+    try {
+      const response = await fetch(url, {
+        method,
+        headers: { authorization: `Bearer ${this.token}`, "content-type": "application/json" },
+        body: body && JSON.stringify(body),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      });
+      const text = await response.text();
+      const retryAfter = response.headers.get("retry-after") ?? "";
+      return {
+        status: response.status,
+        retryAfter: /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined,
+        body: text.startsWith("{") ? (JSON.parse(text) as ApiResponse["body"]) : {},
+      };
+    } catch (error) {
+      const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+      throw new CommandFailed(
+        `${url} does not respond (${messageOf(cause)}): check this machine's internet connection`,
+      );
+    }
+  }
+
+  /** Gets a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
+  public async get<T>(path: string, key: string): Promise<T> {
+    return this.fieldOf(await this.request("GET", path), `get ${path}`, key) as T;
+  }
+
+  /** Like `get`, but returns `undefined` if the resource does not exist. */
+  public async find<T>(path: string, key: string): Promise<T | undefined> {
+    const response = await this.request("GET", path);
+    return response.status === 404 ? undefined : (this.fieldOf(response, `get ${path}`, key) as T);
+  }
+
+  /** Lists the account's droplets. @throws CommandFailed on an error response. */
+  public async droplets(): Promise<AccountDroplet[]> {
+    return (await this.list<Droplet>("droplets", "droplets")).map(droplet => ({
+      id: String(droplet.id),
+      name: droplet.name,
+      status: droplet.status,
+      vpcId: droplet.vpc_uuid,
+      tags: droplet.tags,
+      volumeIds: droplet.volume_ids,
+    }));
+  }
+
+  /** Creates a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
+  public async make<T>(path: string, body: object, key: string): Promise<T> {
+    return this.fieldOf(await this.request("POST", path, body), `create ${path}`, key) as T;
+  }
+
+  /** Deletes a resource, unless it is already deleted. @throws CommandFailed on an error response. */
+  public async remove(path: string): Promise<void> {
+    const response = await this.request("DELETE", path);
+    if (response.status !== 404) this.fieldOf(response, `delete ${path}, which still exists`);
+  }
+
+  /** Gets all pages of a list. `key` is the response field with the items. @throws CommandFailed on an error response. */
+  public async list<T>(path: string, key: string): Promise<T[]> {
+    const found: T[] = [];
+    for (let page = 1; ; page++) {
+      const query = `${path.includes("?") ? "&" : "?"}per_page=200&page=${page}`;
+      const items = this.fieldOf(await this.request("GET", path + query), `list ${path}`, key) as T[];
+      found.push(...items);
+      if (items.length < 200) return found;
+    }
+  }
+
+  private fieldOf({ status, body }: ApiResponse, what: string, key = ""): unknown {
+    if (status >= 300)
+      throw new CommandFailed(`DigitalOcean refused to ${what}: ${status} ${String(body.message)}`);
+    return body[key];
+  }
+}

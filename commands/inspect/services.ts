@@ -1,0 +1,75 @@
+/** Resolves the names of services for `logs`, `exec`, `restart` and `run`, without any check of the cluster. */
+import { CommandFailed } from "../common/process";
+import { type Cluster, managerNames } from "../pulumi/cluster";
+import { inSession, type Session } from "../remote/session";
+import { CONTROL } from "../remote/ssh-files";
+import type { EngineService } from "./engine-objects";
+import { liveTasks, stackOf } from "./facts";
+import { inspectSwarm, type ServiceList } from "./swarm";
+
+/** Lists the services, and runs `act` over the same login. Its result is the command's exit status. */
+export async function withServices(
+  cluster: Cluster,
+  act: (session: Session, swarm: ServiceList) => Promise<number>,
+): Promise<void> {
+  // Address a single manager by its name, so that `exec` can use the login too.
+  const [only = CONTROL, second] = managerNames(cluster);
+  const host = second ? CONTROL : only;
+  process.exitCode = await inSession(cluster, async session => {
+    session.ssh.share(host);
+    return act(session, await inspectSwarm(cluster, session.ssh, "services", host));
+  });
+}
+
+/** Returns whether `name` is a service's full name, or its name in the compose file. */
+export function isNamed(service: EngineService, name: string): boolean {
+  return [name, `${stackOf(service)}_${name}`].includes(service.Spec.Name);
+}
+
+/** Returns the service with this name. @throws CommandFailed if no service or several services match. */
+export function serviceIn({ services }: ServiceList, name: string): EngineService {
+  const named = (all: readonly EngineService[]) =>
+    all
+      .map(({ Spec }) => Spec.Name)
+      .sort()
+      .join(", ");
+  const exact = services.filter(({ Spec }) => Spec.Name === name);
+  const found = exact.length > 0 ? exact : services.filter(service => isNamed(service, name));
+  if (found.length === 1 && found[0]) return found[0];
+  throw new CommandFailed(
+    found.length > 1
+      ? `several stacks have a service ${name}: name one of ${named(found)}`
+      : `there is no service ${name}; the swarm has ${named(services) || "none"}`,
+  );
+}
+
+/** Returns the node and container of a running task: the first replica, or the first replica on the node `on`. */
+export function containerOf(
+  cluster: Cluster,
+  swarm: ServiceList,
+  service: EngineService,
+  on?: string,
+): { node: string; id: string } {
+  const [found] = liveTasks(service, swarm)
+    .sort((first, second) => (first.Slot ?? 0) - (second.Slot ?? 0))
+    .flatMap(({ NodeID, Status }) => {
+      const node = cluster.nodes.find(({ nodeId }) => nodeId === NodeID)?.name;
+      const id = Status.ContainerStatus?.ContainerID;
+      return node && id && (on ?? node) === node ? { node, id } : [];
+    });
+  if (found) return found;
+  const { Name } = service.Spec;
+  throw new CommandFailed(
+    `${Name} runs no task${on ? ` on ${on}` : ""}; \`status\` and \`logs ${Name}\` say why`,
+  );
+}
+
+/** Resolves names to services. A name that matches a stack and no service selects all services of that stack. */
+export function servicesIn(swarm: ServiceList, names: readonly string[]): EngineService[] {
+  const found = names.flatMap(name => {
+    const isService = swarm.services.some(service => isNamed(service, name));
+    const stack = swarm.services.filter(service => stackOf(service) === name);
+    return !isService && stack.length > 0 ? stack : serviceIn(swarm, name);
+  });
+  return [...new Set(found)].sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name));
+}

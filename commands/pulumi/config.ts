@@ -1,0 +1,36 @@
+/** Reads a stack's configuration with `pulumi config`, or from a file. */
+import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
+
+/** The configuration values by key. Keys include their namespace, as in `digitalocean-swarm:region`. */
+export type Config = Readonly<Record<string, ConfigEntry>>;
+
+export interface ConfigEntry {
+  /** A string, or an object or array if the value is structured. */
+  readonly value: unknown;
+  /** Whether any part of the value is secret. */
+  readonly secret: boolean;
+}
+
+/** An entry as the Pulumi CLI prints it. */
+interface Printed {
+  readonly value?: string;
+  readonly objectValue?: unknown;
+  readonly secret: boolean;
+}
+
+/**
+ * @param file - A file with the output of `pulumi config --json --show-secrets`, read instead of the stack. `-` is stdin.
+ */
+export async function readConfig(source: Source, file?: string): Promise<Config> {
+  const printed =
+    file === undefined
+      ? await pulumi(source, ["config", "--json", "--show-secrets"])
+      : await readFileOrStdin(file);
+  const entries = parse(printed, file ?? "`pulumi config`", "pulumi config --json --show-secrets");
+  return Object.fromEntries(
+    Object.entries(entries as Record<string, Printed>).map(([key, { value, objectValue, secret }]) => [
+      key,
+      { value: objectValue ?? value, secret },
+    ]),
+  );
+}

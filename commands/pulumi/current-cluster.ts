@@ -1,0 +1,93 @@
+/**
+ * Completes a cluster from the stack's state. A failed `pulumi up` leaves the stack's outputs outdated: they may list a
+ * droplet that was replaced, and lack its successor.
+ */
+import { formatIn, STATE_FORMAT } from "../../components/last-state/format";
+import type { NodeOutput } from "../../components/nodes/node";
+import { CommandFailed } from "../common/process";
+import type { Source } from "./cli";
+import { type Cluster, readCluster } from "./cluster";
+import { DROPLET, readStack, type Stack, type StateResource } from "./state";
+
+const isCluster = ({ type }: StateResource): boolean => type.endsWith(":SwarmCluster");
+
+export async function currentCluster(source: Source): Promise<Cluster> {
+  return clusterOf(await readStack(source));
+}
+
+/** Reads the cluster for a command that changes its services or data. */
+export async function clusterToChange(source: Source): Promise<Cluster> {
+  const stack = await readStack(source);
+  refuseNewerFormat(stack);
+  return clusterOf(stack);
+}
+
+/** @throws CommandFailed if a newer version of this package has changed the stack. */
+export function refuseNewerFormat({ outputs, state }: Stack): void {
+  const format = formatIn([outputs, ...state.filter(isCluster).map(cluster => cluster.outputs ?? {})]);
+  if (format > STATE_FORMAT)
+    throw new CommandFailed(
+      `a newer version of digitalocean-swarm has changed this cluster: its state has format ${format}, and this command knows ${STATE_FORMAT}. Nothing was changed. Update this command, or run the project's own: node_modules/.bin/digitalocean-swarm`,
+    );
+}
+
+export function clusterOf({ outputs, state }: Stack): Cluster {
+  // A stack has no outputs until its first `pulumi up` succeeds, which may wait for data that a command must restore.
+  const formed = state
+    .filter(isCluster)
+    .flatMap(cluster => (cluster.outputs?.managers ? cluster.outputs : []));
+  const hasOutputs = Object.keys(outputs).length > 0;
+  if (!hasOutputs && formed.length === 0)
+    throw new CommandFailed(
+      'this Pulumi stack has no cluster yet: `pulumi up` creates it. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
+    );
+  return withUnlisted(upToDate(readCluster(hasOutputs ? outputs : { formed }), state), state);
+}
+
+/** Returns the cluster with the outputs of its `SwarmCluster`, which Pulumi saves even if a deployment fails afterwards. */
+function upToDate(cluster: Cluster, state: readonly StateResource[]): Cluster {
+  const component = componentOf(cluster, state);
+  const { managers, workers, clusterId } = component?.outputs ?? {};
+  if (!Array.isArray(managers) || !Array.isArray(workers) || typeof clusterId !== "string") return cluster;
+  return { ...cluster, clusterId, nodes: [managers, workers].flat() as NodeOutput[] };
+}
+
+/** Returns the `SwarmCluster` resource of a cluster. */
+export function componentOf(
+  { controlEndpoint }: Cluster,
+  state: readonly StateResource[],
+): StateResource | undefined {
+  return state.find(resource => isCluster(resource) && resource.outputs?.controlEndpoint === controlEndpoint);
+}
+
+/**
+ * Returns the cluster with `unlisted` set to the droplets that are in the state but not in the outputs. Such a droplet is
+ * named after its node, or after its hostname if another droplet has taken that name.
+ */
+export function withUnlisted(cluster: Cluster, state: readonly StateResource[]): Cluster {
+  const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
+  const droplets = state.filter(({ type }) => type === DROPLET);
+  const isListed = ({ id }: StateResource) => cluster.nodes.some(({ dropletId }) => dropletId === id);
+  const own = parents.get(droplets.find(isListed)?.parent ?? "") ?? componentOf(cluster, state)?.urn;
+  if (own === undefined) return cluster;
+  const nameIn = (urn = "") =>
+    urn.slice(urn.lastIndexOf("::") + 2 + (own.split("::").at(-1) ?? "").length + 1);
+  const unlisted = droplets
+    .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === own)
+    .map(({ urn, id, parent, delete: isReplaced, outputs = {} }): NodeOutput => {
+      const key = state.find(resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"));
+      const [name, hostname, pool] = [nameIn(urn), String(outputs.name), nameIn(parent)];
+      return {
+        name: cluster.nodes.some(node => node.name === name) || isReplaced ? hostname : name,
+        hostname,
+        role: pool === "manager" ? "manager" : "worker",
+        pool,
+        nodeId: "",
+        dropletId: id,
+        publicAddress: String(outputs.ipv4Address),
+        privateAddress: String(outputs.ipv4AddressPrivate),
+        sshHostKey: (key?.outputs?.publicKeyOpenssh as string | undefined)?.trim(),
+      };
+    });
+  return { ...cluster, unlisted };
+}

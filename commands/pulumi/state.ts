@@ -1,0 +1,68 @@
+/** Reads the state of a stack with `pulumi stack export`. */
+import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
+
+/** A resource in the state, with the fields that are used here. */
+export interface StateResource {
+  readonly urn: string;
+  readonly type: string;
+  readonly parent?: string;
+  readonly deletedWith?: string;
+  readonly id?: string;
+  /** Whether the resource was replaced and is pending deletion. */
+  readonly delete?: boolean;
+  /** Whether Pulumi only reads the resource, and never deletes it. */
+  readonly external?: boolean;
+  readonly inputs?: Readonly<Record<string, unknown>>;
+  readonly outputs?: Readonly<Record<string, unknown>>;
+}
+
+export const DROPLET = "digitalocean:index/droplet:Droplet";
+const STACK = "pulumi:pulumi:Stack";
+/** The key that marks Pulumi's special values. */
+const SIGNATURE = "4dabf18193072939515e22adb298388d";
+const TAG = "digitalocean:index/tag:Tag";
+
+/** Reads all resources of a stack. Their secrets stay encrypted. */
+export async function readState(source: Source): Promise<readonly StateResource[]> {
+  return resourcesOf(await pulumi(source, ["stack", "export"]));
+}
+
+/** A stack's outputs and resources, with secrets in clear text. */
+export interface Stack {
+  readonly outputs: Readonly<Record<string, unknown>>;
+  /** Empty with `--outputs`. */
+  readonly state: readonly StateResource[];
+}
+
+/** Reads a stack with one run of Pulumi, or its outputs from a file. */
+export async function readStack(source: Source): Promise<Stack> {
+  const { outputs: file } = source;
+  if (file !== undefined)
+    return { outputs: parse(await readFileOrStdin(file), file === "-" ? "stdin" : file), state: [] };
+  const state = resourcesOf(await pulumi(source, ["stack", "export", "--show-secrets"]));
+  return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state };
+}
+
+export function resourcesOf(state: string): readonly StateResource[] {
+  const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealed) as {
+    deployment?: { resources?: readonly StateResource[] };
+  };
+  return deployment?.resources ?? [];
+}
+
+/** In an export with secrets, a secret is an object whose `plaintext` is the value as JSON. */
+function revealed(_key: string, value: unknown): unknown {
+  if (typeof value !== "object" || value === null || !(SIGNATURE in value && "plaintext" in value))
+    return value;
+  return JSON.parse(String(value.plaintext), revealed);
+}
+
+/**
+ * Returns the tag of each cluster in the stack. Other tags in the stack are left out, because they may also be on droplets
+ * that belong to no cluster.
+ */
+export function tagsIn(resources: readonly StateResource[]): string[] {
+  return resources
+    .filter(({ type, urn }) => type === TAG && urn.includes("digitalocean-swarm:index:Network$"))
+    .map(({ outputs }) => String(outputs?.name));
+}

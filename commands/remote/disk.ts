@@ -1,0 +1,94 @@
+/** Runs scripts/disk.sh on a host. */
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import type { Readable, Writable } from "node:stream";
+import { text } from "node:stream/consumers";
+
+import { nodeOf } from "../pulumi/cluster";
+import { CommandFailed, waitForExit } from "../common/process";
+import type { Session } from "./session";
+import { type Inventory, inventoryIn } from "./inventory";
+
+const SCRIPT = ["scripts/inventory.sh", "scripts/disk.sh"]
+  .map(file => readFileSync(path.join(__dirname, file), "utf8"))
+  .join("");
+/** The script's exit status if a file has changed while tar read it. */
+const CHANGED = 75;
+/** The timeout for measuring the size of one volume. After a timeout, the move continues without knowing the size. */
+const MEASURE_SECONDS = 120;
+
+/** Thrown if files changed while tar read them. The archive is complete, but may be inconsistent. */
+export class FilesChanged extends CommandFailed {}
+
+/** The state of a volume or path on a host, in the format that components/scripts/volumes/disks.py expects. */
+export interface OnDisk {
+  readonly content: string;
+  readonly size?: number;
+  readonly fileSystem: string;
+  readonly free: number;
+  readonly containers: { readonly name: string; readonly service: string; readonly writes: boolean }[];
+}
+
+/** A handle for a disk.sh function that is running on a host over SSH. */
+export interface Running {
+  readonly stdin: Writable;
+  readonly stdout: Readable;
+  /** Rejects with a CommandFailed if the function fails. */
+  readonly done: Promise<void>;
+  kill(): void;
+}
+
+/**
+ * Reads and writes the volumes and host paths of one node over SSH. The operations need no timeout, because ssh closes the
+ * connection if the host stops responding.
+ */
+export class Disk {
+  /** The node's name. During a replacement, the old and the new droplet share that name, so one uses its hostname instead. */
+  public readonly name: string;
+
+  public constructor(
+    private readonly session: Session,
+    public readonly hostname: string,
+  ) {
+    this.name = nodeOf(session.cluster, hostname).name;
+  }
+
+  public start(...args: readonly string[]): Running {
+    const child = this.session.ssh.start(this.name, ["bash", "--norc", "-c", SCRIPT, "disk", ...args]);
+    const done = waitForExit(child).then(({ code, stderr }) => {
+      if (code === CHANGED) throw new FilesChanged(`${this.name}: files have changed while they were read`);
+      if (code !== 0) throw new CommandFailed(`${this.name}: ${stderr || "the connection was lost"}`);
+    });
+    return { stdin: child.stdin, stdout: child.stdout, done, kill: () => void child.kill() };
+  }
+
+  /** Runs a function of disk.sh to completion, and returns its output. */
+  public async run(...args: readonly string[]): Promise<string> {
+    const { stdin, stdout, done } = this.start(...args);
+    stdin.end();
+    const [printed] = await Promise.all([text(stdout), done]);
+    return printed.trim();
+  }
+
+  public async inventory(): Promise<Inventory> {
+    return inventoryIn(await this.run("volume_inventory"));
+  }
+
+  /** @param measure - Whether to also measure the disk usage of each volume or path. */
+  public async inspect(names: readonly string[], measure: boolean): Promise<Record<string, OnDisk>> {
+    const printed = await this.run("inspect", String(measure ? MEASURE_SECONDS : 0), ...names);
+    const found: [string, OnDisk][] = [];
+    for (const [kind, name = "", ...fields] of printed.split("\n").map(line => line.split("\t"))) {
+      if (kind === "data") {
+        const [content = "", size = "", space = ""] = fields;
+        const [, free, fileSystem = ""] = /(\d+) +(.*)/.exec(space) ?? [];
+        const measured = /^\d+$/.test(size) ? { size: Number(size) } : {};
+        found.push([name, { content, ...measured, fileSystem, free: Number(free), containers: [] }]);
+      } else if (kind === "container") {
+        const [writes, container = "", service = ""] = fields;
+        found.at(-1)?.[1].containers.push({ name: container.slice(1), service, writes: writes === "true" });
+      }
+    }
+    return Object.fromEntries(found);
+  }
+}

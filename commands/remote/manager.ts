@@ -1,0 +1,110 @@
+/** Runs components/scripts/cli on a manager, and exchanges JSON lines with it over SSH. */
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { createInterface } from "node:readline";
+
+import { IMPORTER, packModules } from "./python";
+import { callOf, type Request } from "./requests";
+import { CommandFailed, type ExitStatus, waitForExit } from "../common/process";
+import { CONTROL } from "./ssh-files";
+import { Disk } from "./disk";
+import type { Session } from "./session";
+
+const LOADER = `${IMPORTER}
+import os
+os.environ.update(LOCK_SECONDS="120", WAIT_SECONDS=sys.argv[1])
+from cli.main import main
+main()`;
+const ERROR_PREFIX = /^manager: error: /m;
+/** The heartbeat interval. If the heartbeats stop, the script on the manager restarts the services that it stopped. */
+const HEARTBEAT_MS = 5000;
+/** The timeout for a response of the script, which may have to wait for the deployment lock or for services to start. */
+const RESPONSE_SECONDS = 1800;
+
+/** A request from the script on the manager to inspect a host's disk. */
+interface DiskRequest {
+  readonly inspect?: { readonly hostname: string; readonly names: string[]; readonly measure: boolean };
+}
+
+/** A connection to the Python script that handles one request on a manager. */
+export class Manager {
+  private readonly lines: AsyncIterator<string, undefined>;
+  private readonly exit: Promise<ExitStatus>;
+
+  private constructor(
+    private readonly session: Session,
+    private readonly child: ChildProcessWithoutNullStreams,
+  ) {
+    this.exit = waitForExit(child);
+    this.lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  }
+
+  /**
+   * Starts the script and calls `talk`. When `talk` returns or throws, waits for the script to roll back unfinished work
+   * and exit.
+   */
+  public static async with<T>(
+    session: Session,
+    request: Request,
+    talk: (manager: Manager) => Promise<T>,
+    host = CONTROL,
+  ): Promise<T> {
+    // How long the script waits for the managers to elect a leader.
+    const seconds = ["status", "services"].includes(request.action) ? "15" : "60";
+    const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER, seconds]));
+    const call = callOf(request);
+    manager.say(packModules("cli.main", call.module));
+    manager.say(JSON.stringify(call));
+    const heartbeat = setInterval(() => manager.say(""), HEARTBEAT_MS);
+    try {
+      return await talk(manager);
+    } finally {
+      clearInterval(heartbeat);
+      manager.child.stdin.end();
+      await manager.bounded(manager.exit);
+    }
+  }
+
+  /** Sends a request that has a single response. */
+  public static request<Answer>(session: Session, request: Request, host = CONTROL): Promise<Answer> {
+    return Manager.with(session, request, manager => manager.answer<Answer>(), host);
+  }
+
+  /**
+   * Sends `word`, if given, and returns the script's next response.
+   * @throws CommandFailed with the script's error, if the script exits without responding.
+   */
+  public async answer<Answer>(word?: "go" | "done"): Promise<Answer> {
+    if (word) this.say(word);
+    const { value } = await this.bounded(this.lines.next());
+    if (value !== undefined) {
+      if (!value.startsWith("{")) return this.answer();
+      const answer = JSON.parse(value) as Answer & DiskRequest & { readonly progress?: string };
+      if (answer.progress !== undefined) {
+        this.session.report(answer.progress);
+        return this.answer();
+      }
+      if (!answer.inspect) return answer;
+      const { hostname, names, measure } = answer.inspect;
+      this.say(JSON.stringify(await new Disk(this.session, hostname).inspect(names, measure)));
+      return this.answer();
+    }
+    const { stderr } = await this.exit;
+    throw new CommandFailed(stderr.replace(ERROR_PREFIX, "") || "the connection to the manager was lost");
+  }
+
+  /** Tells the script that the command is done, and waits for it to exit. @throws CommandFailed if the script failed. */
+  public async finish(): Promise<void> {
+    this.say("done");
+    const { code, stderr } = await this.bounded(this.exit);
+    if (code !== 0) throw new CommandFailed(stderr.replace(ERROR_PREFIX, ""));
+  }
+
+  private say(line: string): void {
+    this.child.stdin.write(`${line}\n`);
+  }
+
+  private async bounded<T>(awaited: Promise<T>): Promise<T> {
+    const timer = setTimeout(() => this.child.kill(), RESPONSE_SECONDS * 1000);
+    return awaited.finally(() => clearTimeout(timer));
+  }
+}

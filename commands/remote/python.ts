@@ -1,0 +1,50 @@
+/**
+ * Sends Python modules of components/scripts to a host, so that a command does not depend on the version of the scripts
+ * that is installed there. They are imported from memory, because the disk may be full.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import { deflateSync } from "node:zlib";
+
+const SCRIPTS = path.join(__dirname, "../../components/scripts");
+const IMPORT = /^ *(?:import ([\w.]+)|from ([\w.]+) import (\([^)]*\)|.*))/gm;
+
+/** Python code that makes the modules on the first line of stdin importable. */
+export const IMPORTER = `import binascii, json, sys, zlib
+from importlib.machinery import ModuleSpec
+sources = json.loads(zlib.decompress(binascii.a2b_base64(sys.stdin.readline())))
+class Importer:
+    def find_spec(self, name, *_):
+        return ModuleSpec(name, self, is_package=True) if name in sources else None
+    def create_module(self, _):
+        return None
+    def exec_module(self, module):
+        exec(compile(sources[module.__name__], module.__name__, "exec"), vars(module))
+sys.meta_path.insert(0, Importer())`;
+
+/** Returns the line for {@link IMPORTER}, with these modules and all that they import. */
+export function packModules(...names: readonly string[]): string {
+  const sources: Record<string, string> = {};
+  // A Set also iterates over the entries that are added meanwhile.
+  const wanted = new Set(names);
+  for (const name of wanted) {
+    const source = sourceOf(name);
+    if (source === undefined) continue;
+    sources[name] = source;
+    wanted.add(name.replace(/\.\w+$/, ""));
+    for (const [, plain, from = plain ?? "", members = ""] of source.matchAll(IMPORT)) {
+      wanted.add(from);
+      // Leave out classes, which a case-insensitive file system could mistake for modules.
+      for (const member of members.match(/\b[a-z_]\w*/g) ?? []) wanted.add(`${from}.${member}`);
+    }
+  }
+  return deflateSync(JSON.stringify(sources)).toString("base64");
+}
+
+/** Returns `undefined` for a name of the standard library, or of a function. */
+function sourceOf(module: string): string | undefined {
+  const base = path.join(SCRIPTS, ...module.split("."));
+  const file = [`${base}.py`, path.join(base, "__init__.py")].find(candidate => existsSync(candidate));
+  if (file) return readFileSync(file, "utf8");
+  return existsSync(base) ? "" : undefined;
+}

@@ -1,0 +1,60 @@
+/** The requests that the CLI sends to a manager, and the Python functions that handle them. */
+
+/** The names of volumes and paths, by hostname. */
+export type Places = Readonly<Record<string, readonly string[]>>;
+
+/** A request to the script on the manager. */
+export type Request =
+  | { readonly action: "services" | "jobs" | "look" | "status" | "publish" }
+  | { readonly action: "backup"; readonly may_wait: boolean }
+  | { readonly action: "backups"; readonly names: readonly string[]; readonly prefix: string }
+  | {
+      readonly action: "fetch";
+      readonly backup: object;
+      readonly name: string;
+      readonly prefix: string;
+      readonly without: readonly string[];
+    }
+  | { readonly action: "check-restore"; readonly names: readonly string[]; readonly places: Places }
+  | { readonly action: "stop-for-swap"; readonly places: Places }
+  | { readonly action: "swap"; readonly swaps: readonly object[] }
+  | { readonly action: "run" | "restart"; readonly name: string }
+  | { readonly action: "remove"; readonly name: string; readonly source: string }
+  | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
+  | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
+  | { readonly action: "import"; readonly name: string; readonly to: string }
+  | { readonly action: "forget"; readonly name: string; readonly hostname: string };
+
+/** The module below components/scripts, and the function in it. */
+const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> = {
+  services: ["cli.services", "services"],
+  jobs: ["cli.jobs", "jobs"],
+  status: ["cli.status", "status"],
+  run: ["cli.run", "run"],
+  restart: ["cli.restart", "restart"],
+  look: ["volumes.look", "look"],
+  move: ["volumes.move", "move"],
+  forget: ["volumes.move", "forget"],
+  export: ["volumes.archive", "export"],
+  import: ["volumes.archive", "receive"],
+  remove: ["volumes.remove", "remove"],
+  publish: ["volumes.backups", "publish"],
+  backup: ["volumes.backups", "back_up"],
+  backups: ["volumes.backups", "list_backups"],
+  fetch: ["volumes.backups", "fetch"],
+  swap: ["volumes.backups", "swap"],
+  "check-restore": ["volumes.replace", "check"],
+  "stop-for-swap": ["volumes.replace", "stop_for_swap"],
+};
+
+export const ACTIONS = Object.keys(HANDLERS) as Request["action"][];
+
+/** Returns a request as components/scripts/cli/main.py reads it. */
+export function callOf({ action, ...values }: Request): {
+  module: string;
+  function: string;
+  arguments: object;
+} {
+  const [module, name] = HANDLERS[action];
+  return { module, function: name, arguments: values };
+}

@@ -1,0 +1,16 @@
+import type { Cluster } from "../pulumi/cluster";
+import { report } from "../common/print";
+import { Ssh } from "./ssh";
+
+/** A cluster, SSH access to its hosts, and a callback for progress messages. */
+export interface Session {
+  readonly cluster: Cluster;
+  readonly ssh: Ssh;
+  /** Shows a line of progress. */
+  readonly report: (line: string) => void;
+}
+
+/** Runs `act` with SSH access to the cluster's hosts. Progress messages are printed to stderr. */
+export function inSession<T>(cluster: Cluster, act: (session: Session) => Promise<T>): Promise<T> {
+  return Ssh.within(cluster, ssh => act({ cluster, ssh, report }));
+}

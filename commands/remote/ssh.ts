@@ -1,0 +1,127 @@
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { constants, tmpdir } from "node:os";
+import * as path from "node:path";
+
+import { quote } from "../../components/common/quote";
+import type { Cluster } from "../pulumi/cluster";
+import {
+  type Result,
+  run,
+  runInTerminal,
+  type RunOptions,
+  startPiped,
+  TERMINATION_SIGNALS,
+} from "../common/process";
+import { shareConnection, writeSshFiles } from "./ssh-files";
+
+/** The exit status of ssh if it could not connect or lost the connection. */
+const NO_CONNECTION = 255;
+/** What ssh prints if the host has accepted the connection, but sshd has not responded in time. */
+const NO_BANNER = "timed out during banner exchange";
+/** How long a login waits for such a host, in seconds. */
+const SLOW_SECONDS = 40;
+const LONG_TIMEOUT = ["-o", `ConnectTimeout=${SLOW_SECONDS}`];
+
+/** The error of a host that is running, but too busy to respond. */
+export const TOO_SLOW = "it accepts connections, but did not respond in time";
+
+/** Runs commands on the hosts of a cluster over SSH. */
+export class Ssh {
+  private constructor(
+    private readonly config: string,
+    private readonly cluster: Cluster,
+    private readonly signal?: AbortSignal,
+  ) {}
+
+  /**
+   * Runs `act` with SSH access to the cluster. The private key is written to a temporary directory, which is removed
+   * afterwards, even after Ctrl-C.
+   * @param signal - Pass a signal if the caller handles Ctrl-C itself. Otherwise Ctrl-C exits the process.
+   */
+  public static async within<T>(
+    cluster: Cluster,
+    act: (ssh: Ssh) => Promise<T>,
+    signal?: AbortSignal,
+  ): Promise<T> {
+    const dir = mkdtempSync(path.join(tmpdir(), "swarm-ssh-"));
+    const remove = () => rmSync(dir, { recursive: true, force: true });
+    const signals = (signal ? [] : TERMINATION_SIGNALS).map(
+      name => [name, () => process.exit(128 + constants.signals[name])] as const,
+    );
+    process.once("exit", remove);
+    for (const [name, end] of signals) process.once(name, end);
+    try {
+      return await act(new Ssh(writeSshFiles(dir, cluster), cluster));
+    } finally {
+      for (const [name, end] of signals) process.off(name, end);
+      process.off("exit", remove);
+      remove();
+    }
+  }
+
+  /** Lets the next commands on one host share a login. Through a bastion, that would hide the bastion's errors. */
+  public share(host: string): void {
+    if (!this.cluster.bastion) shareConnection(this.config, host);
+  }
+
+  /** Returns the same access, but `bash` and `start` close their connections when `signal` is aborted. */
+  public until(signal: AbortSignal): Ssh {
+    return new Ssh(this.config, this.cluster, signal);
+  }
+
+  /**
+   * Runs a bash script on a host, as root. The first login waits only briefly, because `status` also asks hosts that are
+   * off. If the host is merely busy, a second login waits longer.
+   *
+   * @param host - A node's name, or `CONTROL` for the manager behind the control endpoint.
+   * @param args - The script's arguments, `$1` and so on.
+   * @param options - `stdin` is sent after the script, which can read it.
+   * @throws Error if the connection fails or the script times out. The message is the last line of stderr.
+   */
+  public async bash(
+    host: string,
+    script: string,
+    args: readonly string[] = [],
+    options: RunOptions = {},
+  ): Promise<Result> {
+    const attempt = (...flags: readonly string[]) =>
+      run("ssh", [...flags, ...this.asRoot(host, ["bash", "--norc", "-s", "--", ...args])], {
+        ...options,
+        signal: this.signal,
+        stdin: script + (options.stdin ?? ""),
+      });
+    let result = await attempt();
+    if (this.isBusy(result)) result = await attempt(...LONG_TIMEOUT);
+    if (this.isBusy(result)) throw new Error(TOO_SLOW);
+    if (result.code === null || result.code === NO_CONNECTION)
+      throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
+    return result;
+  }
+
+  /** Starts a program on a host, as root. */
+  public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
+    return startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)], this.signal);
+  }
+
+  /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
+  public shell(host: string, command: readonly string[]): Promise<number> {
+    return runInTerminal("ssh", [...LONG_TIMEOUT, "-F", this.config, host, ...command]);
+  }
+
+  /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
+  public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
+    return runInTerminal("ssh", [...LONG_TIMEOUT, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+  }
+
+  /** Returns whether a login failed because the host is busy. Through a bastion, a host that is off gives the same error. */
+  private isBusy({ code, stderr }: Result): boolean {
+    return !this.cluster.bastion && code === NO_CONNECTION && stderr.includes(NO_BANNER);
+  }
+
+  /** Returns the `ssh` arguments that run a program on a host as root. */
+  private asRoot(host: string, words: readonly string[]): string[] {
+    const sudo = this.cluster.user === "root" ? [] : ["sudo", "-n"];
+    return ["-F", this.config, host, [...sudo, ...words].map(quote).join(" ")];
+  }
+}

@@ -1,0 +1,24 @@
+import type { Command } from "commander";
+
+import type { Source } from "../pulumi/cli";
+import { withStack } from "./options";
+
+type Handler = (source: Source, ...values: unknown[]) => Promise<void>;
+
+/**
+ * Returns an action that calls a function of a file in verbs/ with the stack, the verb's arguments and its options. Only
+ * then is the file loaded, because Pulumi's SDK or the compose parser would slow down every other verb.
+ */
+export function verb(file: string, name = "main"): (this: Command) => Promise<void> {
+  return function () {
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const handler = (require(`../verbs/${file}`) as Partial<Record<string, Handler>>)[name];
+    if (!handler) throw new Error(`verbs/${file} does not export ${name}`);
+    return handler(sourceOf(this), ...(this.processedArgs as unknown[]), this.opts());
+  };
+}
+
+function sourceOf(command: Command): Source {
+  const own = command.opts<Source>();
+  return command.parent ? withStack(sourceOf(command.parent), own.stack) : own;
+}

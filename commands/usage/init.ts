@@ -1,0 +1,51 @@
+import type { Command } from "commander";
+
+import { verb } from "./action";
+
+const SECRETS = `
+Secrets come from a prompt, or from these environment variables:
+  DIGITALOCEAN_TOKEN, REGISTRY_PASSWORD, PULUMI_CONFIG_PASSPHRASE,
+  BACKUP_SECRET_ACCESS_KEY, BACKUP_PASSWORD, ALERTS_URL`;
+
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+/** Adds the command `init`, which has a flag for each of its questions. */
+export function addInit(program: Command): void {
+  program
+    .command("init")
+    .summary("writes a Pulumi project for a compose file")
+    .description("writes a Pulumi project for the compose file in this folder; it creates no droplet")
+    .option("--compose <file>", "a compose file; repeat it for overlays", collect)
+    .option("--profile <name>", "a Compose profile to deploy; can be repeated", collect)
+    .option(
+      "--env-file <file>",
+      "a file with the values of ${NAME}, instead of .env; can be repeated",
+      collect,
+    )
+    .option("--apply-changes", "apply all proposed changes of development settings")
+    .option("--no-apply-changes", "apply none")
+    .option("--volumes <paths>", "the folders of a removed source mount that need a volume, or `none`")
+    .option("--dir <folder>", "the new folder for the project", "deploy")
+    .option("--name <name>", "the name of the project and the stack; by default the application folder's")
+    .option("--stack <name>", 'the Pulumi stack to create (default: "prod")')
+    .option("--region <slug>", "the droplet's region")
+    .option("--size <slug>", "the droplet's size")
+    .option("--address <address>", "the IP address that may use SSH; by default it is looked up online")
+    .option("--domain <name>", "the site's host name, if no service has `x-ports`")
+    .option("--service <name:port>", "the service and container port that the domain leads to")
+    .option("--load-balancer", "put a load balancer in front of the site")
+    .option("--no-load-balancer", "serve the site directly from the droplet")
+    .option("--port <port>", "without a domain: the published port to open to everyone, or `none`")
+    .option("--repository <name>", "where to push built images, such as ghcr.io/team/shop")
+    .option("--registry-user <name>", "the user with which the droplet pulls images")
+    .option("--backup-bucket <name>", "an S3-compatible bucket for volume backups")
+    .option("--backup-endpoint <url>", "the address of the bucket's storage")
+    .option("--backup-region <name>", "the bucket's region, if its endpoint does not imply it")
+    .option("--backup-access-key <id>", "the ID of the bucket's access key")
+    .option("--deletion-protection", "make `pulumi destroy` fail")
+    .option("--no-deletion-protection", "let `pulumi destroy` delete the cluster and its data")
+    .option("--state <url>", "where Pulumi stores its state; by default where it is logged in")
+    .option("--yes", "ask nothing: use the flags, the environment and the defaults")
+    .addHelpText("after", SECRETS)
+    .action(verb("init/init"));
+}

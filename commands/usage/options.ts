@@ -1,0 +1,37 @@
+/** The options that several verbs share. */
+import { type Command, InvalidArgumentError } from "commander";
+
+import { CommandFailed } from "../common/process";
+import type { Source } from "../pulumi/cli";
+
+export const STACK_FLAG = [
+  "--stack <name>",
+  "the Pulumi stack, such as prod; by default the selected one",
+] as const;
+export const YES_FLAG = ["--yes", "do not ask for confirmation"] as const;
+export const JSON_FLAG = ["--json", "print JSON"] as const;
+export const CONFIG_FLAG = [
+  "--config <file>",
+  "read the configuration from a file with the output of `pulumi config --json --show-secrets`",
+] as const;
+
+export function count(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("It must be a whole number of at least 1.");
+  return Number(text);
+}
+
+export const withExecOptions = (command: Command): Command =>
+  command
+    .option("--node <name>", "the node of the task; by default the first replica's node")
+    .option(
+      "-u, --user <user>",
+      "the user name or ID to run as in the container; by default the service's own user",
+    )
+    .passThroughOptions();
+
+/** Adds a later `--stack` of the command line. @throws CommandFailed if it contradicts an earlier one. */
+export function withStack(source: Source, stack = source.stack): Source {
+  if ((source.stack ?? stack) !== stack)
+    throw new CommandFailed(`--stack is given twice, as "${source.stack}" and "${stack}": remove one`);
+  return { ...source, stack };
+}

@@ -1,0 +1,183 @@
+/** The verbs and options of the CLI, in the order of its help. */
+import * as path from "node:path";
+
+import { Command } from "commander";
+
+import { DEFAULT_IMAGE, DOCKER_MIRROR } from "../../components/nodes/args";
+import { MANIFEST, PACKAGE_ROOT } from "../common/package";
+import { verb } from "./action";
+import { addInit } from "./init";
+import { CONFIG_FLAG, count, JSON_FLAG, STACK_FLAG, withExecOptions, YES_FLAG } from "./options";
+import { addVolumes } from "./volumes";
+
+const SERVICE = "a service such as shop_web, or just web if only one stack has such a service";
+const FOOTER = `
+Add --help after a command for its options. Messages refer to the manual in
+${path.join(PACKAGE_ROOT, "docs")}`;
+
+export const program = new Command("digitalocean-swarm")
+  .description(
+    "Inspects and manages a Docker Swarm. Run it in your Pulumi project's folder.\nTo deploy your application, or to change the cluster, run `pulumi up` there.",
+  )
+  .version(MANIFEST.version, "--version", "print the version of this command")
+  .enablePositionalOptions()
+  .exitOverride()
+  .configureHelp({
+    subcommandTerm: command => `${command.name()} ${command.usage()}`.replace(" [options]", ""),
+  })
+  .addHelpText("after", FOOTER)
+  .option(...STACK_FLAG)
+  .option(
+    "--outputs <file>",
+    "read the stack's outputs from a JSON file (- for stdin) instead of from Pulumi",
+  );
+
+program.commandsGroup("Daily commands:");
+program
+  .command("status")
+  .summary("shows the cluster, and each problem with its fix")
+  .description("shows nodes, services and data, and reports each problem with its fix")
+  .option(...JSON_FLAG)
+  .option("--watch", "refresh every few seconds, until Ctrl-C")
+  .action(verb("status/status"));
+program
+  .command("logs")
+  .summary("prints logs from all nodes")
+  .description("prints the logs of services or of a stack, from all nodes")
+  .argument("<service|stack...>", `${SERVICE}, or shop for all services of that stack`)
+  .option("-f, --follow", "keep printing new lines until Ctrl-C")
+  .option("-n, --tail <count>", "the number of lines from the end of each task's log, or `all`", "100")
+  .option("--since <time>", "only lines newer than this, such as 10m, or 2026-01-02T13:00:00")
+  .option("-t, --timestamps", "show the time of each line")
+  .action(verb("logs"));
+withExecOptions(program.command("exec"))
+  .summary("runs a shell or a command in a container")
+  .description("opens a shell in a task of a service, or runs a command in it")
+  .argument("<service>", SERVICE)
+  .argument("[command...]", "the command to run instead of a shell")
+  .action(verb("exec"));
+program
+  .command("restart")
+  .summary("restarts a service, and waits until it is healthy")
+  .description(
+    "replaces the containers of a service in its update order, and waits until they are healthy; only files in named volumes and host paths are kept",
+  )
+  .argument("<service>", SERVICE)
+  .action(verb("restart"));
+program
+  .command("run")
+  .summary("runs a job or a one-off now")
+  .description("runs a job or a one-off now, prints its output, and exits with its status")
+  .argument("<job>", "a job or a one-off of a compose file, such as dump or shop_migrate")
+  .action(verb("run"));
+addVolumes(program);
+program
+  .command("ssh")
+  .summary("runs a shell or a command on a node")
+  .description("opens a shell on a node, or runs a command on it")
+  .argument("[node]", "the node's name, such as web-1; by default a manager")
+  .argument("[command...]", "the command to run instead of a shell")
+  .passThroughOptions()
+  .action(verb("ssh"));
+
+program.commandsGroup("Setup:");
+addInit(program);
+program
+  .command("doctor")
+  .summary("checks this machine and the account")
+  .description("checks the prerequisites for creating a cluster, and diagnoses an existing cluster")
+  .option(...JSON_FLAG)
+  .option(...CONFIG_FLAG)
+  .option("--address <address>", "this machine's public IP address; by default it is looked up online")
+  .action(verb("doctor/doctor"));
+program
+  .command("context")
+  .summary("connects your local `docker` to the swarm")
+  .description(
+    "creates or updates a Docker context for the cluster, for use as in: docker --context NAME node ls",
+  )
+  .argument("[name]", "the context's name", "swarm")
+  .option("--tls", "connect over TLS instead of SSH, using the stack output `dockerApi`")
+  .option("--remove", "remove the context and its stored SSH key")
+  .action(verb("context"));
+const access = program.command("access").description("temporarily opens SSH to one more IP address");
+access
+  .command("allow")
+  .description("opens SSH to an address until `access revoke`; replaces the previously allowed address")
+  .argument("<address>", "one IP address, such as a CI runner's")
+  .action(verb("access", "allowAccess"));
+access
+  .command("revoke")
+  .description("removes the firewall rule that `access allow` added")
+  .action(verb("access", "revokeAccess"));
+
+program.commandsGroup("Nodes:");
+program
+  .command("replace")
+  .summary("replaces droplets, and moves their data")
+  .description(
+    "replaces the droplets of a pool or node in batches with `pulumi up --replace`; run it again to resume",
+  )
+  .argument("<pool|node>", "a pool such as web, or a node such as web-1")
+  .option(
+    "--parallel <count>",
+    "the number of workers to replace at a time; managers are always replaced one at a time",
+    count,
+    1,
+  )
+  .option(...YES_FLAG)
+  .action(verb("replace/replace"));
+program
+  .command("image")
+  .summary("creates a droplet image with Docker installed")
+  .description("creates a droplet image with Docker preinstalled, so that new nodes are ready sooner")
+  .option(
+    "--region <slug>",
+    "the region to create the image in; by default the region in the stack's configuration",
+  )
+  .option("--size <slug>", "the smallest droplet size that will use the image", "s-1vcpu-1gb")
+  .option("--from <slug>", "the distribution image to start from", DEFAULT_IMAGE)
+  .option("--docker-version <version>", "a version such as 28.5.1, `any`, or `distribution`", "any")
+  .option("--docker-mirror <url>", "a mirror of Docker's package repository", DOCKER_MIRROR)
+  .option(...JSON_FLAG)
+  .option(...CONFIG_FLAG)
+  .action(verb("image/image"));
+program
+  .command("unlock")
+  .summary("unlocks all locked managers")
+  .description("unlocks all locked managers, for example after a power cut")
+  .option(...JSON_FLAG)
+  .action(verb("unlock"));
+
+program.commandsGroup("Troubleshooting:");
+program
+  .command("topology")
+  .summary("draws which services run on which nodes")
+  .description("draws the current services and nodes, as a Mermaid diagram or an SVG image")
+  .option("--svg", "print SVG instead of Mermaid")
+  .option(...JSON_FLAG)
+  .action(verb("topology/topology"));
+program
+  .command("bundle")
+  .summary("collects logs for a bug report")
+  .description("prints the logs and state of all nodes for a bug report, with secrets masked")
+  .option("--lines <count>", "the number of lines from the end of each log", count, 1000)
+  .option(...CONFIG_FLAG)
+  .action(verb("bundle/bundle"));
+program
+  .command("orphans")
+  .summary("lists droplets that Pulumi's state lacks")
+  .description("lists droplets that have the cluster's tag but are not in the stack's state")
+  .option(...JSON_FLAG)
+  .action(verb("orphans"));
+program.helpCommand("help [command]", "prints the options of a command");
+// An error of `pulumi up` names this verb when it is needed.
+program
+  .command("take-back", { hidden: true })
+  .description(
+    "cancels a pending replacement of the reserved IP or the VPC, started by an earlier version of this package",
+  )
+  .action(verb("take-back"));
+
+for (const command of program.commands.flatMap(parent => [parent, ...parent.commands]))
+  if (!command.options.some(({ long }) => long === "--stack")) command.option(...STACK_FLAG);

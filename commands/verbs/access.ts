@@ -1,0 +1,73 @@
+/**
+ * Temporarily opens SSH to one more address, such as a CI runner's. The rule goes into a separate firewall, so Pulumi's
+ * state does not change. DigitalOcean combines the rules of that firewall with those of the cluster's firewall.
+ */
+import { isIP } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { Api } from "../common/api";
+import { clusterOf } from "../pulumi/current-cluster";
+import { print } from "../common/print";
+import { readConfig } from "../pulumi/config";
+import { wantedOf } from "../pulumi/wanted";
+import type { Source } from "../pulumi/cli";
+import { CommandFailed } from "../common/process";
+import { readStack, readState, tagsIn } from "../pulumi/state";
+
+/** The longest wait for DigitalOcean to apply a firewall, in seconds. */
+const MAX_WAIT_SECONDS = 120;
+
+interface Firewall {
+  readonly id: string;
+  readonly name: string;
+  readonly status: string;
+}
+
+const firewallOf = (tag: string): string => `${tag}-access`;
+
+export async function allowAccess(source: Source, written: string): Promise<void> {
+  const address = written.trim();
+  if (!isIP(address)) throw new CommandFailed(`"${written}" is not an IP address such as 203.0.113.7`);
+  const [api, stack] = [await apiOf(source), await readStack({ stack: source.stack })];
+  const tags = tagsIn(stack.state);
+  if (tags.length === 0)
+    throw new CommandFailed("the stack has no cluster yet: create it from an address in `firewall.sshFrom`");
+  const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
+  await revoke(api, tags);
+  for (const tag of tags) await allow(api, tag, address, port);
+  print(`SSH is open to ${address} until \`digitalocean-swarm access revoke\`.\n`);
+}
+
+export async function revokeAccess(source: Source): Promise<void> {
+  await revoke(await apiOf(source), tagsIn(await readState(source)));
+  print("Temporary SSH access is revoked. Only the cluster's own firewall rules apply.\n");
+}
+
+async function apiOf(source: Source): Promise<Api> {
+  const { token, endpoint } = wantedOf(await readConfig(source));
+  if (!token)
+    throw new CommandFailed("there is no API token: set `digitalocean:token`, or DIGITALOCEAN_TOKEN");
+  return new Api(token, endpoint);
+}
+
+async function allow(api: Api, tag: string, address: string, port: number): Promise<void> {
+  const rule = { protocol: "tcp", ports: String(port), sources: { addresses: [address] } };
+  const wanted = { name: firewallOf(tag), tags: [tag], inbound_rules: [rule] };
+  let firewall = await api.make<Firewall>("firewalls", wanted, "firewall");
+  for (const end = Date.now() + MAX_WAIT_SECONDS * 1000; firewall.status === "waiting" && Date.now() < end;) {
+    await sleep(1000);
+    firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");
+  }
+  // Only warn, and do not fail, if DigitalOcean has not applied the firewall to every droplet yet. A powered-off droplet can
+  // cause that delay, and the deployment that needs SSH access may be about to replace that very droplet.
+  if (firewall.status !== "succeeded")
+    process.stderr.write(
+      `warning: DigitalOcean has not applied the firewall ${firewall.name} to all nodes (its status is "${firewall.status}"), so SSH to some nodes may fail\n`,
+    );
+}
+
+async function revoke(api: Api, tags: readonly string[]): Promise<void> {
+  const names = tags.map(firewallOf);
+  for (const { id, name } of await api.list<Firewall>("firewalls", "firewalls"))
+    if (names.includes(name)) await api.remove(`firewalls/${id}`);
+}

@@ -1,0 +1,63 @@
+import type { Source } from "../../pulumi/cli";
+import { print } from "../../common/print";
+import { readStack } from "../../pulumi/state";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import { type Cluster, readCluster, secretsIn } from "../../pulumi/cluster";
+import { type Config, readConfig } from "../../pulumi/config";
+import { inspectCluster } from "../../inspect/inspect";
+import { eachOf, messageOf } from "../../common/process";
+import { REDACTED, redactor, textsIn } from "../../common/redact";
+import { Ssh } from "../../remote/ssh";
+import { reportOn, textOf } from "../status/report";
+
+const SCRIPT = readFileSync(path.join(__dirname, "scripts", "collect.sh"), "utf8");
+const AT_A_TIME = 12;
+const SECONDS = 300;
+
+export async function main(
+  source: Source,
+  { lines, config }: { readonly lines: number; readonly config?: string },
+): Promise<void> {
+  print(await bundle((await readStack(source)).outputs, await readConfig(source, config), lines));
+}
+
+/**
+ * Collects the status, the configuration and the logs of a cluster in one text. Masks the stack's known secrets, and
+ * anything that looks like a secret.
+ * @param lines - How many of the last lines of each log to include.
+ */
+export async function bundle(
+  outputs: Readonly<Record<string, unknown>>,
+  config: Config,
+  lines: number,
+): Promise<string> {
+  const cluster = readCluster(outputs);
+  const entries = Object.entries(config);
+  const open = entries.map(([key, { value, secret }]) => [key, secret ? REDACTED : value]);
+  const sections = await Ssh.within(cluster, ssh => sectionsOf(cluster, ssh, lines));
+  const text = [...sections, ["configuration", JSON.stringify(Object.fromEntries(open), null, 2)]]
+    .map(([title = "", content = ""]) => `==== ${title} ====\n\n${content.trim()}\n`)
+    .join("\n");
+  const secrets = entries.flatMap(([, { value, secret }]) => (secret ? textsIn(value) : []));
+  return redactor([...secretsIn(outputs), ...secrets])(text);
+}
+
+async function sectionsOf(cluster: Cluster, ssh: Ssh, lines: number): Promise<string[][]> {
+  const report = reportOn(cluster, await inspectCluster(cluster, ssh));
+  const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => [
+    name,
+    await collect(ssh, name, lines),
+  ]);
+  return [["status", textOf(report)], ["status, in JSON", JSON.stringify(report, null, 2)], ...hosts];
+}
+
+async function collect(ssh: Ssh, name: string, lines: number): Promise<string> {
+  try {
+    const { stdout, stderr } = await ssh.bash(name, SCRIPT, [String(lines)], { seconds: SECONDS });
+    return stdout + stderr;
+  } catch (error) {
+    return `could not collect logs: ${messageOf(error)}`;
+  }
+}

@@ -1,0 +1,85 @@
+import type { Check } from "../../../components/account/checks";
+import { Api } from "../../common/api";
+import type { Cluster } from "../../pulumi/cluster";
+import { readConfig } from "../../pulumi/config";
+import { clusterWithStacks } from "../status/services";
+import { checksText } from "./check";
+import { EXIT_PROBLEM, type Json, show } from "../../common/print";
+import { inspectCluster } from "../../inspect/inspect";
+import type { Source } from "../../pulumi/cli";
+import { CommandFailed } from "../../common/process";
+import { Ssh } from "../../remote/ssh";
+import { readStack, tagsIn } from "../../pulumi/state";
+import { accountOf, type AccountView } from "../status/account";
+import { diagnose } from "../status/diagnose";
+import { checkAccount } from "./account";
+import { checkAddress, checkMachine } from "./machine";
+import { wantedOf } from "../../pulumi/wanted";
+
+/** The options of `doctor`. */
+export interface DoctorOptions {
+  /** A JSON file with the configuration, read instead of the stack's configuration. */
+  readonly config?: string;
+  /** This machine's public IP address. @default looked up online */
+  readonly address?: string;
+}
+
+export async function main(source: Source, options: Json & DoctorOptions): Promise<void> {
+  const checks = await doctor(source, options);
+  show(options, checks, checksText);
+  process.exitCode = checks.some(({ todo, isWarning }) => todo !== undefined && !isWarning)
+    ? EXIT_PROBLEM
+    : 0;
+}
+
+/** Checks this machine, the account, and the cluster if it exists. */
+async function doctor(source: Source, options: DoctorOptions): Promise<Check[]> {
+  const machine = await checkMachine();
+  try {
+    return [...machine, ...(await checkStack(source, options))];
+  } catch (error) {
+    if (!(error instanceof CommandFailed)) throw error;
+    // Return the results of the local machine's checks together with the error, because a failed check may explain the error.
+    return [...machine, { what: "the remaining checks could not run", todo: error.message }];
+  }
+}
+
+async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
+  const values = await readConfig(source, config);
+  const wanted = wantedOf(values);
+  const stack =
+    config !== undefined && source.outputs === undefined
+      ? { outputs: {}, state: [] }
+      : await readStack(source);
+  // There are no outputs until `pulumi up` has created a cluster.
+  const cluster = Object.keys(stack.outputs).length > 0 ? clusterWithStacks(stack) : undefined;
+  const account: Check[] = wanted.token
+    ? await checkAccount(
+        new Api(wanted.token, wanted.endpoint),
+        cluster ? { ...wanted, droplets: 0 } : wanted,
+        cluster ? undefined : tagsIn(stack.state)[0],
+      )
+    : [
+        {
+          what: "there is no API token",
+          todo: "Run `pulumi config set --secret digitalocean:token`, which prompts for the token",
+        },
+      ];
+  return [
+    ...account,
+    // With a bastion, the nodes see the bastion's address, so this machine's address is not checked.
+    ...(wanted.ssh.proxy || !wanted.sshFrom ? [] : await checkAddress(wanted.sshFrom, address)),
+    ...(cluster
+      ? await checkCluster(cluster, await accountOf(cluster, stack.state, () => Promise.resolve(values))())
+      : []),
+  ];
+}
+
+async function checkCluster(cluster: Cluster, account: AccountView): Promise<Check[]> {
+  const found = await Ssh.within(cluster, async ssh =>
+    diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), account),
+  );
+  return found.length === 0
+    ? [{ what: "nothing is wrong with the cluster" }]
+    : found.map(({ what, todo }) => ({ what, todo }));
+}

@@ -1,0 +1,94 @@
+import { isIP } from "node:net";
+
+import type { Check } from "../../../components/account/checks";
+import { isIn } from "../../../components/network/cidr";
+import { deadAgent } from "../../../components/ssh/agent";
+import { WINDOWS } from "../../../components/ssh/machine";
+import { messageOf, run } from "../../common/process";
+
+/** The versions of Node.js that all dependencies support. Keep in sync with `engines` in package.json. */
+const SUPPORTED_NODE = /^(20\.(19|[2-9]\d)|22\.(1[3-9]|[2-9]\d)|(2[4-9]|[3-9]\d)\.\d+)\./;
+/** The oldest Pulumi CLI that replaces a node when its `revision` changes. Keep in sync with Pulumi.yaml. */
+const MIN_PULUMI = "3.208.0";
+/** A web service that responds with the caller's public IP address. */
+const ADDRESS_SERVICE = "https://api.ipify.org";
+
+/** Checks that the programs needed by `pulumi up` are installed on this machine, in supported versions. */
+export async function checkMachine(): Promise<Check[]> {
+  if (process.platform === "win32") return [WINDOWS];
+  const { node } = process.versions;
+  // Other Node.js versions from 20 on usually work, although npm warns about them.
+  const old = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };
+  return [
+    { what: `Node.js is ${node}`, ...(SUPPORTED_NODE.test(node) ? {} : old) },
+    await checkPulumi(),
+    await checkProgram("OpenSSH's client", "ssh", "-V"),
+    ...deadAgent().map(({ path, reason }) => ({
+      what: `${path} names an SSH agent that does not answer`,
+      todo: reason.slice(reason.lastIndexOf(": ") + 2),
+    })),
+  ];
+}
+
+/**
+ * Checks whether `firewall.sshFrom` includes this machine's address.
+ * @param address - This machine's public IP address. By default it is requested from `ADDRESS_SERVICE`.
+ */
+export async function checkAddress(sshFrom: readonly string[], address?: string): Promise<Check[]> {
+  if (sshFrom.length === 0)
+    return [
+      {
+        what: "`firewall.sshFrom` is empty, so Pulumi cannot connect to the nodes to set up the cluster",
+        todo: `Run \`pulumi config set --path 'firewall.sshFrom[0]' "$(curl -s ${ADDRESS_SERVICE})/32"\``,
+      },
+    ];
+  const own = address ?? (await ownAddress());
+  if (own === undefined || !isIP(own))
+    return [
+      {
+        what: own
+          ? `"${own}" is not an IP address, so \`firewall.sshFrom\` was not checked`
+          : `${ADDRESS_SERVICE} did not respond, so \`firewall.sshFrom\` was not checked`,
+        todo: "Pass this machine's public IP address with `--address`",
+      },
+    ];
+  return isIn(own, sshFrom)
+    ? [{ what: `\`firewall.sshFrom\` has this machine's address, ${own}` }]
+    : [
+        {
+          what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, but not this machine's address, ${own}`,
+          todo: `Add ${own}/32 to \`firewall.sshFrom\``,
+        },
+      ];
+}
+
+/** Requests this machine's public IP address from `ADDRESS_SERVICE`. */
+export async function ownAddress(): Promise<string | undefined> {
+  try {
+    const response = await fetch(ADDRESS_SERVICE, { signal: AbortSignal.timeout(10_000) });
+    return (await response.text()).trim();
+  } catch {
+    return undefined;
+  }
+}
+
+async function checkPulumi(): Promise<Check> {
+  const check = await checkProgram("the Pulumi CLI", "pulumi", "version");
+  const version = /\d+\.\d+\.\d+/.exec(check.what)?.[0] ?? MIN_PULUMI;
+  const isOld = version.localeCompare(MIN_PULUMI, "en", { numeric: true }) < 0;
+  return isOld
+    ? {
+        ...check,
+        todo: `Install ${MIN_PULUMI} or newer: this version does not replace a node when its \`revision\` changes`,
+      }
+    : check;
+}
+
+async function checkProgram(title: string, program: string, flag: string): Promise<Check> {
+  try {
+    const { stdout, stderr } = await run(program, [flag]);
+    return { what: `${title} is ${(stdout || stderr).trim()}` };
+  } catch (error) {
+    return { what: `${title} is missing`, todo: messageOf(error) };
+  }
+}

@@ -1,0 +1,63 @@
+/** `exec`: opens a shell in a task of a service, or runs a command in it. */
+import { Command } from "commander";
+
+import { containerOf, serviceIn, withServices } from "../inspect/services";
+import { currentCluster } from "../pulumi/current-cluster";
+import { STACK_FLAG, withExecOptions, withStack } from "../usage/options";
+import type { Source } from "../pulumi/cli";
+
+const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
+
+interface ExecOptions {
+  readonly node?: string;
+  readonly user?: string;
+  readonly stack?: string;
+}
+
+export async function main(
+  source: Source,
+  name: string,
+  words: readonly string[],
+  leading: ExecOptions,
+): Promise<void> {
+  const cluster = await currentCluster(withStack(source, splitCommand(words, []).options.stack));
+  const { options, command } = splitCommand(
+    words,
+    cluster.nodes.map(node => node.name),
+  );
+  const { node: on, user } = { ...leading, ...options };
+  // Allocate a terminal only if nothing is redirected, because a terminal would corrupt output such as `pg_dump >file`.
+  const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
+  const flags = [isTerminal ? "-it" : "-i", ...(user === undefined ? [] : [`--user=${user}`])];
+  await withServices(cluster, ({ ssh }, swarm) => {
+    const { node, id } = containerOf(cluster, swarm, serviceIn(swarm, name), on);
+    return ssh.attach(
+      node,
+      ["docker", "exec", ...flags, id, ...(command.length > 0 ? command : SHELL)],
+      isTerminal,
+    );
+  });
+}
+
+/**
+ * Splits the arguments after the service name into options and the command. Options after the command's first word belong
+ * to the command, as in `psql --user shop`. There is one exception: a trailing `--node NAME` is read as an option of `exec`
+ * if NAME is a node of the cluster and the arguments do not contain `--`.
+ */
+export function splitCommand(
+  words: readonly string[],
+  nodes: readonly string[],
+): { options: ExecOptions; command: string[] } {
+  const parser = withExecOptions(
+    new Command()
+      .exitOverride()
+      .helpOption(false)
+      .option(...STACK_FLAG)
+      .argument("[command...]"),
+  );
+  const { args: command } = parser.parse(words, { from: "user" });
+  const [, node = ""] = /\0--node[\0=]([^\0]+)$/.exec(command.join("\0")) ?? [];
+  if (!nodes.includes(node) || words.includes("--")) return { options: parser.opts(), command };
+  const end = command.findLastIndex(word => word.startsWith("--node"));
+  return { options: { ...parser.opts(), node }, command: command.slice(0, end) };
+}

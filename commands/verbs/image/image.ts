@@ -1,0 +1,152 @@
+/** Creates a droplet image with Docker preinstalled, so that nodes created from the image have nothing to install. */
+import type { Source } from "../../pulumi/cli";
+import { readConfig } from "../../pulumi/config";
+import { wantedOf } from "../../pulumi/wanted";
+import { type Json, report as toStderr, show } from "../../common/print";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import { generatePrivateKey, type PrivateKey } from "sshpk";
+
+import { swarmPorts } from "../../../components/network/ports";
+import { parseDaemon } from "../../../components/nodes/daemon";
+import { userData } from "../../../components/nodes/user-data";
+import { Api } from "../../common/api";
+import type { Cluster } from "../../pulumi/cluster";
+import { CommandFailed, interruptible, messageOf } from "../../common/process";
+import { Ssh } from "../../remote/ssh";
+import { Droplets } from "./droplets";
+
+/** The options of `makeImage`. */
+export interface ImageOptions {
+  readonly region: string;
+  /** The slug of a droplet size. Droplets that use the image need a disk that is at least as large. */
+  readonly size: string;
+  /** The slug of the distribution image to start from. */
+  readonly from: string;
+  /** The version of the Docker engine, as in `SwarmClusterArgs`. */
+  readonly dockerVersion: string;
+  /** The mirror of Docker's package repository, as in `SwarmClusterArgs`. */
+  readonly dockerMirror: string;
+}
+
+/** A finished image: a snapshot in the DigitalOcean account. */
+export interface MadeImage {
+  /** The snapshot's ID, which the user sets as the `image` argument of a node pool. */
+  readonly id: string;
+  readonly name: string;
+  /** The only region that has the image. */
+  readonly region: string;
+}
+
+type Say = (line: string) => void;
+
+const CLEAN = readFileSync(path.join(__dirname, "scripts", "clean.sh"), "utf8");
+/** A shell command that prints the result of provisioning the host, or the current step if provisioning is still running. */
+const PROVISIONING_STATUS =
+  "cd /var/lib/digitalocean-swarm && { cat prepared || cat preparing; } 2>/dev/null";
+const HOST = "image";
+const PREPARE_SECONDS = 900;
+
+/**
+ * Creates a droplet, provisions it like a node, and takes a snapshot of it. Deletes the droplet afterwards, even after an
+ * error.
+ * @param say - Is called with a line for each step.
+ * @throws CommandFailed with the step that failed and the reason.
+ */
+export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<MadeImage> {
+  const name = `swarm-image-${Date.now()}`;
+  const login = generatePrivateKey("ed25519");
+  const host = generatePrivateKey("ed25519");
+  return interruptible(async signal => {
+    const droplets = new Droplets(api, signal);
+    // Register the login key with the account. A droplet created without an account SSH key would demand a new root password
+    // at the first login.
+    const account = { name, public_key: login.toPublic().toString("ssh") };
+    const key = await api.make<{ id: number }>("account/keys", account, "ssh_key");
+    try {
+      say(`creating the droplet ${name}: ${options.from}, ${options.size} in ${options.region}`);
+      const id = await droplets.make({ ...requestFor(options, host), name, ssh_keys: [key.id] });
+      try {
+        const cluster = clusterOf(await droplets.address(id), host, login);
+        const version = await Ssh.within(cluster, ssh => prepare(ssh, droplets, say), signal);
+        say("taking the snapshot, which needs several minutes");
+        const made = await droplets.snapshot(id, `docker-${version}-${options.from}`);
+        return { id: String(made.id), name: made.name, region: options.region };
+      } finally {
+        say(`deleting the droplet ${name}`);
+        await api.remove(`droplets/${id}`);
+      }
+    } finally {
+      await api.remove(`account/keys/${key.id}`);
+    }
+  });
+}
+
+function requestFor({ region, size, from, ...engine }: ImageOptions, host: PrivateKey): object {
+  const user_data = userData({
+    ...engine,
+    securityUpdates: "image",
+    daemon: parseDaemon({}),
+    cloudInit: { config: {}, script: "" },
+    ports: swarmPorts(),
+    user: "root",
+    hostPrivateKey: host.toString("openssh"),
+    hostPublicKey: host.toPublic().toString("ssh"),
+  });
+  return { region, size, image: from, user_data };
+}
+
+/** Wraps the droplet in a one-node `Cluster` object, because the `Ssh` class accepts only a cluster. */
+function clusterOf(address: string, host: PrivateKey, login: PrivateKey): Cluster {
+  const facts = { hostname: HOST, publicAddress: address, privateAddress: address };
+  const sshHostKey = host.toPublic().toString("ssh");
+  return {
+    nodes: [{ ...facts, name: HOST, role: "manager", pool: HOST, nodeId: HOST, sshHostKey }],
+    controlEndpoint: address,
+    user: "root",
+    port: 22,
+    privateKey: login.toString("openssh"),
+  };
+}
+
+/**
+ * Turns an SSH error into a progress message, because SSH is expected to fail while a droplet boots.
+ * @throws CommandFailed if `ssh` is not installed.
+ */
+function progressOfSshError(error: unknown): string {
+  if (error instanceof CommandFailed) throw error;
+  return `waiting for SSH: ${messageOf(error)}`;
+}
+
+/** Waits until the host is provisioned, then removes its host-specific files. @returns the version of the Docker engine. */
+async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> {
+  let last = "";
+  await droplets.waitFor("the Docker engine to be installed", PREPARE_SECONDS, async () => {
+    const now = await ssh
+      .bash(HOST, PROVISIONING_STATUS)
+      .then(({ stdout }) => stdout.trim(), progressOfSshError);
+    if (now === "ok") return true;
+    if (now.startsWith("while ")) throw new CommandFailed(`the droplet could not be prepared: ${now}`);
+    if (now !== "" && now !== last) say(now);
+    last = now;
+    return undefined;
+  });
+  const { code, stdout, stderr } = await ssh.bash(HOST, CLEAN, [], { seconds: 120 });
+  if (code !== 0) throw new CommandFailed(`the droplet could not be cleaned: ${stderr.trim()}`);
+  return stdout.trim();
+}
+
+interface ImageFlags extends Omit<ImageOptions, "region"> {
+  readonly region?: string;
+  readonly config?: string;
+}
+
+export async function main(source: Source, { region, config, ...options }: Json & ImageFlags): Promise<void> {
+  const wanted = wantedOf(await readConfig(source, config));
+  const where = region ?? wanted.region;
+  if (where === undefined) throw new CommandFailed("the configuration has no region: add `--region`");
+  const api = new Api(wanted.token ?? "", wanted.endpoint);
+  const made = await makeImage(api, { ...options, region: where }, toStderr);
+  show(options, made, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
+}

@@ -1,0 +1,121 @@
+/** Asks where Pulumi stores its state, and for the passphrase of the secrets in it. */
+import { homedir } from "node:os";
+import * as path from "node:path";
+
+import { bucketIn, DEFAULT_REGION, readEndpoint } from "../../../components/swarm/backup/endpoint";
+import { pulumi } from "../../pulumi/cli";
+import { run, runInTerminal } from "../../common/process";
+import { textOf } from "./local-files";
+import { type Flags, type Questions, refuse, say } from "./questions";
+
+const HOME = "file://~";
+/**
+ * Without a valid login, Pulumi signs up for a temporary account if it sees one of these variables, which some editors set
+ * in every terminal: https://github.com/pulumi/pulumi/tree/v3.259.0/sdk/go/common/util/agentdetect
+ */
+const SIGN_UP_VARIABLE = /^(CURSOR|GEMINI|CODEX|OPENCODE|CLAUDE|COPILOT|GOOSE|REPL_ID$)|_AGENT$/;
+
+export interface Backend {
+  readonly url: string;
+  /** Where the state is, for the user. */
+  readonly location: string;
+  readonly hasPassphrase: boolean;
+  readonly stack: string;
+}
+
+export const stackName = (typed: string): string =>
+  /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and "."');
+
+/** Returns the state that Pulumi is logged in to, unless a flag names another. Call it before Pulumi reads any state. */
+export async function currentState({ state }: Flags): Promise<string | undefined> {
+  for (const name of Object.keys(process.env))
+    if (SIGN_UP_VARIABLE.test(name)) Reflect.deleteProperty(process.env, name);
+  if (state !== undefined) return undefined;
+  const { code, stdout, stderr } = await run("pulumi", ["whoami", "--json", "--non-interactive"]);
+  if (code === 0) return (JSON.parse(stdout) as { url: string }).url;
+  // A team's state that is unreachable for a moment must not be replaced by the default.
+  if (hasLogin())
+    refuse(
+      `Pulumi cannot reach its state. Run \`pulumi login\`, or choose a state with --state:\n${stderr.trim()}`,
+    );
+  return undefined;
+}
+
+function hasLogin(): boolean {
+  const {
+    PULUMI_BACKEND_URL,
+    PULUMI_ACCESS_TOKEN,
+    PULUMI_CREDENTIALS_PATH,
+    PULUMI_HOME,
+    HOME: home = homedir(),
+  } = process.env;
+  const folder = PULUMI_CREDENTIALS_PATH ?? PULUMI_HOME ?? path.join(home, ".pulumi");
+  return (
+    [PULUMI_BACKEND_URL, PULUMI_ACCESS_TOKEN].some(Boolean) ||
+    /"current":\s*"[^"]/.test(textOf(path.join(folder, "credentials.json")))
+  );
+}
+
+/** Logs in if necessary, and puts the passphrase into this process's environment. */
+export async function askBackend(questions: Questions, project: string, current?: string): Promise<Backend> {
+  const url = current ?? (await logIn(questions));
+  const listed = await questions.retry(() =>
+    pulumi({}, ["stack", "ls", "--all", "--json", "--project", project]),
+  );
+  const taken = (JSON.parse(listed) as { name: string }[]).map(({ name }) => name.split("/").at(-1));
+  let { stack = "prod" } = questions.flags;
+  while (taken.includes(stack)) {
+    (questions.isInteractive ? say : refuse)(
+      `${url} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
+    );
+    stack = await questions.ask({ text: "Name of the new Pulumi stack", parse: stackName });
+  }
+  const hasPassphrase = !url.startsWith("http");
+  if (hasPassphrase && !process.env.PULUMI_CONFIG_PASSPHRASE_FILE)
+    process.env.PULUMI_CONFIG_PASSPHRASE ??= await questions.ask({
+      text: "New passphrase for the secrets in Pulumi's state",
+      variable: "PULUMI_CONFIG_PASSPHRASE",
+      isSecret: true,
+      isNew: true,
+    });
+  return {
+    url,
+    stack,
+    location: url.replace(/^file:\/\/(.*?)\/?$/, "$1/.pulumi on this machine"),
+    hasPassphrase,
+  };
+}
+
+/** Pulumi takes an https URL for a Pulumi Cloud, so the address of a bucket is rewritten. */
+function stateUrl(typed: string): string {
+  const bucket = bucketIn(typed);
+  if (bucket === undefined)
+    return typed.replace(/^local$/i, HOME).replace(/^cloud$/i, "https://api.pulumi.com");
+  if (!bucket) refuse(`add the bucket's name, as in ${typed.replace(/\/$/, "")}/BUCKET`);
+  const { endpoint, region = DEFAULT_REGION } = readEndpoint({ endpoint: typed, bucket }, refuse);
+  return `s3://${bucket}?endpoint=${endpoint}&region=${region}`;
+}
+
+function logIn(questions: Questions): Promise<string> {
+  if (questions.isInteractive && questions.flags.state === undefined)
+    say(
+      "Recommended for Pulumi's state: cloud, or a bucket that the backups' key cannot write to. A local state is lost with this machine, and CI cannot read it.",
+    );
+  return questions.ask({
+    text: "Where to store Pulumi's state: local, cloud, or a bucket's URL",
+    flag: "state",
+    byDefault: "local",
+    async parse(typed) {
+      const url = stateUrl(typed);
+      if (!/^\w+:\/\/[^.]/.test(url)) refuse("answer local, cloud, or an absolute URL such as s3://BUCKET");
+      if ((process.env.PULUMI_BACKEND_URL ?? url) !== url)
+        refuse("PULUMI_BACKEND_URL names another state: unset it");
+      const flags = questions.isInteractive && url.startsWith("http") ? [] : ["--non-interactive"];
+      return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0
+        ? url
+        : refuse(
+            `\`pulumi login\` has failed${url.startsWith("s3:") ? ". A bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment" : ""}`,
+          );
+    },
+  });
+}

@@ -1,0 +1,141 @@
+/** Chooses the compose files to deploy. */
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+
+import { inspectCompose } from "../../../components/stack/compose/compose";
+import { isFile, overridesBeside } from "../../../components/stack/compose/load/files";
+import { listOf, own, treeOf } from "../../../components/stack/compose/tree";
+import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
+import { codeOf, pathsIn, shown } from "./local-files";
+import { itemsOf, type Questions, refuse, say, warn } from "./questions";
+
+/** In the order in which Docker Compose looks for them. */
+const DEFAULT_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+
+/** Returns the files in the order in which they are merged. */
+export async function askFiles(questions: Questions): Promise<string[]> {
+  const found = findFiles();
+  const usual = DEFAULT_NAMES.find(name => existsSync(name));
+  const production = found.find(isForProduction);
+  const given = [questions.flags.compose ?? []].flat().map(shown);
+  let files = given;
+  if (given.length > 0) warnOfLoneOverlay(given, found);
+  else if (questions.isInteractive && found.some(file => file !== usual))
+    files = await choose(questions, found, production ?? usual ?? found[0] ?? "");
+  else {
+    const flags = production && flagsFor(withBase(production, found));
+    const advice =
+      found.length > 0
+        ? `Choose from ${found.join(", ")} with ${flags ?? "--compose"}`
+        : "Run `init` in your application's folder, or name the file with --compose";
+    files = [usual ?? refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`)];
+    if (flags)
+      warn(
+        `${usual} is deployed, but ${production} seems to be for production. To deploy that, add ${flags}`,
+      );
+  }
+  // A file may be used through `include` or `extends`.
+  const text = files.map(codeOf).join("\n");
+  const unused = found.filter(file => !files.includes(file) && !text.includes(file));
+  if (unused.length > 0) say(`Not used: ${unused.join(", ")}.`);
+  return files;
+}
+
+const flagsFor = (files: readonly string[]): string => files.map(file => `--compose ${file}`).join(" ");
+
+/** Returns the repository's compose files, those nearest to its root and with the shortest names first. */
+function findFiles(): string[] {
+  const isNamed = (name: string) =>
+    /compose|stack/.test(name) || PRODUCTION.test(name) || DEVELOPMENT.test(name);
+  const isInProject = (file: string) =>
+    file.endsWith("/compose.swarm.yaml") && existsSync(path.join(path.dirname(file), "Pulumi.yaml"));
+  return pathsIn(".", 3)
+    .filter(file => /\.ya?ml$/.test(file) && isNamed(path.basename(file)) && !isInProject(file))
+    .filter(file => /^(services:(?!\s*-)|include:)/m.test(codeOf(file)) && !file.includes("gitlab"))
+    .sort((a, b) => a.split("/").length - b.split("/").length || a.length - b.length);
+}
+
+const isForProduction = (file: string): boolean =>
+  PRODUCTION.test(file) &&
+  !DEVELOPMENT.test(file) &&
+  file
+    .split("/")
+    .slice(0, -1)
+    .every(folder => COMPOSE_FOLDER.test(folder));
+
+function servicesIn(...files: string[]) {
+  const { merged } = inspectCompose({ name: "app", files, variables: {}, profiles: [] });
+  const services = Object.values(merged?.written ?? {}).map(treeOf);
+  const names = Object.keys(merged?.written ?? {});
+  const isUndeclared = ({ type, source }: Record<string, unknown>) =>
+    type === "volume" &&
+    typeof source === "string" &&
+    !source.includes("\0") &&
+    !own(merged?.file.volumes, source);
+  const isWhole = services.every(
+    ({ image, build, depends_on, volumes }) =>
+      (image ?? build) &&
+      Object.keys(treeOf(depends_on)).every(name => names.includes(name)) &&
+      !listOf(volumes).map(treeOf).some(isUndeclared),
+  );
+  return {
+    names,
+    isWhole,
+    hasPorts: services.some(
+      service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels,
+    ),
+  };
+}
+
+/** Returns the file that an overlay adds to, or `undefined` for a whole file. */
+function baseOf(file: string, found: readonly string[]): string | undefined {
+  const folder = path.dirname(file);
+  const base = [
+    ...found.filter(other => path.dirname(other) === folder && /\b(base|common)\.ya?ml$/.test(other)),
+    ...DEFAULT_NAMES.map(name => path.join(folder, name)),
+    ...DEFAULT_NAMES,
+  ].find(other => found.includes(other));
+  if (!base || base === file) return undefined;
+  const [alone, below] = [servicesIn(file), servicesIn(base)];
+  if (!alone.isWhole) return servicesIn(base, file).isWhole ? base : undefined;
+  const text = codeOf(file);
+  if (text.includes(path.basename(base))) return undefined;
+  if (file.includes(".override.") || /\s!(reset|override)\b/.test(text)) return base;
+  const changesBase = alone.names.every(name => below.names.includes(name));
+  return changesBase && (!below.isWhole || (below.hasPorts && !alone.hasPorts)) ? base : undefined;
+}
+
+const withBase = (file: string, found: readonly string[]): string[] =>
+  [baseOf(file, found) ?? [], file].flat();
+
+function warnOfLoneOverlay([file = "", ...others]: readonly string[], found: readonly string[]): void {
+  const base = others.length === 0 && baseOf(file, found);
+  if (base) warn(`${file} seems to be an overlay of ${base}. To deploy both, use ${flagsFor([base, file])}`);
+}
+
+async function choose(questions: Questions, found: readonly string[], proposed: string): Promise<string[]> {
+  say("Compose files:");
+  for (const [i, file] of found.entries()) {
+    const base = baseOf(file, found);
+    say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base})` : ""}`);
+  }
+  let files = withBase(proposed, found);
+  if (!servicesIn(...files).isWhole) files.push(...overridesBeside(files));
+  await questions.ask({
+    text: "Files to deploy, by name or number",
+    byDefault: files.join(", "),
+    parse(typed) {
+      const names = typed.split(/\s*,\s*/).flatMap(part => (isFile(part) ? part : itemsOf(part)));
+      files = names.map(
+        name =>
+          found[Number(name) - 1] ??
+          (isFile(name) ? shown(name) : refuse(`${name} is not a file, or a number of the list`)),
+      );
+      const [first = refuse("name at least one file")] = files;
+      if (!servicesIn(first).isWhole) files = [...new Set([...withBase(first, found), ...files])];
+      warnOfLoneOverlay(files, found);
+      return typed;
+    },
+  });
+  return files;
+}

@@ -1,0 +1,83 @@
+/** Asks for the DigitalOcean account, and for the one droplet of a new cluster. */
+import { isIPv4 } from "node:net";
+
+import { checkSizes, type Size } from "../../../components/account/checks";
+import { Api } from "../../common/api";
+import { ownAddress } from "../doctor/machine";
+import { type Questions, refuse, requirePassed, say } from "./questions";
+
+const TOKENS = "https://cloud.digitalocean.com/account/api/tokens";
+
+export interface Droplet {
+  readonly region: string;
+  readonly size: string;
+  /** In US dollars. */
+  readonly monthlyPrice: number;
+  /** In MiB. */
+  readonly memory: number;
+  readonly vcpus: number;
+  readonly sshFrom: string;
+}
+
+export const apiOf = (token: string): Api => new Api(token, process.env.DIGITALOCEAN_API_URL);
+
+export function askToken(questions: Questions, isRepeated = false): Promise<string> {
+  const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
+  const variable =
+    DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN";
+  return questions.ask({
+    text: `DigitalOcean API token${isRepeated ? " (Enter for the same)" : ""}`,
+    byDefault: isRepeated ? "" : undefined,
+    variable: isRepeated ? undefined : variable,
+    isSecret: true,
+    async parse(token) {
+      // fetch would quote an invalid header in its error.
+      if (!/^[!-~]+$/.test(token) || (await apiOf(token).request("GET", "account")).status === 401)
+        refuse(`DigitalOcean refuses this token. Create one with full access at ${TOKENS}`);
+      return token;
+    },
+  });
+}
+
+export async function askDroplet(questions: Questions, api: Api): Promise<Droplet> {
+  const sizes = await api.list<Size & Record<"price_monthly" | "memory" | "vcpus", number>>("sizes", "sizes");
+  const regions = [...new Set(sizes.flatMap(size => size.regions))].sort();
+  const region = await questions.ask({
+    text: "Region",
+    flag: "region",
+    byDefault: "fra1",
+    parse: typed =>
+      regions.find(slug => slug === typed.toLowerCase()) ?? refuse(`the regions are ${regions.join(", ")}`),
+  });
+  const size = await questions.ask({
+    text: "Droplet size",
+    flag: "size",
+    byDefault: "s-1vcpu-2gb",
+    parse(typed) {
+      requirePassed(checkSizes(sizes, region, [typed.toLowerCase()]));
+      return typed.toLowerCase();
+    },
+  });
+  const {
+    price_monthly: monthlyPrice = NaN,
+    memory = NaN,
+    vcpus = NaN,
+  } = sizes.find(({ slug }) => slug === size) ?? {};
+  return { region, size, monthlyPrice, memory, vcpus, sshFrom: `${await askAddress(questions)}/32` };
+}
+
+async function askAddress(questions: Questions): Promise<string> {
+  if (questions.flags.address === undefined) {
+    say("Asking api.ipify.org for this machine's address, the only one that may use SSH.");
+    const found = await ownAddress();
+    if (found && isIPv4(found)) return found;
+  }
+  return questions.ask({
+    text: "This machine's public IPv4 address",
+    flag: "address",
+    parse(typed) {
+      const address = typed.replace(/\/32$/, "");
+      return isIPv4(address) ? address : refuse(`"${typed}" is not an address such as 203.0.113.7`);
+    },
+  });
+}

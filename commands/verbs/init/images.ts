@@ -1,0 +1,104 @@
+/** Asks where built images go, and for the logins with which the droplet pulls private images. */
+import { repositoryErrors } from "../../../components/stack/build/images";
+import type { Compose } from "../../../components/stack/compose/compose";
+import { messageOf, run } from "../../common/process";
+import { type Questions, refuse, say, warn } from "./questions";
+import { DOCKER_HUB, type Login, mayPull, type Repository, repositoryOf } from "./registry";
+
+const GHCR = "ghcr.io";
+
+export interface Images {
+  readonly repository?: string;
+  readonly logins: readonly Login[];
+}
+
+export async function askImages(questions: Questions, { file, builds }: Compose): Promise<Images> {
+  const built = Object.keys(builds).map(name => file.services[name]?.image);
+  const repository = built.length > 0 ? await askRepository(questions) : undefined;
+  const pulled = Object.values(file.services).flatMap(({ image }) =>
+    built.includes(image) ? [] : String(image),
+  );
+  const logins: Login[] = [];
+  for (const image of new Set([...(repository ? [repository] : []), ...pulled])) {
+    const wanted = repositoryOf(image);
+    if (wanted.server === DOCKER_HUB && wanted.path.startsWith("library/")) continue;
+    const known = logins.find(({ server }) => server === wanted.server);
+    // A registry may be reachable only from the droplet.
+    const isReadable = await mayPull(wanted, known).catch((error: unknown) => warn(messageOf(error)));
+    if (image === repository && isReadable)
+      warn(
+        `${image} can be read without a login, so your built images, with their code, are public. Make it private, and add a login to the stack's \`registries\``,
+      );
+    else if (image === repository && wanted.server === DOCKER_HUB)
+      warn(
+        `Docker Hub makes a new repository public by default. Create ${wanted.path} as a private one before \`pulumi up\` pushes your code`,
+      );
+    if (isReadable !== false) continue;
+    if (known) {
+      const reason = `${known.username} may not pull ${image}. Check the image's name, and that user's permissions`;
+      await questions.check(async () => (await mayPull(wanted, known)) || refuse(reason));
+      continue;
+    }
+    say(`The droplet needs a login to pull ${image}. Use a read-only one that does not expire.`);
+    logins.push(...(await askLogin(questions, wanted, logins.length === 0)));
+  }
+  return { repository, logins };
+}
+
+async function askRepository(questions: Questions): Promise<string> {
+  let name = "";
+  await questions.check(async isRepeated => {
+    name = await questions.ask({
+      text: "Repository for the built images, such as ghcr.io/team/shop",
+      ...(isRepeated ? { byDefault: name } : { flag: "repository" }),
+      parse(typed) {
+        const written = typed
+          .toLowerCase()
+          .replaceAll(/^https:\/\/|\/$/g, "")
+          .replace(/^hub\.docker\.com\/(?:r|repository\/docker)\/([^/]+\/[^/]+).*/, "$1");
+        for (const { reason } of repositoryErrors(written)) refuse(`it ${reason}`);
+        return written;
+      },
+    });
+    const { server } = repositoryOf(name);
+    // Without a terminal, `docker login` tries the stored login, and prompts for nothing.
+    if ((await run("docker", ["login", server])).code === 0) return;
+    const advice = `this machine is not logged in to ${server}. Run \`docker login ${server}\` as a user who may push`;
+    // A registry that lets everybody read may also let everybody push.
+    if (!(await mayPull(repositoryOf(name)))) refuse(advice);
+    warn(advice);
+  });
+  return name;
+}
+
+/**
+ * Returns one login, or none if the user skips it.
+ * @param isFirst - The flag and the variable are for one registry, so that no other gets its password.
+ */
+async function askLogin(questions: Questions, repository: Repository, isFirst: boolean): Promise<Login[]> {
+  const { server, path } = repository;
+  const kind = server === GHCR ? "Classic token with read:packages" : "Password or token";
+  const login = { server, username: "", password: "" };
+  await questions.check(async isRepeated => {
+    const variable = isFirst && !isRepeated ? "REGISTRY_PASSWORD" : undefined;
+    login.username = await questions.ask({
+      text: `User at ${server}, or none`,
+      flag: variable && "registryUser",
+      byDefault: login.username || undefined,
+    });
+    if (login.username === "none") return;
+    login.password =
+      (await questions.ask({
+        text: isRepeated ? `${kind} (Enter for the same)` : kind,
+        variable,
+        isSecret: true,
+        byDefault: isRepeated ? "" : undefined,
+      })) || login.password;
+    const isFineGrained = server === GHCR && login.password.startsWith("github_pat_");
+    if (isFineGrained || !(await mayPull(repository, login)))
+      refuse(
+        `${server} does not let ${login.username} pull ${path}. Check these names, and the ${kind.toLowerCase()}${variable && process.env[variable] ? ` in ${variable}` : ""}. Some registries also refuse a repository that does not exist yet`,
+      );
+  });
+  return login.username === "none" ? [] : [login];
+}

@@ -1,0 +1,110 @@
+/** Writes a Pulumi project from the template, installs this package into it, and creates its Pulumi stack. */
+import * as fs from "node:fs";
+import * as path from "node:path";
+
+import { stringify } from "yaml";
+
+import { MANIFEST, PACKAGE_ROOT } from "../../common/package";
+import { interruptible, run } from "../../common/process";
+import { refuse, say } from "./questions";
+
+/** The time limit of each step, in seconds. */
+const SECONDS = 900;
+const TARBALL = `${MANIFEST.name}-${MANIFEST.version}.tgz`;
+const NPMRC = "ignore-scripts=true\nomit-lockfile-registry-resolved=true\n";
+
+export interface Project {
+  /** An absolute path that does not exist yet. */
+  readonly dir: string;
+  readonly name: string;
+  readonly stack: string;
+  /** The plain configuration, by key without the project's name. */
+  readonly config: object;
+  /** The secret configuration, by path. */
+  readonly secrets: Readonly<Record<string, string | undefined>>;
+  /** Further files, by name. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+type Step = (program: string, args: readonly string[], stdin?: string) => Promise<void>;
+
+export function refuseExisting(dir: string): void {
+  if (fs.existsSync(path.join(dir, "Pulumi.yaml")))
+    refuse(
+      `${dir} already has a Pulumi project, which \`init\` does not overwrite. Run \`pulumi up\` or \`pulumi config\` there, or name another folder with --dir`,
+    );
+  if (fs.lstatSync(dir, { throwIfNoEntry: false }))
+    refuse(`${dir} already exists. Name a new folder with --dir`);
+}
+
+/** After a failure or Ctrl-C, removes the folder and the Pulumi stack again. `finish` runs last. */
+export function createProject(project: Project, finish: () => void): Promise<void> {
+  const { dir, stack } = project;
+  refuseExisting(dir);
+  return interruptible(async signal => {
+    // A step is not killed, so that nothing still writes to the folder when it is removed. Ctrl-C reaches the step itself.
+    const step: Step = async (program, args, stdin) => {
+      const { code, stderr } = await run(program, args, { cwd: dir, stdin, seconds: SECONDS });
+      signal.throwIfAborted();
+      if (code !== 0)
+        refuse(`\`${program} ${args[0]}\` has failed. Fix this, and run \`init\` again:\n${stderr.trim()}`);
+    };
+    const created = fs.mkdirSync(dir, { recursive: true }) ?? dir;
+    let mayHaveStack = false;
+    try {
+      await install(dir, step);
+      writeFiles(project);
+      mayHaveStack = true;
+      await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
+      for (const [key, value] of Object.entries(project.secrets))
+        if (value)
+          await step("pulumi", ["config", "set", "--stack", stack, "--secret", "--path", key], value);
+      finish();
+    } catch (error) {
+      // Without --force, Pulumi removes only a stack that has no resources.
+      if (mayHaveStack) await run("pulumi", ["stack", "rm", "--yes", stack], { cwd: dir });
+      fs.rmSync(created, { recursive: true, force: true });
+      throw error;
+    }
+  });
+}
+
+const template = (name: string): string => fs.readFileSync(path.join(PACKAGE_ROOT, "template", name), "utf8");
+
+/** The project gets its own tarball of this package, so that `npm ci` needs no access to the package's repository. */
+async function install(dir: string, step: Step): Promise<void> {
+  say("Installing the project's packages with npm.");
+  fs.writeFileSync(path.join(dir, "package.json"), template("package.json"));
+  fs.writeFileSync(path.join(dir, ".npmrc"), NPMRC);
+  // --prefix keeps npm away from the application's own workspaces.
+  const npm = (...args: string[]) => step("npm", [...args, "--prefix", dir, "--loglevel=error"]);
+  if (fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts")))
+    await npm("pack", "--ignore-scripts=false", PACKAGE_ROOT);
+  else {
+    // npm 10 runs `prepare` despite --ignore-scripts, and an installed package cannot be built again.
+    const copy = path.join(dir, "package");
+    fs.cpSync(PACKAGE_ROOT, copy, {
+      recursive: true,
+      filter: file => path.basename(file) !== "node_modules",
+    });
+    fs.writeFileSync(path.join(copy, "package.json"), JSON.stringify({ ...MANIFEST, scripts: {} }, null, 2));
+    await npm("pack", copy);
+    fs.rmSync(copy, { recursive: true });
+  }
+  await npm("install", "--package-lock", "--no-audit", `./${TARBALL}`);
+}
+
+function writeFiles({ dir, name, stack, config, files }: Project): void {
+  const keys = Object.entries(config).map(([key, value]) => [`${name}:${key}`, value as unknown] as const);
+  const all = {
+    ...files,
+    ".gitignore": `node_modules/\n!${MANIFEST.name}-*.tgz\n!index.js\n!package-lock.json\n`,
+    "index.js": template("index.js"),
+    "Pulumi.yaml": template("Pulumi.yaml")
+      .replace("${PROJECT}", JSON.stringify(name))
+      .replace(/^template:[^]*/m, ""),
+    // Pulumi reads YAML 1.1, in which `no` and `012` need quotes.
+    [`Pulumi.${stack}.yaml`]: stringify({ config: Object.fromEntries(keys) }, { version: "1.1" }),
+  };
+  for (const [file, text] of Object.entries(all)) fs.writeFileSync(path.join(dir, file), text);
+}

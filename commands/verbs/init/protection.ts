@@ -1,0 +1,151 @@
+/** Offers volume backups, deletion protection and alerts. The cluster's own validation checks the answers. */
+import { Reader } from "../../../components/common/reader";
+import type { Compose } from "../../../components/stack/compose/compose";
+import { listOf, treeOf } from "../../../components/stack/compose/tree";
+import { resolveAlerts } from "../../../components/swarm/alerts";
+import {
+  AWS_GLOBAL,
+  bucketIn,
+  DEFAULT_REGION,
+  readEndpoint,
+} from "../../../components/swarm/backup/endpoint";
+import { resolveVolumeBackups } from "../../../components/swarm/backup/volumes";
+import { type Question, type Questions, refuse, say, warn, yesOrNo } from "./questions";
+
+const SYSTEM_PATH = /^\/(dev|proc|sys|run|tmp|var\/(run|log))(\/|$)/;
+
+type Key = "bucket" | "endpoint" | "accessKeyId" | "secretAccessKey" | "password";
+export type Backups = Readonly<Record<Key, string>> & { readonly region?: string };
+
+/** @param state - The URL of Pulumi's state. */
+export async function askBackups(questions: Questions, state: string): Promise<Backups | undefined> {
+  const answers: Record<Key, string> & { region?: string } = {
+    bucket: "",
+    endpoint: "",
+    accessKeyId: "",
+    secretAccessKey: "",
+    password: "",
+  };
+  const ask = (key: keyof Backups, question: Question) =>
+    questions.ask({
+      ...question,
+      async parse(written) {
+        const typed = (await question.parse?.(written)) ?? written;
+        answers[key] = typed;
+        if (typed) validate(`volumeBackups.${key}`, reader => resolveVolumeBackups(reader, "swarm", answers));
+        return typed;
+      },
+    });
+  const { backupEndpoint, backupRegion, backupAccessKey } = questions.flags;
+  const isWanted = backupEndpoint ?? backupRegion ?? backupAccessKey;
+  let pasted: string | undefined;
+  const bucket = await ask("bucket", {
+    text: `S3 bucket for daily backups of your volumes${isWanted ? "" : " (Enter for none)"}`,
+    flag: "backupBucket",
+    byDefault: isWanted ? undefined : "",
+    parse(typed) {
+      if (!isWanted && /^(none|no|n|skip|-)$/i.test(typed)) return "";
+      const { name, endpoint } = readBucket(typed);
+      pasted = endpoint;
+      if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
+        (questions.isInteractive ? refuse : warn)(
+          `${name} has Pulumi's state, which the droplet could then overwrite. Use another bucket for backups, with its own key`,
+        );
+      return name;
+    },
+  });
+  if (!bucket) return undefined;
+  await ask("endpoint", {
+    text: "Its endpoint, such as https://ams3.digitaloceanspaces.com",
+    flag: "backupEndpoint",
+    byDefault: pasted,
+    parse: typed =>
+      /[.:]/.test(typed)
+        ? typed
+        : refuse(
+            `"${typed}" is not an address. For that region of Spaces, write https://${typed.toLowerCase()}.digitaloceanspaces.com`,
+          ),
+  });
+  const derived = readEndpoint(answers, refuse);
+  if (backupRegion ?? !derived.region)
+    await ask("region", {
+      text: "Region of the bucket",
+      flag: "backupRegion",
+      byDefault: likelyRegion(derived.endpoint),
+    });
+  await ask("accessKeyId", { text: "Access key ID", flag: "backupAccessKey" });
+  await ask("secretAccessKey", {
+    text: "Secret access key",
+    variable: "BACKUP_SECRET_ACCESS_KEY",
+    isSecret: true,
+  });
+  await ask("password", {
+    text: "New password for the backups",
+    variable: "BACKUP_PASSWORD",
+    isSecret: true,
+    isNew: true,
+  });
+  const { endpoint, region } = readEndpoint(answers, refuse);
+  return { ...answers, endpoint, region: region === DEFAULT_REGION ? answers.region : region };
+}
+
+/** Reads a bucket's name, its `s3://` URL, its ARN, or its address at a provider. */
+function readBucket(typed: string): { name: string; endpoint?: string } {
+  const page =
+    /^https:\/\/(?:cloud\.digitalocean\.com\/spaces|[\w.-]*(?:console\.aws\.amazon|dash\.cloudflare)\.com\/.*buckets)\/([^/?#]+)/.exec(
+      typed,
+    )?.[1];
+  const inAddress = page ? undefined : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
+  const name = page ?? inAddress ?? typed.replaceAll(/^s3:\/\/|^arn:aws:s3:::|\/$/gi, "");
+  if (/^(yes|y)?$|[/:]/i.test(name))
+    refuse("write only the bucket's name, such as shop-volumes. Its endpoint is the next question");
+  return { name, endpoint: inAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint };
+}
+
+/** Returns the region to propose for an endpoint that implies none. */
+function likelyRegion(endpoint: string): string | undefined {
+  if (endpoint === AWS_GLOBAL) return undefined;
+  return /\/\/s3\.([a-z]{2}-[\w-]+)\./.exec(endpoint)?.[1] ?? DEFAULT_REGION;
+}
+
+/** Proposes `deletionProtection` for an application with data. Without a terminal, only the flag turns it on. */
+export async function askDeletionProtection(questions: Questions, compose: Compose): Promise<boolean> {
+  if (!questions.isInteractive || !hasData(compose)) return questions.flags.deletionProtection ?? false;
+  const answer = await questions.ask({
+    text: "Protect the cluster and its data from `pulumi destroy`",
+    flag: "deletionProtection",
+    byDefault: "yes",
+    parse: yesOrNo,
+  });
+  return answer === "yes";
+}
+
+/** Returns whether a service or job can write to a named volume, or to a host path that is not the system's. */
+function hasData({ file }: Compose): boolean {
+  return Object.values(file.services)
+    .flatMap(service => listOf(service.volumes).map(treeOf))
+    .some(({ source, read_only }) => typeof source === "string" && !read_only && !SYSTEM_PATH.test(source));
+}
+
+/** Returns the ping URL, or an empty string. */
+export function askAlerts(questions: Questions): Promise<string> {
+  if (questions.isInteractive)
+    say("For alerts, create a check at https://healthchecks.io: period 1 minute, grace time 3 minutes.");
+  return questions.ask({
+    text: "Its ping URL (Enter for none)",
+    variable: "ALERTS_URL",
+    isSecret: true,
+    byDefault: "",
+    parse(url) {
+      if (/^(none|no|n|skip|-)$/i.test(url)) return "";
+      validate("alerts.url", reader => resolveAlerts(reader, { url }));
+      return url;
+    },
+  });
+}
+
+function validate(path: string, resolve: (reader: Reader) => unknown): void {
+  const reader = new Reader("init");
+  resolve(reader);
+  for (const error of reader.errors) if (error.path === path) refuse(`${path}: ${error.reason}`);
+}

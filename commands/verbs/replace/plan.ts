@@ -1,0 +1,157 @@
+/** Replaces nodes in batches, with one `pulumi up --replace` for each batch. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+
+import { REPLACED_DROPLETS } from "../../../components/nodes/node";
+import type { Cluster } from "../../pulumi/cluster";
+import type { Source } from "../../pulumi/cli";
+import { CommandFailed, messageOf, runInTerminal } from "../../common/process";
+import { DROPLET, type StateResource } from "../../pulumi/state";
+
+/**
+ * The file that lists the droplets to replace. It stays in the directory of the Pulumi project until all droplets are
+ * replaced, so that an interrupted run can be resumed.
+ */
+export const PLAN_FILE = ".digitalocean-swarm-replace.json";
+
+/** A node that is to be replaced. */
+export interface Replacement {
+  readonly name: string;
+  readonly role: string;
+  /** The URN of its droplet in the stack. */
+  readonly urn: string;
+  /** The ID of the old droplet. */
+  readonly dropletId: string;
+}
+
+/** The content of `PLAN_FILE`. */
+export interface Plan {
+  /** The name of a pool or a node. */
+  readonly target: string;
+  readonly nodes: readonly Replacement[];
+}
+
+/**
+ * Returns the plan for replacing the pool or node `target`. If an earlier run was interrupted, resumes its plan: `nodes`
+ * then lists only the nodes that remain to be replaced, and `all` lists every node of the plan.
+ * @throws CommandFailed if a plan for another target or stack is not finished.
+ */
+export function planOf(
+  cluster: Cluster,
+  resources: readonly StateResource[],
+  target: string,
+): Plan & { readonly all: Plan["nodes"]; readonly begun: boolean } {
+  const savedPlan = existsSync(PLAN_FILE) ? (JSON.parse(readFileSync(PLAN_FILE, "utf8")) as Plan) : undefined;
+  if (savedPlan && savedPlan.target !== target)
+    throw new CommandFailed(
+      `the replacement of ${savedPlan.target} is unfinished: run \`replace ${savedPlan.target}\` first, or remove ${PLAN_FILE}`,
+    );
+  if (savedPlan) {
+    const [stack, present] = [savedPlan.nodes[0], resources[0]].map(stackOf);
+    if (stack !== present)
+      throw new CommandFailed(
+        `the replacement of ${target} in the stack ${stack} is unfinished: run \`--stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
+      );
+    return { target, nodes: remainingNodes(savedPlan.nodes, resources), all: savedPlan.nodes, begun: true };
+  }
+  const nodes = newPlan(cluster, resources, target);
+  return { target, nodes, all: nodes, begun: false };
+}
+
+/** Returns the stack's name in a URN: `dev` in `urn:pulumi:dev::PROJECT::TYPE::NAME`. */
+const stackOf = (resource?: { readonly urn: string }) => resource?.urn.split(":")[2] ?? "";
+
+/** @throws CommandFailed if no pool and no node has this name, or if a node's droplet is not in the Pulumi state. */
+export function newPlan(
+  { nodes }: Cluster,
+  resources: readonly StateResource[],
+  target: string,
+): Replacement[] {
+  const ofPool = nodes.filter(({ pool }) => pool === target);
+  const chosen =
+    ofPool.length > 0 ? ofPool : nodes.filter(({ name, hostname }) => [name, hostname].includes(target));
+  if (chosen.length === 0) {
+    const names = new Set([...nodes.map(({ pool }) => pool), ...nodes.map(({ name }) => name)]);
+    throw new CommandFailed(
+      `there is no pool and no node "${target}"; choose one of ${[...names].join(", ")}`,
+    );
+  }
+  return chosen.map(({ name, role, dropletId = "" }) => {
+    const droplet = resources.find(({ type, id }) => type === DROPLET && id === dropletId);
+    if (!droplet)
+      throw new CommandFailed(
+        `the stack has no droplet of ${name}: run \`pulumi up --refresh\`, then run this command again`,
+      );
+    return { name, role, dropletId, urn: droplet.urn };
+  });
+}
+
+/** Returns the nodes that have not been replaced yet: their old droplet is still in the Pulumi state. */
+export function remainingNodes(
+  nodes: readonly Replacement[],
+  resources: readonly StateResource[],
+): Replacement[] {
+  const present = new Set(
+    resources.filter(resource => !resource.delete).map(({ urn, id }) => `${urn} ${id ?? ""}`),
+  );
+  return nodes.filter(({ urn, dropletId }) => present.has(`${urn} ${dropletId}`));
+}
+
+/** Puts nodes into batches: up to `parallel` workers in each, but only one manager, as each manager counts for the quorum. */
+export function batchesOf(nodes: readonly Replacement[], parallel: number): Replacement[][] {
+  const batches: Replacement[][] = [];
+  for (const node of nodes) {
+    const last = batches.at(-1);
+    const fits = last && last.length < parallel && node.role !== "manager" && last[0]?.role !== "manager";
+    if (fits) last.push(node);
+    else batches.push([node]);
+  }
+  return batches;
+}
+
+/**
+ * Replaces the nodes of a plan, batch after batch.
+ *
+ * @param moveData - Called after a failed `pulumi up` to move the old nodes' data to their replacements. Returns whether it
+ * moved any data.
+ * @throws CommandFailed at the first `pulumi up` that fails. The message says how to resume.
+ */
+export async function replace(
+  { target, nodes, all, begun }: ReturnType<typeof planOf>,
+  { stack }: Source,
+  parallel: number,
+  moveData: (nodes: readonly Replacement[]) => Promise<boolean>,
+): Promise<void> {
+  const which = stack === undefined ? [] : ["--stack", stack];
+  const up = async (what: string, batch: readonly Replacement[]): Promise<void> => {
+    const flags = batch.flatMap(({ urn }) => ["--replace", urn]);
+    // The Pulumi program cannot see `--replace` flags, so pass it the IDs of the droplets to replace. It needs them to check,
+    // before any droplet is deleted, that the account can create the replacements.
+    const env = { [REPLACED_DROPLETS]: batch.map(({ dropletId }) => dropletId).join(" ") };
+    // Ctrl-C also reaches Pulumi, which finishes its running operations before it exits. Keep this process alive until
+    // then.
+    const interrupted = new AbortController();
+    const onInterrupt = () => interrupted.abort();
+    process.on("SIGINT", onInterrupt);
+    const code = await runInTerminal("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags], env);
+    process.off("SIGINT", onInterrupt);
+    if (code === 0) return;
+    let why = "";
+    const hasMoved =
+      !interrupted.signal.aborted &&
+      (await moveData(all).catch((error: unknown) => {
+        why = `\nNo data was moved: ${messageOf(error)}`;
+        return false;
+      }));
+    if (hasMoved) return up(what, []);
+    throw new CommandFailed(
+      `${what} failed, so no further nodes were replaced. Fix the error, then run \`replace ${target}\` again to resume${why}`,
+    );
+  };
+  if (!begun) writeFileSync(PLAN_FILE, JSON.stringify({ target, nodes } satisfies Plan));
+  // When resuming, run a plain `pulumi up` first, because the interrupted run may have created a droplet that has not joined
+  // the swarm yet.
+  else await up("the `pulumi up` that finishes the interrupted replacement", []);
+  for (const batch of batchesOf(nodes, parallel))
+    await up(`the replacement of ${batch.map(({ name }) => name).join(", ")}`, batch);
+  rmSync(PLAN_FILE);
+}

@@ -1,0 +1,20 @@
+/** `ssh`: opens a shell on a node, or runs a command on it. */
+import { nodeOf } from "../pulumi/cluster";
+import { currentCluster } from "../pulumi/current-cluster";
+import { Ssh } from "../remote/ssh";
+import { CONTROL } from "../remote/ssh-files";
+import { withStack } from "../usage/options";
+import type { Source } from "../pulumi/cli";
+
+/** @param words - May begin with `--stack`. Any other option, such as `-L`, is for the system's `ssh`. */
+export async function main(
+  source: Source,
+  name: string | undefined,
+  words: readonly string[],
+): Promise<void> {
+  const [first = "", ...rest] = words;
+  const stack = first === "--stack" ? rest.shift() : /^--stack=(.*)/.exec(first)?.[1];
+  const cluster = await currentCluster(withStack(source, stack));
+  const host = name === undefined ? CONTROL : nodeOf(cluster, name).name;
+  process.exitCode = await Ssh.within(cluster, ssh => ssh.shell(host, stack === undefined ? words : rest));
+}

@@ -1,0 +1,135 @@
+/** Detects changes made in DigitalOcean's console by comparing the account with the stack's state. */
+import { inOtherVpc, withoutTag } from "../../../components/account/checks";
+import { outagesOf } from "../../../components/account/outages";
+import { clusterIn, type LastCluster } from "../../../components/last-state/cluster";
+import { byUrn, LastState } from "../../../components/last-state/read";
+import { attachAgain } from "../../../components/nodes/missing-volumes";
+import { Api } from "../../common/api";
+import type { Cluster } from "../../pulumi/cluster";
+import type { Config } from "../../pulumi/config";
+import { type Wanted, wantedOf } from "../../pulumi/wanted";
+import { CommandFailed } from "../../common/process";
+import type { StateResource } from "../../pulumi/state";
+import type { Finding } from "../../inspect/finding";
+
+/** The problems found in the account, or the reason why the account was not checked. */
+export interface AccountView {
+  readonly findings: readonly Finding[];
+  readonly unasked?: string;
+  /** The names of the nodes whose droplets are known to be running. */
+  readonly running?: readonly string[];
+}
+
+const REFRESH = "Run `pulumi up --refresh`";
+const NEW_ADDRESS =
+  "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
+
+/**
+ * Returns a function that checks the account. With `--outputs` there is no API token or state, so the function returns no
+ * findings.
+ */
+export function accountOf(
+  cluster: Cluster,
+  state: readonly StateResource[],
+  readConfig: () => Promise<Config>,
+): () => Promise<AccountView> {
+  let wanted: Promise<Wanted> | undefined;
+  return async () => {
+    if (state.length === 0) return { findings: [] };
+    try {
+      const { token, endpoint } = await (wanted ??= readConfig().then(wantedOf));
+      if (!token)
+        return { findings: [], unasked: "there is no API token in the configuration or the environment" };
+      return await compareAccount(cluster, state, new Api(token, endpoint));
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error;
+      return { findings: [], unasked: error.message };
+    }
+  };
+}
+
+/** Compares the account with the state. @throws CommandFailed if DigitalOcean refuses a request. */
+async function compareAccount(
+  cluster: Cluster,
+  resources: readonly StateResource[],
+  api: Api,
+): Promise<AccountView> {
+  const state = new LastState(byUrn(resources));
+  const [name] =
+    [...state.byName<Cluster>("SwarmCluster")].find(
+      ([, candidate]) => candidate.controlEndpoint === cluster.controlEndpoint,
+    ) ?? [];
+  if (name === undefined) return { findings: [] };
+  const last = clusterIn(state, name);
+  const ids = new Set(cluster.nodes.map(({ dropletId }) => dropletId));
+  const droplets = new Map(
+    (await api.droplets()).filter(({ id }) => ids.has(id)).map(droplet => [droplet.id, droplet]),
+  );
+  const nodes = cluster.nodes.map(node => ({ ...node, droplet: droplets.get(node.dropletId ?? "") }));
+  const outages = outagesOf(
+    nodes,
+    nodes.filter(({ role }) => role === "manager"),
+  );
+  // The token may belong to another account, in which all other resources would seem deleted too.
+  if (droplets.size === 0) return { findings: outages, running: [] };
+  const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
+  const ofNodes = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Finding[]> => {
+    const finding = (what: string, todo: string) => ({ about: node, what, todo });
+    if (!droplet) return [];
+    if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
+    const lacking = last.nodeRecords
+      .get(`${name}-${node}`)
+      ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));
+    return Promise.all(
+      (lacking ?? []).map(async ({ id, resource }) => {
+        const volume = `the block volume ${resource.slice(name.length + 1)}`;
+        return (await api.find(`volumes/${id}`, "volume"))
+          ? finding(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
+          : finding(`${volume} of ${node} was deleted`, `${REFRESH}, which explains how to get a new volume`);
+      }),
+    );
+  });
+  const untagged = cluster.nodes
+    .filter(({ dropletId = "" }) => last.tag && droplets.get(dropletId)?.tags.includes(last.tag) === false)
+    .map(node => node.name);
+  const ofTag = {
+    about: "firewall",
+    what: withoutTag(String(last.tag), untagged),
+    todo: REFRESH,
+  };
+  const others = await Promise.all([ofFirewall(last, api), ofAddresses(last, api, droplets), ...ofNodes]);
+  return {
+    running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
+    findings: [...outages, ...(untagged.length > 0 ? [ofTag] : []), ...others.flat()],
+  };
+}
+
+async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<Finding[]> {
+  if (firewallId === undefined || tag === undefined) return [];
+  const firewall = await api.find<{ tags: readonly string[] }>(`firewalls/${firewallId}`, "firewall");
+  if (firewall?.tags.includes(tag)) return [];
+  const what = firewall ? `no longer applies to the tag ${tag}` : "was deleted";
+  return [
+    { about: "firewall", what: `the firewall ${what}, so all ports of the nodes are open`, todo: REFRESH },
+  ];
+}
+
+/** @param droplets - The cluster's existing droplets, by ID. */
+async function ofAddresses(
+  { addresses }: LastCluster,
+  api: Api,
+  droplets: ReadonlyMap<string, unknown>,
+): Promise<Finding[]> {
+  const findings = addresses.map(async ({ ip, node, dropletId = "" }): Promise<Finding[]> => {
+    const found = await api.find<{ droplet: { id: number; name: string } | null }>(
+      `reserved_ips/${ip}`,
+      "reserved_ip",
+    );
+    if (!found)
+      return [{ about: ip, what: `the reserved IP ${ip} of ${node} was deleted`, todo: NEW_ADDRESS }];
+    if (String(found.droplet?.id) === dropletId || !droplets.has(dropletId)) return [];
+    const what = `the reserved IP ${ip} of ${node} leads to ${found.droplet?.name ?? "no droplet"}`;
+    return [{ about: ip, what, todo: `${REFRESH} to assign the address back to ${node}` }];
+  });
+  return (await Promise.all(findings)).flat();
+}

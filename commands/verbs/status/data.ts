@@ -1,0 +1,73 @@
+/** Finds problems with a cluster's volumes, host paths and block volumes. */
+import { basename } from "node:path/posix";
+
+import type { Cluster } from "../../pulumi/cluster";
+import type { ClusterView } from "../../inspect/inspect";
+import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../../remote/inventory";
+import { nodeName } from "../volumes/list";
+import type { Copy } from "../../inspect/data";
+import { percentUsed, stackOf } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
+
+/** Returns the list of Docker volumes on each host that responded, keyed by hostname. */
+export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inventories {
+  return new Map(
+    nodes.flatMap(({ name, hostname }) => {
+      const host = hosts.get(name);
+      return host && "view" in host ? [[hostname, host.view.inventory] as const] : [];
+    }),
+  );
+}
+
+/** Returns the anonymous volumes that contain files, or an empty list if the manager could not report on the services. */
+export function anonymousOf(cluster: Cluster, inspection: ClusterView): AnonymousVolume[] {
+  const { swarm } = inspection;
+  return "view" in swarm ? anonymousVolumes(swarm.view.data, inventoriesOf(cluster, inspection)) : [];
+}
+
+/** Reports a problem for each container path where a service stores files in an anonymous volume. */
+export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[] {
+  if (!("view" in inspection.swarm)) return [];
+  const [{ services }, checked] = [inspection.swarm.view, inspection.swarm.view.data.services];
+  const all = anonymousOf(cluster, inspection);
+  return all.flatMap(volume => {
+    const { name, service, path, container } = volume;
+    const same = all.filter(other => other.service === service && other.path === path);
+    if (same[0] !== volume) return [];
+    const nodes = [...new Set(same.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
+    const save = `\`digitalocean-swarm volumes export ${name.slice(0, 12)} >data.tar\``;
+    if (!volume.isCurrent && checked.find(found => found.name === service)?.namedPaths.includes(path))
+      return {
+        about: service,
+        what: `an earlier task of the service ${service} has left files at ${path} in an anonymous volume on ${nodes.join(", ")}, which the swarm deletes with that task`,
+        todo: `If you need them, save them: ${save}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
+      };
+    const listed = services.find(({ Spec }) => Spec.Name === service);
+    const stack = listed && stackOf(listed);
+    const key = `${stack ? service.slice(stack.length + 1) : service}-${basename(path)}`.replaceAll(
+      /[^\w.-]/g,
+      "-",
+    );
+    const mount = stack
+      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\``
+      : `run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
+    return {
+      about: service,
+      what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,
+      todo: `To keep them, run ${save} and \`digitalocean-swarm volumes import ${stack ? `${stack}_` : ""}${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then ${mount}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
+    };
+  });
+}
+
+/**
+ * Returns the usage of the file system that holds a node's volume or host path, such as `12 %`. Empty if the host does not
+ * respond.
+ */
+export function diskUsageOf({ name }: Copy, node: string | undefined, { hosts }: ClusterView): string {
+  const host = hosts.get(node ?? "");
+  if (!host || "error" in host) return "";
+  const { mounts, disk, volumesDisk } = host.view;
+  if (!name.startsWith("/")) return percentUsed(volumesDisk);
+  const mount = mounts.find(({ folder }) => `${name}/`.startsWith(`${folder}/`));
+  return !mount ? percentUsed(disk) : mount.share ? percentUsed(mount.share) : "not mounted";
+}

@@ -1,0 +1,237 @@
+/** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
+import type { NodeOutput } from "../../../components/nodes/node";
+import type { Cluster } from "../../pulumi/cluster";
+import type { HostView } from "../../inspect/host";
+import type { ClusterView } from "../../inspect/inspect";
+import type { Inspected, SwarmView } from "../../inspect/swarm";
+import { TOO_SLOW } from "../../remote/ssh";
+import type { AccountView } from "./account";
+import { ofAnonymous } from "./data";
+import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
+import { ofDamagedState, ofFullDisks, ofUnreachable } from "./outages";
+import { ofChecks, ofMissingStacks } from "./services";
+
+/**
+ * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
+ * a certificate's lifetime.
+ */
+const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
+
+/**
+ * Returns all problems of the cluster. Problems of the swarm as a whole come first.
+ *
+ * @param account - The problems already found in the DigitalOcean account, such as a deleted droplet. Their consequences,
+ * such as that droplet's node being down, are not reported as separate problems.
+ */
+export function diagnose(
+  cluster: Cluster,
+  inspection: ClusterView,
+  now = new Date(),
+  account: AccountView = { findings: [] },
+): Finding[] {
+  const unreachable = ofUnreachable(inspection, account);
+  if (unreachable) return [...account.findings, ...unreachable];
+  const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
+  const causes = [...account.findings, ...ofFullDisks(inspection), ...ofDamagedState(inspection)];
+  const explained = new Set(causes.map(({ about }) => about));
+  const isExplained =
+    !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
+  return [
+    ...causes,
+    ...(isExplained
+      ? []
+      : ofSwarm(
+          cluster,
+          explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
+        )),
+    ...cluster.nodes.flatMap(node => {
+      const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
+      const findings =
+        "error" in host ? [] : ofHost(node.name, host.view, now).filter(found => !causes.includes(found));
+      return [...(explained.has(node.name) ? [] : ofNode(node, swarm, host)), ...findings];
+    }),
+    ...(swarm
+      ? [
+          ...mixedUp(cluster, swarm),
+          ...foreign(cluster, swarm),
+          ...ofChecks(swarm, inspection),
+          ...ofAnonymous(cluster, inspection),
+          ...ofMissingStacks(cluster, swarm),
+        ]
+      : []),
+  ];
+}
+
+function ofSwarm(
+  { clusterId, controlEndpoint, nodes }: Cluster,
+  { swarm, controlError, hosts }: ClusterView,
+): Finding[] {
+  const about = "swarm";
+  if ("error" in swarm)
+    return [
+      {
+        about,
+        what: `no manager could report the swarm's state: ${swarm.error}`,
+        todo: [...hosts.values()].some(isLocked)
+          ? "Unlock the managers: `digitalocean-swarm unlock`"
+          : "More than half of the managers must be up and reach each other: fix the problems reported for each manager. If the managers are permanently lost, raise `swarm.generation` by one",
+      },
+    ];
+  const { view } = swarm;
+  if (clusterId !== undefined && view.clusterId !== clusterId)
+    return [
+      {
+        about,
+        what: `the managers are in swarm ${view.clusterId}, but the stack's outputs have swarm ${clusterId}`,
+        todo: "If you have raised `swarm.generation`, run `pulumi up` until it succeeds. Otherwise somebody has created a new swarm by hand: to keep using that swarm, raise `swarm.generation` by one",
+      },
+    ];
+  if (controlError === undefined) return [];
+  const first = hosts.get(nodes[0]?.name ?? "");
+  const isWorkingManager =
+    first !== undefined && "view" in first && first.view.engine?.Swarm?.ControlAvailable;
+  return [
+    {
+      about,
+      what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlError}`,
+      todo: isWorkingManager
+        ? 'The first manager works, so the reserved IP was moved or deleted: see "Changes in the console" in docs/troubleshooting.md'
+        : "`pulumi up` needs the control endpoint. Fix the problem reported for the first manager",
+    },
+  ];
+}
+
+function ofNode(
+  { name, role, nodeId }: NodeOutput,
+  swarm: SwarmView | undefined,
+  host: Inspected<HostView>,
+): Finding[] {
+  const finding = (what: string, todo: string): Finding[] => [{ about: name, what: `${name} ${what}`, todo }];
+  const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
+  if (isLocked(host))
+    return finding(
+      "is locked because its Docker engine has restarted",
+      "Unlock it: `digitalocean-swarm unlock`",
+    );
+  if ("error" in host && host.error === TOO_SLOW)
+    return finding(
+      `may be overloaded: ${host.error}`,
+      "Check its CPU and memory graphs in DigitalOcean's control panel, and run `digitalocean-swarm status` again. If it stays unresponsive, reboot its droplet",
+    );
+  if (swarm && !swarmNode)
+    return finding(
+      `is not in the swarm${"error" in host ? `, and its host does not respond: ${host.error}` : ""}`,
+      "Set `swarm.reconcile` to another value and run `pulumi up`: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
+    );
+  const isDown = swarmNode !== undefined && swarmNode.Status.State !== "ready";
+  const hasData = swarm?.data.copies.some(copy => copy.nodeId === nodeId && copy.holdsNode);
+  if ("error" in host)
+    return isDown || !swarm
+      ? finding(
+          `is down: its host does not respond (${host.error})`,
+          !swarm
+            ? "Power on its droplet: no node can be replaced while no manager responds"
+            : hasData
+              ? "Power on its droplet: it has data that no other node has"
+              : `Power on its droplet, or replace it: \`digitalocean-swarm replace ${name}\``,
+        )
+      : finding(
+          `does not respond to SSH (${host.error}), but is ready in the swarm`,
+          "Check that `firewall.sshFrom` has your address, and that sshd runs on the host",
+        );
+  if (!host.view.engine)
+    return finding(
+      "has a Docker engine that does not respond",
+      "Run `systemctl restart docker` on that node",
+    );
+  const { LocalNodeState: state, NodeID: own } = host.view.engine.Swarm ?? {};
+  const rejoin = "`swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin";
+  if (isDown && state === "inactive") return finding("has left the swarm", `Set ${rejoin}`);
+  if (isDown && state === "active" && own && !swarm?.nodes.some(({ ID }) => ID === own))
+    return finding("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
+  const unavailable = swarm?.violations.find(violation => violation.nodeId === nodeId);
+  if (unavailable)
+    return [{ about: name, what: `${unavailable.what}, but its host is up`, todo: unavailable.todo }];
+  if (swarmNode && swarmNode.Spec.Role !== role)
+    return finding(
+      `is a ${swarmNode.Spec.Role}, but the program wants a ${role}`,
+      "Set `swarm.reconcile` to another value and run `pulumi up`",
+    );
+  return [];
+}
+
+/** Returns whether a host is a locked manager. With autolock, a manager needs the unlock key after each start of Docker. */
+function isLocked(host: Inspected<HostView>): boolean {
+  return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
+}
+
+function ofHost(about: string, { problems, memory, certificate, lacking }: HostView, now: Date): Finding[] {
+  const findings = [...problems];
+  const note = (what: string, todo: string) => findings.push({ about, what, todo });
+  if (lacking !== "")
+    note(
+      `${about} ${lacking}`,
+      "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
+    );
+  if (isShort(memory, MIN_FRACTION.memory))
+    note(
+      `the memory of ${about} is ${percentUsed(memory)} full`,
+      "Set memory limits on the services, or give the pool a larger `size` and a new `revision`",
+    );
+  if (certificate) {
+    const [from, to] = [certificate.from.getTime(), certificate.to.getTime()];
+    // Report a node certificate that is close to expiry, because Docker should have renewed it long before.
+    if (to - now.getTime() < MIN_FRACTION.certificate * (to - from))
+      note(
+        `the certificate of ${about} ${to < now.getTime() ? "has expired" : "is about to expire"} and was not renewed`,
+        "Run `systemctl restart docker` on that node; if that does not help, replace the node",
+      );
+  }
+  return findings;
+}
+
+/** Finds managers that the swarm lists with another node's hostname: https://github.com/moby/moby/issues/46167. */
+function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
+  return nodes.flatMap(({ name, role, nodeId, hostname }) => {
+    const shown = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
+    const other = nodes.find(node => node.hostname === shown);
+    if (role !== "manager" || shown === hostname || !other) return [];
+    return {
+      about: name,
+      what: `${name} has the hostname, resources and engine labels of ${other.name} in the swarm: Docker mixed them up when the leader changed`,
+      todo: `Run \`systemctl restart docker\` on ${name} while all other managers are reachable`,
+    };
+  });
+}
+
+/** Finds swarm nodes that the Pulumi program does not declare. */
+function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
+  const wanted = new Set(nodes.map(({ nodeId }) => nodeId));
+  return swarm.nodes
+    .filter(({ ID }) => !wanted.has(ID))
+    .map(node => {
+      const about = hostnameOf(node);
+      const held = swarm.data.copies
+        .filter(copy => copy.nodeId === node.ID && copy.holdsNode)
+        .map(({ name }) => name);
+      if (held[0] !== undefined)
+        return {
+          about,
+          what: `${about} is no longer in the program, and has data: ${held.join(", ")}`,
+          todo: `Move the data, as in \`digitalocean-swarm volumes move ${held[0]} NODE\`, then run \`pulumi up\``,
+        };
+      if (node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined)
+        return {
+          about,
+          what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a \`pulumi up\` has not finished`,
+          todo: "Run `pulumi up`, which continues or reports why it cannot. If the node is still reported afterwards, set `swarm.reconcile` to another value",
+        };
+      const remove = `docker node rm --force ${node.ID}`;
+      return {
+        about,
+        what: `${about} is in the swarm (${node.Status.State}, ID ${node.ID}), but not in the program`,
+        todo: `If nobody needs this node or its volumes, remove the node: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
+      };
+    });
+}

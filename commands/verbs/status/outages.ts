@@ -1,0 +1,61 @@
+/** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
+import type { ClusterView } from "../../inspect/inspect";
+import { TOO_SLOW } from "../../remote/ssh";
+import type { AccountView } from "./account";
+import type { Finding } from "../../inspect/finding";
+
+/** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
+const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
+
+/** If no host responds to SSH, returns what the account does not already explain. Otherwise returns `undefined`. */
+export function ofUnreachable(
+  { hosts }: ClusterView,
+  { findings, running }: AccountView,
+): Finding[] | undefined {
+  const errors = [...hosts].flatMap(([name, host]) =>
+    "error" in host && host.error !== TOO_SLOW ? { name, ...host } : [],
+  );
+  const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
+  if (!first || errors.length < hosts.size) return undefined;
+  if (running?.length === 0 && findings.length > 0) return [];
+  const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
+  const allow =
+    "If `firewall.sshFrom` lacks this machine's address, which `curl https://api.ipify.org` shows, add it and run `pulumi up`";
+  return [
+    running?.length
+      ? {
+          about: "swarm",
+          what: `${what}, although DigitalOcean reports that droplet as running`,
+          todo: `${allow}. Otherwise reboot the droplet; see docs/recovery.md`,
+        }
+      : {
+          about: "swarm",
+          what,
+          todo: `${allow}. Otherwise check that the droplets exist and are powered on`,
+        },
+  ];
+}
+
+/** Finds the managers that cannot read their copy of the swarm's state. */
+export function ofDamagedState({ swarm, hosts }: ClusterView): Finding[] {
+  return [...hosts].flatMap(([about, host]) => {
+    const { LocalNodeState: state, Error: error = "" } =
+      ("view" in host ? host.view.engine?.Swarm : undefined) ?? {};
+    if (state !== "error" || !DAMAGED.test(error) || error.includes("no space left")) return [];
+    return {
+      about,
+      what: `the swarm's state on ${about} is damaged: ${error}`,
+      todo:
+        "view" in swarm
+          ? "Set `swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin with its volumes"
+          : "Raise `swarm.generation` by one, and run `pulumi up`. That keeps the volumes and the damaged files. Unless another manager is intact, it forms a new swarm without what you deployed by hand; see docs/recovery.md",
+    };
+  });
+}
+
+/** Finds the hosts whose disk is too full for Docker. components/scripts/shared/disk-problems.sh words that problem. */
+export function ofFullDisks({ hosts }: ClusterView): Finding[] {
+  return [...hosts.values()].flatMap(host =>
+    "view" in host ? host.view.problems.filter(({ what }) => what.endsWith("so Docker cannot run")) : [],
+  );
+}

@@ -1,0 +1,203 @@
+/** Probes the published ports from this machine, and diagnoses ports that do not respond. */
+import { connect } from "node:net";
+
+import { INGRESS_LABEL } from "../../../components/network/ingress";
+import { cutsConnections } from "../../../components/network/mesh";
+import { accessTo, mayBeHttp } from "../../../components/network/ports";
+import type { NodeOutput } from "../../../components/nodes/node";
+import type { Cluster } from "../../pulumi/cluster";
+import type { EngineService } from "../../inspect/engine-objects";
+import type { ClusterView } from "../../inspect/inspect";
+import type { Listener } from "../../inspect/listeners";
+import type { SwarmView } from "../../inspect/swarm";
+import { eachOf } from "../../common/process";
+import { liveTasks, taskCounts } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
+
+/** The connection timeout. A firewall drops packets silently, so a blocked port only shows as a timeout. */
+const CONNECT_TIMEOUT_MS = 4000;
+const AT_A_TIME = 200;
+/** The maximum number of ports probed per service, because a port range may have thousands. */
+const MAX_PORTS = 10;
+
+/** Returns whether a TCP port accepts a connection. */
+export type PortCheck = (address: string, port: number) => Promise<boolean>;
+
+/** The result of probing a published port from this machine. */
+export interface PortStatus {
+  /** The port and its protocol, such as `80/tcp`. */
+  readonly port: string;
+  readonly service: string;
+  /** The nodes on which the port accepts a connection. Missing for UDP and SCTP ports, which are not probed. */
+  readonly answersOn?: readonly string[];
+  /** Why the port does not respond on all nodes. */
+  readonly causes: readonly Cause[];
+}
+
+/** A reason why a port or URL does not respond. */
+export interface Cause extends Finding {
+  /** Whether the cause may be intentional, as with a port that only a load balancer can reach. */
+  readonly mayBeMeant: boolean;
+}
+
+/** A published port with a fixed number, and the nodes on which it should accept connections. */
+interface Published {
+  readonly service: EngineService;
+  readonly number: number;
+  readonly target: number;
+  readonly protocol: string;
+  readonly isHostMode: boolean;
+  readonly nodes: readonly NodeOutput[];
+}
+
+/** Probes each published port on each node that has a public address. */
+export async function checkPorts(
+  cluster: Cluster,
+  inspection: ClusterView,
+  probe: PortCheck = probeTcp,
+): Promise<PortStatus[]> {
+  if (!("view" in inspection.swarm)) return [];
+  const swarm = inspection.swarm.view;
+  const ports = publishedIn(swarm, cluster);
+  const targets = ports
+    .filter(({ protocol }) => protocol === "tcp")
+    .flatMap(port => port.nodes.filter(node => node.publicAddress).map(node => ({ port, node })));
+  const isOpen = await eachOf(targets, AT_A_TIME, ({ port, node }) => probe(node.publicAddress, port.number));
+  const open = targets.filter((_, i) => isOpen[i]);
+  return ports.map(published => {
+    const answering = open.filter(({ port }) => port === published).map(({ node }) => node);
+    const answersOn = published.protocol === "tcp" ? answering.map(({ name }) => name) : undefined;
+    const causes = causesOf(published, answersOn, cluster, swarm, inspection);
+    return {
+      port: `${published.number}/${published.protocol}`,
+      service: published.service.Spec.Name,
+      answersOn,
+      causes,
+    };
+  });
+}
+
+function probeTcp(host: string, port: number): Promise<boolean> {
+  return new Promise(resolve => {
+    const end = (isOpen: boolean) => () => {
+      socket.destroy();
+      resolve(isOpen);
+    };
+    const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS }, end(true));
+    socket.on("error", end(false)).on("timeout", end(false));
+  });
+}
+
+function publishedIn(swarm: SwarmView, cluster: Cluster): Published[] {
+  const up = cluster.nodes.filter(({ nodeId }) =>
+    swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "ready"),
+  );
+  // Skip the ingress proxy if it is behind a load balancer, because only the load balancer can reach its port.
+  return swarm.services
+    .filter(({ Spec }) => Spec.Labels?.[INGRESS_LABEL] !== "loadBalancer")
+    .flatMap(service => {
+      const nodesWithTasks = new Set(liveTasks(service, swarm).map(({ NodeID }) => NodeID));
+      return (service.Endpoint?.Ports ?? []).slice(0, MAX_PORTS).map(port => ({
+        service,
+        number: port.PublishedPort ?? 0,
+        target: port.TargetPort,
+        protocol: port.Protocol,
+        isHostMode: port.PublishMode === "host",
+        nodes: up.filter(({ nodeId }) => port.PublishMode !== "host" || nodesWithTasks.has(nodeId)),
+      }));
+    })
+    .filter(({ number }) => number > 0)
+    .sort((first, second) => first.number - second.number);
+}
+
+function causesOf(
+  published: Published,
+  answersOn: readonly string[] | undefined,
+  cluster: Cluster,
+  swarm: SwarmView,
+  { hosts }: ClusterView,
+): Cause[] {
+  const { service, number, protocol, isHostMode, nodes } = published;
+  const [name, port] = [service.Spec.Name, `${number}/${protocol}`];
+  const causes: Cause[] = [];
+  const note = (mayBeMeant: boolean, what: string, todo: string) =>
+    causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant });
+
+  // Treat the ingress proxy's ports as open to everyone, because a separate firewall opens them.
+  const access = service.Spec.Labels?.[INGRESS_LABEL]
+    ? "all"
+    : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
+  const open =
+    protocol !== "tcp" || mayBeHttp(number)
+      ? `To open it to everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``
+      : "A database should not be open to everyone. To let a client in, add its address to `firewall.inbound`";
+  if (!answersOn?.length && access === "nobody") note(true, "is closed in the firewall", open);
+  if (answersOn?.length === 0 && access === "some")
+    note(true, "is open only to the sources in `firewall.inbound`", open);
+
+  if (taskCounts(service, swarm).running === 0)
+    // Report the silent port only as a note. Its cause, the service's missing tasks, is already reported as a problem.
+    note(
+      true,
+      "does not respond, because the service has no running task",
+      `\`docker service ps --no-trunc ${name}\` on a manager says why`,
+    );
+  else if (isHostMode && !nodes.some(node => node === cluster.nodes[0]))
+    note(
+      true,
+      `has \`mode: host\`, so it answers only on ${nodes.map(node => `${node.name} (${node.publicAddress || node.privateAddress})`).join(", ")}, and not at ${cluster.controlEndpoint}`,
+      "Without `mode: host` the port is open on every node",
+    );
+
+  const tasks = [...hosts.values()].flatMap(host => ("view" in host ? host.view.tasks : []));
+  const listenerProblems = tasks
+    .filter(task => task.serviceId === service.ID)
+    .map(task => listenerProblem(published, task.listeners));
+  // Report a problem only if none of the tasks listens on the target port. If only some do not, they may still be starting.
+  if (!answersOn?.length && listenerProblems[0] && listenerProblems.every(Boolean))
+    note(false, ...listenerProblems[0]);
+
+  const unreachable = nodes.filter(node => node.publicAddress && answersOn?.includes(node.name) === false);
+  if (causes.length === 0 && unreachable.length > 0)
+    note(
+      access === undefined,
+      `is not reachable from this machine on ${unreachable.map(node => node.name).join(", ")}`,
+      access === undefined
+        ? "Check that `firewall.publish` has the port. `status` checks this for you if the stack exports the cluster's `openPorts`"
+        : "Check that this machine's network allows outgoing connections to the port, and check `journalctl -u docker` on those nodes: the routing mesh needs a kernel with IPVS",
+    );
+  const droppingConnections = nodes.filter(({ nodeId }) =>
+    cutsConnections(swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Engine?.EngineVersion ?? ""),
+  );
+  if (!isHostMode && droppingConnections.length > 0)
+    note(
+      true,
+      `loses open connections whenever a task stops, as Docker 29.0 or 29.1 runs on ${droppingConnections.map(node => node.name).join(", ")}`,
+      "Set `dockerVersion` to 29.2.0 or later",
+    );
+  return causes;
+}
+
+/**
+ * Returns the problem and its fix if a container does not listen on the target port of a published port, and otherwise
+ * `undefined`.
+ */
+function listenerProblem(
+  { number, target, protocol }: Published,
+  all: readonly Listener[],
+): [what: string, todo: string] | undefined {
+  if (protocol === "sctp") return undefined;
+  const listeners = all.filter(listener => listener.protocol === protocol);
+  const onTarget = listeners.filter(({ port }) => port === target);
+  if (onTarget.some(({ isLoopback }) => !isLoopback)) return undefined;
+  const where = `leads to port ${target} of the container, where`;
+  if (onTarget.length > 0)
+    return [`${where} the program listens only on localhost`, "Make the program listen on 0.0.0.0"];
+  const other = listeners.find(({ isLoopback }) => !isLoopback)?.port;
+  return [
+    `${where} nothing listens`,
+    other && protocol === "tcp"
+      ? `The container listens on ${other}: if that is your application's port, write "${number}:${other}" in \`ports\``
+      : "Check the service's log to see whether its program has started",
+  ];
+}

@@ -1,0 +1,261 @@
+/** Builds the report of `status`, and formats it as text. */
+import type { UrlStatus } from "../../../components/network/url-check";
+import type { NodeOutput } from "../../../components/nodes/node";
+import type { Cluster } from "../../pulumi/cluster";
+import type { ClusterView } from "../../inspect/inspect";
+import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
+import { table } from "../../common/table";
+import { type AnonymousVolume, withRealNames } from "../../remote/inventory";
+import { anonymousTable, dataTable } from "../volumes/list";
+import type { Copy } from "../../inspect/data";
+import type { AccountView } from "./account";
+import { anonymousOf, diskUsageOf, inventoriesOf } from "./data";
+import { diagnose } from "./diagnose";
+import { backupOf, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
+import type { Cause, PortStatus } from "./ports";
+import { causesOfUrls, urlTable } from "./urls";
+
+/** A node of the stack, with its observed state. A field is missing if its value could not be determined. */
+export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {
+  /** The node's state in the swarm (`ready`, `down` ...), `locked`, or `missing` if it is not in the swarm. */
+  readonly state?: string;
+  readonly leader: boolean;
+  /** `active`, `pause` or `drain`. */
+  readonly availability?: string;
+  /** The version of the Docker engine. */
+  readonly engine?: string;
+  /** The commit from which the engine's containerd was built. Empty for a Linux distribution's build. */
+  readonly containerd?: string;
+  /** Whether the host responds to SSH. */
+  readonly answers: boolean;
+  /** The disk usage, such as `12 %`. */
+  readonly disk?: string;
+  readonly memory?: string;
+  /** The expiry time of the node's certificate, in ISO format. */
+  readonly certificateEnds?: string;
+}
+
+/** A service, with its running and desired task counts. */
+export interface ServiceStatus {
+  readonly name: string;
+  /** Missing if the service belongs to no stack. */
+  readonly stack?: string;
+  readonly running: number;
+  readonly desired: number;
+}
+
+/** The report of `status`, which `--json` prints. */
+export interface StatusReport {
+  /** Whether nothing is wrong. */
+  readonly healthy: boolean;
+  /** Whether at least one host responded. */
+  readonly looked: boolean;
+  readonly nodes: readonly NodeStatus[];
+  readonly services: readonly ServiceStatus[];
+  readonly jobs: readonly JobStatus[];
+  readonly ports: readonly PortStatus[];
+  readonly urls: readonly UrlStatus[];
+  /** The volumes and paths with data. `disk` is the usage of the file system that holds each, such as `12 %`. */
+  readonly data: readonly (Copy & { readonly disk: string })[];
+  /** The anonymous volumes that belong to tasks and contain files. */
+  readonly anonymous: readonly AnonymousVolume[];
+  readonly raft?: Raft;
+  /** ISO time of the last backup of the swarm's state. */
+  readonly backup?: string;
+  /** ISO time of the last run that took a snapshot of every block volume. */
+  readonly snapshots?: string;
+  readonly backsUp?: SwarmView["backsUp"];
+  readonly findings: readonly Finding[];
+  /** Why the account was not checked for changes made in DigitalOcean's console. */
+  readonly unasked?: string;
+}
+
+export function reportOn(
+  cluster: Cluster,
+  inspection: ClusterView,
+  now = new Date(),
+  account?: AccountView,
+  ports: readonly PortStatus[] = [],
+  urls: readonly UrlStatus[] = [],
+): StatusReport {
+  const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
+  const nodes = cluster.nodes.map(node => statusOf(node, swarm, inspection));
+  const findings = [
+    ...diagnose(cluster, inspection, now, account),
+    ...causesOf({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
+  ];
+  return {
+    healthy: findings.length === 0,
+    looked: swarm !== undefined || nodes.some(({ answers }) => answers),
+    nodes,
+    services: swarm ? servicesOf(swarm) : [],
+    jobs: swarm?.jobs ?? [],
+    ports,
+    urls,
+    data: withRealNames(swarm?.data.copies ?? [], inventoriesOf(cluster, inspection)).map(copy => ({
+      ...copy,
+      disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
+    })),
+    anonymous: anonymousOf(cluster, inspection),
+    ...(swarm
+      ? {
+          raft: swarm.raft,
+          backsUp: swarm.backsUp,
+          backup: backupOf(swarm, "backup")?.toISOString(),
+          snapshots: backupOf(swarm, "snapshots")?.toISOString(),
+        }
+      : {}),
+    findings,
+    ...(account?.unasked ? { unasked: account.unasked } : {}),
+  };
+}
+
+function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): Cause[] {
+  return [...ports.flatMap(({ causes }) => causes), ...causesOfUrls(urls)];
+}
+
+function servicesOf(swarm: SwarmView): ServiceStatus[] {
+  return swarm.services
+    .filter(({ Spec }) => !swarm.jobs.some(({ name }) => name === Spec.Name))
+    .map(service => ({ name: service.Spec.Name, stack: stackOf(service), ...taskCounts(service, swarm) }))
+    .sort((first, second) => first.name.localeCompare(second.name));
+}
+
+function statusOf(
+  { name, role, pool, hostname, nodeId }: NodeOutput,
+  swarm: SwarmView | undefined,
+  { hosts }: ClusterView,
+): NodeStatus {
+  const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
+  const host = hosts.get(name);
+  const view = host && "view" in host ? host.view : undefined;
+  return {
+    name,
+    role,
+    pool,
+    hostname,
+    nodeId,
+    state:
+      view?.engine?.Swarm?.LocalNodeState === "locked"
+        ? "locked"
+        : (swarmNode?.Status.State ?? (swarm && "missing")),
+    leader: swarmNode?.ManagerStatus?.Leader ?? false,
+    availability: swarmNode?.Spec.Availability,
+    engine: swarmNode?.Description.Engine?.EngineVersion ?? view?.engine?.ServerVersion,
+    containerd: view?.engine?.ContainerdCommit?.ID,
+    answers: view !== undefined,
+    ...(view ? { disk: percentUsed(view.disk), memory: percentUsed(view.memory) } : {}),
+    certificateEnds: view?.certificate?.to.toISOString(),
+  };
+}
+
+/** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
+export function textOf(report: StatusReport, now = new Date()): string {
+  const { nodes, findings } = report;
+  const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
+  const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
+  const rows = nodes.map(node => [
+    node.name,
+    node.leader ? "leader" : node.role,
+    node.state ?? "unknown",
+    node.availability ?? "",
+    node.engine ?? "",
+    node.disk ?? "",
+    node.memory ?? "",
+    node.certificateEnds ? span(Date.parse(node.certificateEnds) - now.getTime()) : "",
+  ]);
+  const services = report.services.map(({ name, stack = "", running, desired }) => [
+    name,
+    stack,
+    `${running}/${desired}`,
+  ]);
+  const notes = causesOf(report).filter(({ mayBeMeant }) => mayBeMeant);
+  const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
+  return [
+    headOf(report, now),
+    "",
+    table(head, rows),
+    "",
+    ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
+    ...(report.jobs.length > 0 ? [jobTable(report), ""] : []),
+    ...(report.ports.length > 0 ? [portTable(report), ""] : []),
+    ...(report.urls.length > 0 ? [urlTable(report.urls, now), ""] : []),
+    ...(report.data.length > 0
+      ? [dataTable(nodes, { copies: report.data, missed: [] }, ["DISK", ({ disk }) => disk]), ""]
+      : []),
+    ...(report.anonymous.length > 0 ? [anonymousTable(nodes, report.anonymous), ""] : []),
+    ...(engines.length > 1 ? [`The nodes run different engines: ${engines.join(", ")}.`, ""] : []),
+    ...(runtimes.size > 1
+      ? [
+          "The nodes run different builds of containerd. To update all nodes to the newest build, change the value of `maintenance`.",
+          "",
+        ]
+      : []),
+    ...(report.unasked
+      ? [`Could not check for changes made in DigitalOcean's console: ${report.unasked}.`, ""]
+      : []),
+    ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
+    ...(findings.length === 0
+      ? [`Nothing ${notes.length > 0 ? "else " : ""}is wrong.`]
+      : [
+          findings.length === 1 ? "One thing is wrong:" : `${findings.length} things are wrong:`,
+          ...findings.map(paragraphOf),
+        ]),
+    "",
+  ].join("\n");
+}
+
+const paragraphOf = ({ what, todo }: Finding): string => `\n  ${what}.\n    ${todo}.`;
+
+function jobTable({ jobs }: StatusReport): string {
+  const rows = jobs.map(({ name, isRunning, lastRun, error, nextRun }) => [
+    name,
+    lastRun || "never",
+    lastRun && (error ? "failed" : "succeeded"),
+    nextRun || "manual",
+    isRunning ? "running" : "",
+  ]);
+  return table(["JOB", "LAST RUN", "RESULT", "NEXT RUN", "NOW"], rows);
+}
+
+function portTable({ ports, nodes }: StatusReport): string {
+  const where = (names?: readonly string[]) =>
+    !names ? "not probed" : names.length === nodes.length ? "all nodes" : names.join(", ") || "no node";
+  const rows = ports.map(({ port, service, answersOn }) => [port, service, where(answersOn)]);
+  return table(["PORT", "SERVICE", "REACHABLE ON"], rows);
+}
+
+function headOf({ nodes, raft, backup, snapshots, backsUp, data }: StatusReport, now: Date): string {
+  const count = (role: string) => nodes.filter(node => node.role === role).length;
+  const some = (number: number, what: string) => `${number} ${what}${number === 1 ? "" : "s"}`;
+  const ago = (time: string) => `${span(now.getTime() - Date.parse(time))} ago`;
+  const members = `${some(count("manager"), "manager")} and ${some(count("worker"), "worker")}.`;
+  if (!raft) return members;
+  const state = backup
+    ? `The swarm's state was backed up ${ago(backup)}.`
+    : "No backup of the swarm's state is known.";
+  const times = data.flatMap(copy => (copy.backup?.last ? [copy.backup.last] : [])).sort();
+  const volumes = times[0]
+    ? `Volume backups cover ${times.length} of ${some(data.length, "volume")}; the oldest was taken ${ago(times[0])}.`
+    : "Volume backups are on, but none is known yet.";
+  return [
+    ...(backsUp?.volumes ? [volumes] : []),
+    members,
+    quorum(raft),
+    ...(backsUp?.volumes && !backsUp.swarm ? [] : [state]),
+    ...(snapshots ? [`The volumes were saved ${ago(snapshots)}.`] : []),
+  ].join(" ");
+}
+
+function quorum({ voters, reachable, mayFail }: Raft): string {
+  const margin =
+    mayFail < 0
+      ? "that is not a majority"
+      : mayFail === 0
+        ? "one more failure loses the quorum"
+        : `the swarm tolerates the loss of ${mayFail}`;
+  return reachable === voters && voters === 1
+    ? "With a single manager, the swarm tolerates no manager failure."
+    : `${reachable} of ${voters} managers are reachable; ${margin}.`;
+}

@@ -1,0 +1,48 @@
+/** Finds problems with the services of a swarm. */
+import { byUrn, LastState } from "../../../components/last-state/read";
+import { stacksIn } from "../../../components/last-state/stacks";
+import { clusterOf, componentOf } from "../../pulumi/current-cluster";
+import type { Stack } from "../../pulumi/state";
+import type { Cluster } from "../../pulumi/cluster";
+import type { ClusterView } from "../../inspect/inspect";
+import type { SwarmView } from "../../inspect/swarm";
+import { stackOf } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
+
+/** Returns the problems that the manager has found, except unavailable nodes. Adds what only the hosts know about exits. */
+export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Finding[] {
+  return violations
+    .filter(({ nodeId }) => !nodeId)
+    .map(({ about, what, todo, containers = [] }) => {
+      const [node] =
+        [...hosts].find(
+          ([, host]) => "view" in host && host.view.outOfMemory.some(id => containers.includes(id)),
+        ) ?? [];
+      if (node === undefined) return { about, what, todo };
+      return {
+        about,
+        what: `${what}. It ran out of memory on ${node}`,
+        todo: `Raise its memory limit or the node's \`size\`, or look for a leak. ${todo}`,
+      };
+    });
+}
+
+/** Returns the cluster with the Docker stacks that Pulumi's state has on it. */
+export function clusterWithStacks(stack: Stack): Cluster {
+  const cluster = clusterOf(stack);
+  const component = componentOf(cluster, stack.state);
+  const own = stack.state.filter(({ deletedWith }) => component && deletedWith === component.urn);
+  return { ...cluster, stacks: stacksIn(new LastState(byUrn(own))).map(({ name }) => name) };
+}
+
+/** Finds the stacks that Pulumi's state has and the swarm lacks. */
+export function ofMissingStacks({ stacks = [] }: Cluster, { services, violations }: SwarmView): Finding[] {
+  return stacks
+    .filter(stack => !violations.some(({ about }) => about === stack))
+    .filter(stack => !services.some(service => stackOf(service) === stack))
+    .map(stack => ({
+      about: stack,
+      what: `the stack ${stack} is in Pulumi's state, but has no service in the swarm`,
+      todo: `Run \`pulumi up\`, which deploys it or names the data that it waits for. If that changes nothing, change \`${stack === "ingress" ? "" : "stacks."}${stack}.redeploy\``,
+    }));
+}

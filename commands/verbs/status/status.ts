@@ -1,0 +1,39 @@
+/** `status`: shows nodes, services and data, and reports each problem with its fix. */
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { EXIT_ERROR, EXIT_PROBLEM, type Json, print, show } from "../../common/print";
+import { inspectCluster } from "../../inspect/inspect";
+import type { Source } from "../../pulumi/cli";
+import { readConfig } from "../../pulumi/config";
+import { readStack } from "../../pulumi/state";
+import { Ssh } from "../../remote/ssh";
+import { accountOf } from "./account";
+import { checkPorts } from "./ports";
+import { reportOn, textOf } from "./report";
+import { clusterWithStacks } from "./services";
+import { checkUrls } from "./urls";
+
+/** The pause between two refreshes of `status --watch`, in ms. */
+const REDRAW_MS = 5000;
+
+export async function main(source: Source, options: Json & { readonly watch?: boolean }): Promise<void> {
+  const stack = await readStack(source);
+  const cluster = clusterWithStacks(stack);
+  const inspectAccount = accountOf(cluster, stack.state, () => readConfig(source));
+  await Ssh.within(cluster, async ssh => {
+    do {
+      let urls: ReturnType<typeof checkUrls> | undefined;
+      const [inspection, account] = await Promise.all([
+        inspectCluster(cluster, ssh, swarm => void (urls = checkUrls(cluster, swarm))),
+        inspectAccount(),
+      ]);
+      const ports = await checkPorts(cluster, inspection);
+      const report = reportOn(cluster, inspection, new Date(), account, ports, await urls);
+      // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
+      if (options.watch && !options.json) print("\u001b[2J\u001b[H");
+      show(options, report, textOf);
+      process.exitCode = report.healthy ? 0 : report.looked ? EXIT_PROBLEM : EXIT_ERROR;
+      if (options.watch) await sleep(REDRAW_MS);
+    } while (options.watch);
+  });
+}

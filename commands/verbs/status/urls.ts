@@ -1,0 +1,67 @@
+/** Sends a test request from this machine to each URL that a stack publishes. */
+import { ADDRESS_LABEL } from "../../../components/network/ingress";
+import { hasUrl } from "../../../components/network/ports";
+import { checkPort, checkUrl, type UrlStatus } from "../../../components/network/url-check";
+import type { Cluster } from "../../pulumi/cluster";
+import type { SwarmView } from "../../inspect/swarm";
+import { eachOf } from "../../common/process";
+import { table } from "../../common/table";
+import { span } from "../../inspect/facts";
+import type { Cause } from "./ports";
+
+const AT_A_TIME = 20;
+/** Enough to notice that half of all requests fail. */
+const REQUESTS = 10;
+
+/** Checks the URLs of all services that have at least one desired task. */
+export async function checkUrls(
+  { openPorts, controlEndpoint }: Cluster,
+  { services, routes, ports = [] }: SwarmView,
+): Promise<UrlStatus[]> {
+  const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
+  const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
+  const open = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
+  const ofPorts = await eachOf(open, AT_A_TIME, async route => {
+    const found = await checkPort(route, controlEndpoint, REQUESTS);
+    // ports.ts explains a port that is closed.
+    return found && (found.status ?? route.isHttp) ? [found] : [];
+  });
+  return [
+    ...(await eachOf(sorted, AT_A_TIME, route => checkUrl(route, address, new Date(), REQUESTS))),
+    ...ofPorts.flat(),
+  ];
+}
+
+/**
+ * Returns the problems found by the URL checks. Some are marked as possibly intentional: a DNS name may point to a CDN, or a
+ * certificate may come from a private CA.
+ */
+export function causesOfUrls(urls: readonly UrlStatus[]): Cause[] {
+  return urls.flatMap(({ service, problems, certificateExpires }) => {
+    const leadsHere = problems.every(({ kind }) => kind !== "dns");
+    return problems.map(({ kind, what, todo }) => ({
+      about: service,
+      what,
+      todo,
+      mayBeMeant:
+        kind === "dns" ||
+        kind === "setup" ||
+        (kind === "trust" && (!leadsHere || certificateExpires !== undefined)),
+    }));
+  });
+}
+
+export function urlTable(urls: readonly UrlStatus[], now: Date): string {
+  const expiry = (time?: string) => {
+    if (!time) return "";
+    const left = Date.parse(time) - now.getTime();
+    return `${time.slice(0, 10)} (${left > 0 ? `in ${span(left)}` : "expired"})`;
+  };
+  const rows = urls.map(({ url, service, status, certificateExpires }) => [
+    url,
+    service,
+    String(status ?? "none"),
+    expiry(certificateExpires),
+  ]);
+  return table(["URL", "SERVICE", "STATUS", "CERTIFICATE EXPIRES"], rows);
+}

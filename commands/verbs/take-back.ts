@@ -1,0 +1,57 @@
+/**
+ * Cancels a pending replacement of the reserved IP or the VPC. After an edit of `region` or `vpc.range`, earlier versions
+ * of this package created the new resource and marked the old one for deletion. The next successful `pulumi up` would
+ * delete the old resource although it is still in use.
+ */
+import { print } from "../common/print";
+import { refuseNewerFormat } from "../pulumi/current-cluster";
+import { pulumi, type Source } from "../pulumi/cli";
+import { DROPLET, type StateResource } from "../pulumi/state";
+
+export async function main(source: Source): Promise<void> {
+  print(await takeBack(source));
+}
+
+/**
+ * Swaps the old and the new resource of each pending replacement in a state, so that Pulumi keeps the old resource.
+ *
+ * @returns One line for each resource that is kept.
+ */
+export function swapBack(resources: readonly StateResource[]): string[] {
+  const present = resources.filter(resource => !resource.delete);
+  const managers = present.filter(({ type, urn }) => type === DROPLET && /-manager-\d[^:]*$/.test(urn));
+  const inUse = new Set([
+    ...present
+      .filter(({ type }) => type.endsWith(":ReservedIpAssignment"))
+      .map(({ outputs }) => outputs?.ipAddress),
+    ...managers.map(({ outputs }) => outputs?.vpcUuid),
+  ]);
+  return resources.flatMap(old => {
+    const successor = present.find(({ urn }) => urn === old.urn);
+    const isOurs = old.urn.includes("digitalocean-swarm:index:");
+    if (!old.delete || !successor || !isOurs || !inUse.has(old.id) || inUse.has(successor.id)) return [];
+    const [kept, dropped] = [old, successor].map(({ id, inputs, outputs, external }) => ({
+      id,
+      inputs,
+      outputs,
+      external,
+    }));
+    Object.assign(successor, kept);
+    Object.assign(old, dropped);
+    const kind = old.type.endsWith(":Vpc") ? "VPC" : "reserved IP";
+    return `The ${kind} ${successor.id} stays, and the next \`pulumi up\` deletes ${old.id}.`;
+  });
+}
+
+/** Edits the state of a stack, and returns a message for the user. The secrets in the state stay encrypted. */
+export async function takeBack(source: Source): Promise<string> {
+  const state = JSON.parse(await pulumi(source, ["stack", "export"])) as {
+    deployment?: { resources?: StateResource[] };
+  };
+  const resources = state.deployment?.resources ?? [];
+  refuseNewerFormat({ outputs: {}, state: resources });
+  const kept = swapBack(resources);
+  if (kept.length === 0) return "No replacement of a reserved IP or a VPC is pending. Nothing was changed.\n";
+  await pulumi(source, ["stack", "import"], JSON.stringify(state));
+  return `${kept.join("\n")}\n`;
+}

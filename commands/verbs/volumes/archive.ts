@@ -1,0 +1,155 @@
+/** `volumes export` and `volumes import`, which write a tar archive to stdout and read one from stdin. */
+import { PassThrough, Readable, type Writable } from "node:stream";
+import { finished, pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
+
+import { nodeOf } from "../../pulumi/cluster";
+import { CommandFailed, messageOf } from "../../common/process";
+import { CONTROL } from "../../remote/ssh-files";
+import { Disk, FilesChanged } from "../../remote/disk";
+import type { Session } from "../../remote/session";
+import { ANONYMOUS, findAnonymous } from "./list";
+import { Manager } from "../../remote/manager";
+import { awaitStop, type Hold, reportCompleted } from "./hold";
+import { archiveOutput, transfer } from "./transfer";
+
+/**
+ * The length of the block of zero bytes at the end of every tar archive. The import checks for that block itself, because
+ * tar accepts an archive that was truncated between two files.
+ */
+const END_BYTES = 1024;
+const GZIP = Buffer.from([0x1f, 0x8b]);
+
+/** Options of `volumes export`. */
+export interface ExportOptions {
+  /** The node to export from, if the volume or path exists on several nodes. It need not be in a swarm. */
+  readonly from?: string;
+  /** Whether to stop the services that use the data during the export. */
+  readonly stop?: boolean;
+}
+
+/** Writes the content of a volume or host path to a stream, as a tar archive. */
+export async function exportData(
+  session: Session,
+  requested: string,
+  { from, stop = false }: ExportOptions,
+  out: Writable,
+): Promise<void> {
+  const { cluster, report } = session;
+  const hostname = from === undefined ? "" : nodeOf(cluster, from).hostname;
+  const { name, hostname: source } = (await findAnonymous(session, requested, hostname)) ?? {
+    name: requested,
+    hostname,
+  };
+  const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
+    if (writers.length > 0)
+      report(
+        `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
+      );
+    const sending = origin.start("send", name, ...paused);
+    const done = sending.done.catch((error: unknown) => {
+      if (stop || !(error instanceof FilesChanged)) throw error;
+      report(`warning: ${error.message}, so the archive may have them in an inconsistent state`);
+    });
+    await transfer({ ...sending, done }, archiveOutput(out), bytes =>
+      report(`exporting ${requested} from ${origin.name}: ${bytes}`),
+    );
+  };
+  if (source && !(await isReady(session, source))) {
+    const origin = new Disk(session, source);
+    const writers = await writersOn(origin, name);
+    report(`${origin.name} is not a ready node of the swarm, so ${requested} is read from its disk alone`);
+    if (stop && writers.length > 0) report(`pausing ${writers.join(", ")}`);
+    return stop ? send(origin, [], writers) : send(origin, writers);
+  }
+  await Manager.with(session, { action: "export", name, source, stop }, async manager => {
+    const plan = await manager.answer<{ from: string; writers: string[]; hold?: Hold }>();
+    const origin = new Disk(session, plan.from);
+    if (plan.hold) await awaitStop(session, origin, [name], plan.hold);
+    await send(origin, plan.writers);
+    if (plan.hold) await manager.finish();
+  });
+}
+
+/** Returns whether the control endpoint leads to a working swarm in which a host is ready. */
+async function isReady({ ssh, report }: Session, hostname: string): Promise<boolean> {
+  try {
+    const { stdout } = await ssh.bash(
+      CONTROL,
+      "timeout 30 docker node ls --format '{{.Hostname}} {{.Status}}'",
+      [],
+      { seconds: 90 },
+    );
+    return stdout.split("\n").includes(`${hostname} Ready`);
+  } catch (error) {
+    report(`warning: the control endpoint does not respond: ${messageOf(error)}`);
+    return false;
+  }
+}
+
+/** Returns the containers that write to a volume or path. @throws CommandFailed if the host has no such data to export. */
+async function writersOn(origin: Disk, name: string): Promise<string[]> {
+  const { content, containers = [] } = (await origin.inspect([name], false))[name] ?? {};
+  if (content === "missing")
+    throw new CommandFailed(
+      `${name} does not exist on ${origin.name}, whose volumes are: ${(await origin.inventory()).volumes.join(", ") || "none"}`,
+    );
+  if (content === "file" || (content === "device" && containers.length === 0))
+    throw new CommandFailed(
+      `${name} on ${origin.name} is a single file, or a device that is not mounted. Copy it with \`digitalocean-swarm ssh ${origin.name}\``,
+    );
+  return [...new Set(containers.filter(({ writes }) => writes).map(container => container.name))];
+}
+
+/**
+ * Creates a volume or a path from a tar archive, optionally gzipped. The node label that records the data's location is
+ * written only after the import is complete.
+ */
+export async function importData(
+  session: Session,
+  name: string,
+  to: string | undefined,
+  input: Readable,
+): Promise<void> {
+  const { cluster, report } = session;
+  if (!/^(\/.|[a-z\d][\w.-]+$)/i.test(name))
+    throw new CommandFailed(`"${name}" is neither a path nor a volume's name, such as shop_rows`);
+  const request = {
+    action: "import",
+    name,
+    to: to === undefined ? "" : nodeOf(cluster, to).hostname,
+  } as const;
+  await Manager.with(session, request, async manager => {
+    const plan = await manager.answer<{ to: string }>();
+    const target = new Disk(session, plan.to);
+    reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
+    const stdout = Readable.from(completeTar(input), { objectMode: false });
+    const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
+    await transfer(from, target.start("receive", name), bytes =>
+      report(`importing ${name} to ${target.name}: ${bytes}`),
+    ).catch((error: unknown) => {
+      throw new CommandFailed(
+        `${messageOf(error)}\nNo service will use the partially imported data. Import ${name} again`,
+      );
+    });
+    await manager.answer("done");
+    report(`${name} is on ${target.name}`);
+  });
+}
+
+/** Yields the bytes of a tar archive, decompressed if it is gzipped. @throws CommandFailed if the archive is truncated. */
+async function* completeTar(input: Readable): AsyncGenerator<Buffer> {
+  const chunks = input[Symbol.asyncIterator]() as NodeJS.AsyncIterator<Buffer, undefined>;
+  const { value: first = Buffer.alloc(0) } = await chunks.next();
+  const plain = first.subarray(0, GZIP.length).equals(GZIP) ? createGunzip() : new PassThrough();
+  plain.write(first);
+  // Errors can be ignored here, because the loop below throws them too.
+  pipeline(chunks, plain).catch(() => undefined);
+  let end: Buffer = Buffer.alloc(0);
+  for await (const chunk of plain as AsyncIterable<Buffer>) {
+    end = Buffer.concat([end, chunk.subarray(-END_BYTES)]).subarray(-END_BYTES);
+    yield chunk;
+  }
+  if (!end.equals(Buffer.alloc(END_BYTES)))
+    throw new CommandFailed("stdin is not a complete tar archive, plain or gzipped");
+}

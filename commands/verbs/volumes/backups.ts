@@ -1,0 +1,102 @@
+/** `volumes backup` and `volumes backups`: takes and lists the backups of volumes. */
+import { CommandFailed, eachOf, messageOf } from "../../common/process";
+import { bytesText, table } from "../../common/table";
+import type { Session } from "../../remote/session";
+import { Manager } from "../../remote/manager";
+
+const AT_A_TIME = 24;
+
+/** A backup that has passed its checks. */
+export interface Backup {
+  readonly name: string;
+  /** ISO time. */
+  readonly time: string;
+  /** The disk usage in bytes, or 0 if there were no files. */
+  readonly size: number;
+  /** The node that had the data. */
+  readonly node: string;
+  /** The ID of restic's snapshot. */
+  readonly id: string;
+  /** The folder of restic's repository, below the prefix. */
+  readonly repository: string;
+  /** Whether the job that writes the data had failed, or was still running. */
+  readonly isIncomplete?: boolean;
+  /** Whether the next backup is less than half as large. */
+  readonly isBeforeShrinking?: boolean;
+}
+
+export interface BackupList {
+  readonly prefix: string;
+  /** Sorted by name and time. */
+  readonly backups: readonly Backup[];
+  /** A message for each repository that could not be read. */
+  readonly errors: readonly string[];
+  /** The data whose backups were turned off after its last one. */
+  readonly off: readonly string[];
+  /** The data that the user has deleted by name after its last backup. */
+  readonly deleted: readonly string[];
+}
+
+interface NodeResult {
+  readonly hasSucceeded: boolean;
+  readonly lines: readonly string[];
+}
+
+/** Takes the backups of all nodes now. @throws CommandFailed if any has failed. */
+export async function backUp(session: Session): Promise<void> {
+  const { hostnames } = await Manager.request<{ hostnames: string[] }>(session, { action: "publish" });
+  if (hostnames.length === 0) session.report("no node has data to back up");
+  const { nodes, unlisted = [] } = session.cluster;
+  const hosts = [...nodes, ...unlisted];
+  // Nodes without data run too, which clears the error of their last run.
+  const failed = await eachOf(hosts, AT_A_TIME, async ({ name, hostname }) => {
+    const report = (line: string) => session.report(`${name}: ${line}`);
+    const { hasSucceeded, lines } = await backUpNode({ ...session, report }, name).catch(
+      (error: unknown) => ({ hasSucceeded: !hostnames.includes(hostname), lines: [messageOf(error)] }),
+    );
+    lines.forEach(report);
+    return hasSucceeded ? [] : name;
+  });
+  const names = [
+    ...failed.flat(),
+    ...hostnames.filter(name => !hosts.some(({ hostname }) => hostname === name)),
+  ];
+  if (names.length > 0)
+    throw new CommandFailed(
+      `not all data on ${names.join(", ")} was backed up; \`journalctl -u digitalocean-swarm-volume-backups\` there has the log`,
+    );
+}
+
+async function backUpNode(session: Session, node: string, mayWait = true): Promise<NodeResult> {
+  const result = await Manager.request<NodeResult | { wasBusy: true }>(
+    session,
+    { action: "backup", may_wait: mayWait },
+    node,
+  );
+  if (!("wasBusy" in result)) return result;
+  await Manager.request(session, { action: "publish" });
+  return backUpNode(session, node, false);
+}
+
+/**
+ * @param names - The data to list, together with the paths around it and inside it. Empty for all data.
+ * @param prefix - The prefix of another cluster's backups in the same bucket.
+ */
+export function listBackups(session: Session, names: readonly string[], prefix = ""): Promise<BackupList> {
+  return Manager.request(session, { action: "backups", names, prefix });
+}
+
+export const sizeOf = ({ size }: Backup): string => (size === 0 ? "empty" : bytesText(size));
+
+export function backupsText({ prefix, backups }: BackupList): string {
+  if (backups.length === 0) return `No backup was found under ${prefix}.\n`;
+  const rows = backups.map(backup => [
+    backup.name,
+    backup.time,
+    sizeOf(backup),
+    backup.node,
+    `${prefix}/${backup.repository}`,
+    backup.isIncomplete ? "incomplete" : backup.isBeforeShrinking ? "kept: the data shrank afterwards" : "",
+  ]);
+  return `${table(["DATA", "TIME", "SIZE", "NODE", "REPOSITORY", "NOTE"], rows)}\n`;
+}

@@ -1,0 +1,127 @@
+/** Decides which backup `volumes restore` uses, and what the user should know about that choice. */
+import { quote } from "../../../components/common/quote";
+import { CommandFailed } from "../../common/process";
+import { type Backup, type BackupList, sizeOf } from "./backups";
+
+const DAY_MS = 86_400_000;
+const DUMP_RECIPE = 'see "A large database" in docs/volume-backups.md';
+
+export interface RestoreOptions {
+  /** The latest time of the backup, as `parseTime` returns it. */
+  readonly at?: string;
+  /** The name of a new volume or path to restore into. */
+  readonly as?: string;
+  /** The node whose backups to use, if several nodes had data of this name. */
+  readonly from?: string;
+  readonly prefix?: string;
+  readonly yes?: boolean;
+}
+
+/** Returns the newest backup that the options allow. @throws CommandFailed if there is none, or the choice is not obvious. */
+export function chooseBackup(
+  { backups, prefix, off }: BackupList,
+  name: string,
+  options: RestoreOptions,
+): Backup {
+  const { at, from } = options;
+  const listed = "`digitalocean-swarm volumes backups` lists the backups";
+  const all = backups.filter(
+    backup =>
+      backup.name === name && backup.node === (from ?? backup.node) && backup.time <= (at ?? backup.time),
+  );
+  // Only its exact time selects an incomplete backup.
+  const found = all.filter(({ isIncomplete, time }) => !isIncomplete || time === at);
+  const [newest, incomplete] = [found.at(-1), all.at(-1)];
+  if (!newest && incomplete)
+    throw new CommandFailed(
+      `${name} has only incomplete backups. To get the last one, run ${restoreCommand([name], incomplete.time, options)}`,
+    );
+  if (!newest && off.includes(name))
+    throw new CommandFailed(`the backups of ${name} are off. Load its dump: ${DUMP_RECIPE}`);
+  if (!newest)
+    throw new CommandFailed(
+      `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` until ${at}` : ""} under ${prefix}; ${listed}`,
+    );
+  const nodes = new Set(new Map(found.map(({ repository, node }) => [repository, node])).values());
+  if (nodes.size > 1)
+    throw new CommandFailed(`${[...nodes].join(" and ")} each had their own ${name}: choose one with --from`);
+  const withFiles = found.findLast(({ size }) => size > 0) ?? newest;
+  if (withFiles !== newest && at === undefined)
+    throw new CommandFailed(
+      `the newest backup of ${name} is empty. To get the last one with files, run ${restoreCommand([name], withFiles.time, options)}; ${listed}`,
+    );
+  return newest;
+}
+
+/** Returns the command that restores other data or another time, with the same options. */
+export function restoreCommand(
+  names: readonly string[],
+  at: string,
+  { as, from, prefix }: RestoreOptions,
+): string {
+  const flags = Object.entries({ as, from, prefix }).flatMap(([key, value]) =>
+    value ? [`--${key}`, value] : [],
+  );
+  return `\`digitalocean-swarm volumes restore ${[...names, ...flags].map(quote).join(" ")} --at ${at}\``;
+}
+
+/** Returns the time that selects a backup, and the backups of other data that are closest to it. */
+export function commonTime({ backups }: BackupList, { time }: Backup, names: readonly string[]): string {
+  const distance = (backup: Backup) => Math.abs(Date.parse(backup.time) - Date.parse(time));
+  const closest = names.flatMap(name =>
+    backups
+      .filter(backup => backup.name === name && !backup.isIncomplete)
+      .sort((a, b) => distance(a) - distance(b))
+      .slice(0, 1),
+  );
+  return closest.reduce((latest, backup) => (backup.time > latest ? backup.time : latest), time);
+}
+
+/** Returns the reasons why the user may want another backup. */
+export function warningsOn({ backups, off }: BackupList, chosen: Backup, options: RestoreOptions): string[] {
+  const { name, time, repository } = chosen;
+  const own = backups.filter(backup => backup.repository === repository);
+  const command = (backup: Backup) => restoreCommand([name], backup.time, options);
+  return [
+    ...(off.includes(name)
+      ? [
+          `the backups of ${name} were turned off after ${own.at(-1)?.time ?? time}. For newer data, load its dump: ${DUMP_RECIPE}`,
+        ]
+      : []),
+    ...(chosen.isIncomplete
+      ? [`this backup of ${name} is incomplete: its job had failed, or was still running`]
+      : []),
+    ...own
+      .filter(
+        backup => backup.isIncomplete && backup.time > time && backup.time <= (options.at ?? backup.time),
+      )
+      .slice(-1)
+      .map(backup => `${name} has a newer backup, which is incomplete. ${command(backup)} restores that one`),
+    ...own
+      .filter(backup => backup.isBeforeShrinking && backup.time < time)
+      .map(
+        backup =>
+          `${name} shrank by more than half after its backup of ${backup.time} (${sizeOf(backup)}). ${command(backup)} restores that one`,
+      ),
+  ];
+}
+
+/**
+ * Returns why a restore without names leaves out data that no node has, if it does.
+ * @param missing - All data that no node has.
+ * @param isAwaited - Whether a service waits for the data.
+ */
+export function reasonToSkip(
+  { backups, off, deleted }: BackupList,
+  name: string,
+  missing: readonly string[],
+  isAwaited: boolean,
+): string | undefined {
+  const newest = (names: readonly string[]) =>
+    Math.max(...backups.filter(backup => names.includes(backup.name)).map(({ time }) => Date.parse(time)));
+  if (off.includes(name)) return `its backups are off. Load its dump: ${DUMP_RECIPE}`;
+  if (deleted.includes(name)) return "you have deleted it. To restore it, name it";
+  if (!isAwaited && newest([name]) < newest(missing.filter(other => !deleted.includes(other))) - DAY_MS)
+    return "its backups ended earlier than the others. To restore it, name it";
+  return undefined;
+}

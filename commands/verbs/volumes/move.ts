@@ -1,0 +1,138 @@
+/**
+ * `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks
+ * that the move is possible, and updates the node labels that record the data's location.
+ */
+import { nodeOf } from "../../pulumi/cluster";
+import { CommandFailed, messageOf } from "../../common/process";
+import { Disk } from "../../remote/disk";
+import type { Session } from "../../remote/session";
+import { Manager } from "../../remote/manager";
+import { awaitStop, type Hold } from "./hold";
+import { transfer } from "./transfer";
+
+type Plan =
+  | { readonly isThere: true; readonly old: readonly string[] }
+  | { readonly from: string; readonly names: readonly string[]; readonly uncreated: readonly string[] };
+
+interface Outcome {
+  /** The services whose placement constraints exclude the new node. */
+  readonly excluded: readonly string[];
+  /** The services that failed on the new node, each with the reason. */
+  readonly failures: readonly string[];
+  readonly wentBack: boolean;
+}
+
+/**
+ * Moves a volume or host path to another node. All other volumes and paths of the services that use it are moved too.
+ *
+ * @param from - The node to move from, if the volume or path exists on several nodes.
+ * @throws CommandFailed if the move fails. The message says whether the services now use the old or the new node's data.
+ */
+export async function move(session: Session, name: string, to: string, from?: string): Promise<void> {
+  const { cluster, report } = session;
+  const target = new Disk(session, nodeOf(cluster, to).hostname);
+  const source = from === undefined ? "" : nodeOf(cluster, from).hostname;
+  const old = await Manager.with(
+    session,
+    { action: "move", name, to: target.hostname, source },
+    async manager => {
+      const plan = await manager.answer<Plan>();
+      if ("isThere" in plan) {
+        report(`${name} is on ${target.name}`);
+        return plan.old.map(hostname => ({ name, disk: new Disk(session, hostname) }));
+      }
+      const origin = new Disk(session, plan.from);
+      const { names, uncreated } = plan;
+      const hold = await manager.answer<Hold>("go");
+      const { stopped } = hold;
+      try {
+        await awaitStop(session, origin, [...names, ...uncreated], hold);
+        // Check again the volumes that did not exist when the move was planned. If a task has created one since, fail,
+        // because its files would not be copied.
+        const found = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};
+        for (const [absent, { content }] of Object.entries(found)) {
+          if (content !== "missing")
+            throw new CommandFailed(
+              `${absent} was created while the move was starting: run this command again`,
+            );
+          report(`${absent} was never created on ${origin.name}, so only its record moves`);
+        }
+        for (const copied of names) await copy(session, copied, origin, target);
+      } catch (error) {
+        throw new CommandFailed(
+          `${messageOf(error)}\n${name} stays on ${origin.name}, and its services start there again`,
+        );
+      }
+      if (stopped.length > 0) report(`starting ${stopped.join(", ")}`);
+      const isDone = reportOutcome(session, await manager.answer<Outcome>("done"), name, origin, target);
+      return isDone ? names.map(copied => ({ name: copied, disk: origin })) : [];
+    },
+  );
+  for (const copy of old) await removeCopy(session, copy.name, copy.disk);
+}
+
+async function copy({ report }: Session, name: string, origin: Disk, target: Disk): Promise<void> {
+  const labels = Object.entries(
+    (JSON.parse(await origin.run("labels", name)) ?? {}) as Record<string, string>,
+  );
+  const receiving = target.start("receive", name, ...labels.map(label => label.join("=")));
+  await transfer(origin.start("send", name), receiving, bytes =>
+    report(`copying ${name} to ${target.name}: ${bytes}`),
+  );
+  report(`comparing both copies of ${name}`);
+  const [original, copied] = await Promise.all([origin, target].map(disk => disk.run("digest", name)));
+  if (original !== copied)
+    throw new CommandFailed(
+      `the copy of ${name} differs from the original: something wrote to the data during the move`,
+    );
+}
+
+/**
+ * Reports the outcome of a move, and returns whether the data can now be removed from the old node.
+ * @throws CommandFailed if a service failed.
+ */
+function reportOutcome(
+  { report }: Session,
+  { excluded, failures, wentBack }: Outcome,
+  name: string,
+  origin: Disk,
+  target: Disk,
+): boolean {
+  if (failures.length > 0) {
+    const now = wentBack
+      ? `${name} stays on ${origin.name}, and its services start there again`
+      : `Other services have started on the new copy, so ${name} is on ${target.name} now. The old copy stays on ${origin.name}`;
+    throw new CommandFailed(
+      [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), now].join("\n"),
+    );
+  }
+  report(`${name} is on ${target.name}`);
+  if (excluded.length > 0)
+    report(
+      `${excluded.join(", ")} stays stopped: its constraints exclude ${target.name}. Change them, and run \`pulumi up\`. The old copy stays on ${origin.name}; run this command again afterwards to remove it`,
+    );
+  return excluded.length === 0;
+}
+
+/**
+ * After a move, removes the volume from the old node. A host path is not removed, because other programs on the host may use
+ * it. Data that remains on the old node after a move does not prevent `pulumi up` from removing that node.
+ */
+async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
+  const { report } = session;
+  if (name.startsWith("/")) {
+    report(`the old ${name} stays on ${disk.name}: remove it there when you like`);
+    return;
+  }
+  const users = await disk.run("remove", name).catch((error: unknown) => {
+    throw new CommandFailed(`${name} was moved, but its old copy could not be removed: ${messageOf(error)}`);
+  });
+  if (users !== "") {
+    report(
+      `the old ${name} stays on ${disk.name}, as ${users.split("\n").join(", ")} still has it mounted. Stop that container, and run this command again`,
+    );
+    return;
+  }
+  await Manager.request(session, { action: "forget", name, hostname: disk.hostname });
+  report(`removed the old copy on ${disk.name}`);
+}

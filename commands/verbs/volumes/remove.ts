@@ -1,0 +1,41 @@
+/** `volumes remove`: deletes a volume that no service uses. */
+import { nodeOf } from "../../pulumi/cluster";
+import { CommandFailed } from "../../common/process";
+import { confirm } from "../../common/prompt";
+import { Disk } from "../../remote/disk";
+import type { Session } from "../../remote/session";
+import { Manager } from "../../remote/manager";
+
+export interface RemoveOptions {
+  readonly from?: string;
+  readonly yes?: boolean;
+}
+
+/** A host path only loses its record, because other programs on the host may use it. */
+export async function removeData(
+  session: Session,
+  name: string,
+  { from, yes }: RemoveOptions,
+): Promise<void> {
+  const source = from === undefined ? "" : nodeOf(session.cluster, from).hostname;
+  const request = { action: "remove", name, source } as const;
+  const disk = new Disk(session, (await Manager.request<{ from: string }>(session, request)).from);
+  const isPath = name.startsWith("/");
+  session.report(
+    isPath
+      ? `This ends the protection and the backups of ${name} on ${disk.name}. Its files stay.`
+      : `This deletes ${name} on ${disk.name}. Its backups stay.`,
+  );
+  if (!yes && !(await confirm())) throw new CommandFailed("nothing was removed");
+  // The manager checks again, because a deployment may have begun to use the data during the question.
+  await Manager.with(session, { ...request, source: disk.hostname }, async manager => {
+    await manager.answer();
+    const users = isPath ? "" : await disk.run("remove", name);
+    if (users)
+      throw new CommandFailed(
+        `${users.split("\n").join(", ")} has ${name} mounted: stop that container first`,
+      );
+    await manager.finish();
+  });
+  session.report(`${name} is removed`);
+}

@@ -1,0 +1,232 @@
+/** `volumes restore`: decides what goes where, and tells the user what that means for the application. */
+import { hostsOf, nodeOf } from "../../pulumi/cluster";
+import { CommandFailed, messageOf } from "../../common/process";
+import { confirm } from "../../common/prompt";
+import { type Backup, type BackupList, listBackups, sizeOf } from "./backups";
+import {
+  chooseBackup,
+  commonTime,
+  reasonToSkip,
+  restoreCommand,
+  type RestoreOptions,
+  warningsOn,
+} from "./choose-backup";
+import { Disk } from "../../remote/disk";
+import type { Session } from "../../remote/session";
+import { inspectData } from "./list";
+import { Manager } from "../../remote/manager";
+import { download, isInside, placesOf, planSwap, replaceData, type Swap } from "./swap";
+import type { Copy } from "../../inspect/data";
+
+/** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
+interface Item {
+  readonly backup: Backup;
+  readonly name: string;
+  readonly to: string;
+}
+
+/** What a restore means for the services of its data. */
+interface Effects {
+  /** Their other data, which is not restored. */
+  readonly staying: readonly string[];
+  readonly oneOffs: readonly string[];
+  readonly withPreStart: readonly string[];
+}
+
+const isCopyOf = (name: string) => (copy: Copy) =>
+  ["current", "held"].includes(copy.state) &&
+  (copy.name === name || Object.values(copy.patterns ?? {}).some(pattern => new RegExp(pattern).test(name)));
+
+/** Restores volumes and paths. @param words - Their names, and optionally a node. */
+export async function restore(
+  session: Session,
+  words: readonly string[],
+  options: RestoreOptions,
+): Promise<void> {
+  const node = hostsOf(session.cluster).find(
+    ({ name, hostname }) => words.length > 1 && [name, hostname].includes(words.at(-1) ?? ""),
+  );
+  const names = [...new Set(node ? words.slice(0, -1) : words)];
+  if (options.as !== undefined && names.length > 1)
+    throw new CommandFailed(`--as takes one volume, and ${names.at(-1) ?? ""} is not a node`);
+  const list = await listBackups(session, names, options.prefix);
+  if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
+  const items = names.map(name => ({
+    backup: chooseBackup(list, name, options),
+    name: options.as ?? name,
+    to: node?.hostname ?? "",
+  }));
+  await new Restore(session, list, options).run(items);
+}
+
+/** Restores all data that has a backup and that no node has. */
+export async function restoreMissing(session: Session, options: RestoreOptions): Promise<void> {
+  if (options.as !== undefined) throw new CommandFailed("--as needs the name of the volume to restore");
+  const [list, { copies, missed }] = await Promise.all([
+    listBackups(session, [], options.prefix),
+    inspectData(session),
+  ]);
+  const awaited = missed.map(({ name }) => name);
+  const names = [...new Set([...awaited, ...list.backups.map(({ name }) => name), ...list.off])];
+  const missing = names.filter(name => awaited.includes(name) || !copies.some(isCopyOf(name)));
+  const [errors, items] = [[...list.errors], [] as Item[]];
+  if (list.backups.length === 0)
+    errors.push(`there is no backup under ${list.prefix}; for those of another cluster, add --prefix`);
+  for (const name of names) {
+    const reason = !missing.includes(name)
+      ? "a node has it. To replace its files, name it"
+      : reasonToSkip(list, name, missing, awaited.includes(name));
+    try {
+      if (reason) session.report(`${name} is skipped, because ${reason}`);
+      else items.push({ backup: chooseBackup(list, name, options), name, to: "" });
+    } catch (error) {
+      errors.push(messageOf(error));
+    }
+  }
+  if (items.length > 0)
+    await new Restore(session, list, options)
+      .run(items)
+      .catch((error: unknown) => errors.push(messageOf(error)));
+  else if (options.at !== undefined)
+    errors.push("nothing was restored: name the volumes whose files you want to replace");
+  else if (errors.length === 0) session.report("no data is missing, so nothing was restored");
+  if (errors.length > 0) throw new CommandFailed(errors.join("\n"));
+}
+
+class Restore {
+  public constructor(
+    private readonly session: Session,
+    private readonly list: BackupList,
+    private readonly options: RestoreOptions,
+  ) {}
+
+  /** Existing data is replaced first, so that a service that waits for missing data starts with all of it restored. */
+  public async run(items: readonly Item[]): Promise<void> {
+    const { session, list, options } = this;
+    const { copies, missed } = await inspectData(session);
+    const swaps: Swap[] = [];
+    for (const item of items) {
+      // A service may wait for its own copy, while another node has data of the same name.
+      const isAwaited = !item.to && missed.some(({ name }) => name === item.name);
+      swaps.push(
+        ...(await this.swapFor(
+          item,
+          copies.filter(({ name }) => !isAwaited || name !== item.name),
+        )),
+      );
+    }
+    const names = items.map(({ name }) => name);
+    const effects = await Manager.request<Effects>(session, {
+      action: "check-restore",
+      names,
+      places: placesOf(swaps),
+    });
+    const warnings = [
+      ...items.flatMap(({ backup }) => warningsOn(list, backup, options)),
+      ...(await this.mixedStates(items, effects)),
+    ];
+    for (const warning of warnings) session.report(`warning: ${warning}`);
+    for (const { name, disk, backup, kept } of swaps)
+      session.report(
+        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts its services. Its present files are kept as ${kept}.`,
+      );
+    if (swaps.length > 0) {
+      if (!options.yes && !(await confirm())) throw new CommandFailed("nothing was restored");
+      await replaceData(session, swaps, options);
+    }
+    await this.addMissing(
+      items.filter(item => !swaps.some(({ name }) => name === item.name)),
+      missed.map(({ name }) => name),
+    );
+    reportMigrations(session, effects);
+  }
+
+  /** Returns a swap if a node has the data, or has a path that lay around it or inside it. */
+  private async swapFor({ backup, name, to }: Item, all: readonly Copy[]): Promise<Swap[]> {
+    // The import decides about a copy on a node that the program no longer has.
+    const hostnames = this.session.cluster.nodes.map(({ hostname }) => hostname);
+    const copies = all.filter(({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to));
+    const holders = new Set<string>();
+    for (const { hostname } of copies.filter(isCopyOf(name)))
+      if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
+        holders.add(hostname);
+    if (holders.size > 1)
+      throw new CommandFailed(`several nodes have a ${name}: name the node after the volume`);
+    const overlapping = copies.find(
+      copy =>
+        copy.state === "current" &&
+        (isInside(copy.name, name) || isInside(name, copy.name)) &&
+        this.list.backups.some(other => other.name === copy.name && other.node === backup.node),
+    );
+    const [hostname = overlapping?.hostname] = holders;
+    return hostname ? [await planSwap(new Disk(this.session, hostname), backup, name, copies)] : [];
+  }
+
+  /** Returns warnings if the services would get data of different times. */
+  private async mixedStates(items: readonly Item[], { staying }: Effects): Promise<string[]> {
+    const { session, options } = this;
+    const names = items.map(({ name }) => name);
+    const newest = items.map(({ backup }) => backup).reduce((a, b) => (b.time > a.time ? b : a));
+    if (staying.length === 0) {
+      const time = commonTime(this.list, newest, names);
+      return time === newest.time || options.as !== undefined || newest.isIncomplete
+        ? []
+        : [`${restoreCommand(names, time, options)} selects backups that are closer in time`];
+    }
+    const list = await listBackups(session, [...names, ...staying], options.prefix);
+    const more = staying.filter(
+      name => !list.off.includes(name) && list.backups.some(backup => backup.name === name),
+    );
+    const all = [...names, ...more];
+    const advice =
+      more.length > 0 && options.as === undefined
+        ? `. If they belong together, run this instead: ${restoreCommand(all, commonTime(list, newest, all), options)}`
+        : "";
+    return [
+      `the services of ${names.join(", ")} also write to ${staying.join(", ")}, which will stay at today's state${advice}`,
+    ];
+  }
+
+  /** Data that shared a node does so again. An inner path goes first, so that no service sees the outer one without it. */
+  private async addMissing(items: readonly Item[], awaited: readonly string[]): Promise<void> {
+    const { session, options } = this;
+    const [errors, places] = [[] as string[], new Map<string, string>()];
+    const depth = ({ name }: Item) => name.split("/").length;
+    for (const item of [...items].sort((a, b) => depth(b) - depth(a))) {
+      const { backup, name } = item;
+      const namesake = options.as
+        ? undefined
+        : session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
+      const to = item.to || (awaited.includes(name) ? "" : (places.get(backup.node) ?? namesake ?? ""));
+      try {
+        const isOuter = items.some(other => isInside(other.name, name));
+        const swaps = isOuter ? await this.swapFor(item, (await inspectData(session)).copies) : [];
+        if (swaps.length > 0) await replaceData(session, swaps, options);
+        else {
+          const hostname = await download(session, backup, name, to, options);
+          places.set(backup.node, hostname);
+          session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);
+        }
+      } catch (error) {
+        errors.push(messageOf(error));
+      }
+    }
+    if (errors.length > 0) throw new CommandFailed(errors.join("\n"));
+  }
+}
+
+function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effects): void {
+  const steps = [
+    ...oneOffs.map(name => `digitalocean-swarm run ${name}`),
+    ...withPreStart.map(
+      name => `digitalocean-swarm exec ${name} COMMAND, for each command of its \`pre_start\``,
+    ),
+  ];
+  if (steps.length > 0)
+    report(
+      [
+        "If the backup is older than your last migration, run that again. `pulumi up` does not repeat these:",
+        ...steps,
+      ].join("\n  "),
+    );
+}

@@ -1,0 +1,151 @@
+/** Puts backups on the nodes. Data arrives by the rules of an import, and replaces existing data only once it is verified. */
+import { quote } from "../../../components/common/quote";
+import { nodeOf } from "../../pulumi/cluster";
+import { CommandFailed, messageOf } from "../../common/process";
+import { type Backup, sizeOf } from "./backups";
+import type { RestoreOptions } from "./choose-backup";
+import type { Disk } from "../../remote/disk";
+import type { Session } from "../../remote/session";
+import { Manager } from "../../remote/manager";
+import { type Places } from "../../remote/requests";
+import { awaitStop, type Hold, reportCompleted } from "./hold";
+import { removeData } from "./remove";
+import type { Copy } from "../../inspect/data";
+
+/** The replacement of a volume's or a path's files with a backup. */
+export interface Swap {
+  readonly backup: Backup;
+  readonly name: string;
+  readonly disk: Disk;
+  /** The volume or path that has the backup before the swap, and the former files afterwards. */
+  readonly kept: string;
+  /** The paths of other data inside this one, relative to it. They keep their files. */
+  readonly inner: readonly string[];
+  /** The paths of other data around this one. */
+  readonly outer: readonly string[];
+}
+
+export const isInside = (name: string, folder: string): boolean => name.startsWith(`${folder}/`);
+
+export function placesOf(swaps: readonly Swap[]): Places {
+  const places: Record<string, string[]> = {};
+  for (const { disk, name } of swaps) (places[disk.hostname] ??= []).push(name);
+  return places;
+}
+
+export async function planSwap(
+  disk: Disk,
+  backup: Backup,
+  name: string,
+  copies: readonly Copy[],
+): Promise<Swap> {
+  const others = copies
+    .filter(copy => copy.hostname === disk.hostname && copy.state === "current")
+    .map(copy => copy.name)
+    .sort();
+  const outer = others.filter(other => isInside(name, other));
+  const inner = others.filter(other => isInside(other, name)).map(other => other.slice(name.length + 1));
+  // The former files go beside the outermost path, where no service sees them, but must stay on the same file system.
+  const mountPoint = outer.length > 0 ? (await disk.inspect([name], false))[name]?.fileSystem : undefined;
+  const beside = outer.find(other => other.length > (mountPoint ?? "").length) ?? name;
+  const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
+  return {
+    backup,
+    name,
+    disk,
+    kept: `${beside}${name.slice(beside.length).replaceAll("/", "-")}-${stamp}`,
+    inner,
+    outer,
+  };
+}
+
+/**
+ * Imports a backup as `name`, and returns the hostname of its node.
+ * @param to - A hostname, or empty to let the manager choose.
+ */
+export function download(
+  session: Session,
+  backup: Backup,
+  name: string,
+  to: string,
+  { prefix = "", without = [] }: RestoreOptions & { readonly without?: readonly string[] },
+): Promise<string> {
+  return Manager.with(session, { action: "import", name, to }, async manager => {
+    const node = nodeOf(session.cluster, (await manager.answer<{ to: string }>()).to);
+    reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
+    session.report(`restoring ${backup.name} of ${backup.time} (${sizeOf(backup)})`);
+    await Manager.request(session, { action: "fetch", backup, name, prefix, without }, node.name).catch(
+      (error: unknown) => {
+        throw new CommandFailed(
+          `${backup.name} was not restored: ${messageOf(error)}\nTry again, or choose an earlier backup with --at`,
+        );
+      },
+    );
+    await manager.answer("done");
+    return node.hostname;
+  });
+}
+
+/** Downloads all backups, and then swaps them in during one stop of their services. */
+export async function replaceData(
+  session: Session,
+  swaps: readonly Swap[],
+  options: RestoreOptions,
+): Promise<void> {
+  const downloaded: Swap[] = [];
+  const unchanged = (error: unknown) => {
+    const left = downloaded.map(swap => `To delete the downloaded backup of ${swap.name}: ${removal(swap)}`);
+    throw new CommandFailed([messageOf(error), "No data was replaced.", ...left].join("\n"));
+  };
+  for (const swap of swaps) {
+    await download(session, swap.backup, swap.kept, swap.disk.hostname, {
+      ...options,
+      without: swap.inner,
+    }).catch(unchanged);
+    downloaded.push(swap);
+  }
+  const disks = [...new Map(swaps.map(({ disk }) => [disk.hostname, disk])).values()];
+  const on = ({ hostname }: Disk) => swaps.filter(({ disk }) => disk.hostname === hostname);
+  const exchange = (disk: Disk) =>
+    Manager.request(
+      session,
+      { action: "swap", swaps: on(disk).map(({ name, kept, inner }) => ({ name, kept, inner })) },
+      disk.name,
+    );
+  await Manager.with(session, { action: "stop-for-swap", places: placesOf(swaps) }, async manager => {
+    const holds = await manager.answer<Record<string, Hold>>().catch(unchanged);
+    for (const disk of disks) {
+      const [hold, names] = [holds[disk.hostname], on(disk).flatMap(({ name, outer }) => [name, ...outer])];
+      if (hold) await awaitStop(session, disk, names, hold).catch(unchanged);
+    }
+    for (const [i, disk] of disks.entries())
+      await exchange(disk).catch(async (error: unknown) => {
+        for (const done of disks.slice(0, i)) await exchange(done);
+        throw new CommandFailed(
+          `the files on ${disk.name} may not have been swapped: ${messageOf(error)}\nRun the command again`,
+        );
+      });
+    await manager.finish();
+  });
+  for (const swap of swaps) {
+    const advice = (await removeIfEmpty(session, swap))
+      ? ""
+      : `. To delete its former files: ${removal(swap)}`;
+    session.report(`${swap.name} is restored, and its services are starting${advice}`);
+  }
+}
+
+/** A path that only had other data inside it leaves no files to keep. */
+async function removeIfEmpty(session: Session, { kept, inner, disk }: Swap): Promise<boolean> {
+  if (inner.length === 0 || (await disk.run("remove_if_empty", kept))) return false;
+  await removeData({ ...session, report: () => undefined }, kept, { yes: true });
+  return true;
+}
+
+/** `volumes remove` deletes no files of a host path. */
+function removal({ kept, disk }: Swap): string {
+  const files = kept.startsWith("/")
+    ? ` && digitalocean-swarm ssh ${disk.name} ${quote(`rm -r ${quote(kept)}`)}`
+    : "";
+  return `digitalocean-swarm volumes remove ${quote(kept)}${files}`;
+}

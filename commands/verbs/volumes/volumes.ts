@@ -1,0 +1,74 @@
+/** The `volumes` command and its subcommands, which docs/data.md describes. */
+import { type Json, show } from "../../common/print";
+import { CommandFailed } from "../../common/process";
+import type { Source } from "../../pulumi/cli";
+import { clusterToChange, currentCluster } from "../../pulumi/current-cluster";
+import { inSession } from "../../remote/session";
+import { exportData, type ExportOptions, importData } from "./archive";
+import { backUp, backupsText, listBackups } from "./backups";
+import type { RestoreOptions } from "./choose-backup";
+import { listData, listText } from "./list";
+import { move as moveData } from "./move";
+import { removeData, type RemoveOptions } from "./remove";
+import { restore as restoreData, restoreMissing } from "./restore";
+
+export async function main(source: Source, options: Json): Promise<void> {
+  const cluster = await currentCluster(source);
+  show(options, await inSession(cluster, listData), data => listText(cluster, data));
+}
+
+export async function move(
+  source: Source,
+  name: string,
+  node: string,
+  { from }: ExportOptions,
+): Promise<void> {
+  await inSession(await clusterToChange(source), session => moveData(session, name, node, from));
+}
+
+export async function exportArchive(source: Source, name: string, options: ExportOptions): Promise<void> {
+  if (process.stdout.isTTY)
+    throw new CommandFailed("this command writes a tar archive to stdout: add `>data.tar`");
+  const cluster = await (options.stop ? clusterToChange : currentCluster)(source);
+  await inSession(cluster, session => exportData(session, name, options, process.stdout));
+}
+
+export async function importArchive(source: Source, name: string, node?: string): Promise<void> {
+  if (process.stdin.isTTY)
+    throw new CommandFailed("this command reads a tar archive from stdin: add `<data.tar`");
+  await inSession(await clusterToChange(source), session => importData(session, name, node, process.stdin));
+}
+
+export async function remove(source: Source, name: string, options: RemoveOptions): Promise<void> {
+  await inSession(await clusterToChange(source), session => removeData(session, name, options));
+}
+
+export async function backup(source: Source): Promise<void> {
+  await inSession(await clusterToChange(source), backUp);
+}
+
+export async function backups(
+  source: Source,
+  name: string | undefined,
+  options: Json & { readonly prefix?: string },
+): Promise<void> {
+  const found = await inSession(await currentCluster(source), session =>
+    listBackups(session, name ? [name] : [], options.prefix),
+  );
+  show(
+    options,
+    { ...found, backups: found.backups.filter(own => own.name === (name ?? own.name)) },
+    backupsText,
+  );
+  if (found.errors.length > 0) throw new CommandFailed(found.errors.join("\n"));
+}
+
+export async function restore(
+  source: Source,
+  words: readonly string[],
+  options: RestoreOptions,
+): Promise<void> {
+  await inSession(await clusterToChange(source), session =>
+    words.length === 0 ? restoreMissing(session, options) : restoreData(session, words, options),
+  );
+}

@@ -1,0 +1,147 @@
+"""The manager's part of the command `run`. If the command is interrupted, the timer records the result."""
+
+import subprocess
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from threading import Lock, Thread
+from typing import IO, Optional
+
+from cli.dialog import COMMAND, Refusal, reply
+from client.inspect import list_objects, tasks_of_services
+from client.logs import LOG_SECONDS
+from client.parse import parse_services
+from client.update import update_service
+from jobs.runs import NO_STATUS, finish_runs, inspect_jobs, job_of, outcome_of, settled, start
+from model.service import Lifecycle, Service, State, Task
+from model.spec import Restart, Scale, ServiceSpec
+from shared.service_labels import LIFECYCLE_LABEL, SCALE_LABEL
+
+POLL_SECONDS = 1
+
+
+class Output:
+    """Sends a run's log to the CLI. The log can be read several times, and each line is sent once."""
+
+    def __init__(self) -> None:
+        self.sent = {"stdout": 0, "stderr": 0}
+        self.lock = Lock()
+
+    def read(self, *args: str) -> tuple["subprocess.Popen[str]", list[Thread]]:
+        command, pipe = ["docker", "service", "logs", "--raw", *args], subprocess.PIPE
+        process = subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, errors="replace")
+        threads = [
+            Thread(target=self.forward, args=pair, daemon=True)
+            for pair in zip(self.sent, (process.stdout, process.stderr))
+        ]
+        for thread in threads:
+            thread.start()
+        return process, threads
+
+    def forward(self, stream: str, lines: IO[str]) -> None:
+        for number, line in enumerate(lines, 1):
+            with self.lock:
+                if number > self.sent[stream]:
+                    self.sent[stream] = number
+                    reply({stream: line})
+
+
+def run(name: str) -> None:
+    services = parse_services(list_objects(COMMAND, "services"), list_objects(COMMAND, "tasks"))
+    runnable = [own.name for own in services.values() if own.spec.defines_job or own.is_one_off_of_a_file]
+    if name not in runnable:
+        raise Refusal(
+            f"{name} is a service; the jobs and one-offs are: {', '.join(sorted(runnable)) or 'none'}"
+        )
+    if services[name].spec.defines_job:
+        run_job(name)
+    else:
+        run_one_off(services[name])
+
+
+def running_already(name: str) -> Refusal:
+    return Refusal(f"{name} is running already; `digitalocean-swarm logs --follow {name}` shows that run")
+
+
+def run_one_off(service: Service) -> None:
+    """Runs the service itself again. So it keeps its registry login, a deployment waits for it, and `status`
+    reports its failure."""
+    name, earlier = service.name, {task.id for task in service.tasks}
+    if service.live_tasks:
+        raise running_already(name)
+    if service.spec.mode.is_global or service.spec.replicas > 1:
+        raise Refusal(
+            f"{name} has several tasks, and `run` follows only one: change the service, and deploy it"
+        )
+    update_service(COMMAND, service.id, once_more)
+
+    def tasks() -> Optional[Sequence[Task]]:
+        listed = list_objects(COMMAND, "services", id=[service.id])
+        current = parse_services(listed, tasks_of_services(COMMAND, [service.id])).get(name)
+        return [task for task in current.tasks if task.id not in earlier] if current else None
+
+    task = follow(name, tasks)
+    status, error = outcome_of(task) if task else (NO_STATUS, "it was removed before it ended")
+    reply({"status": status, "error": error})
+
+
+def once_more(spec: ServiceSpec) -> ServiceSpec:
+    spec = spec.with_labels({LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}).forced()
+    if spec.mode.is_job:
+        return spec.changed(Mode={spec.mode.value: {"MaxConcurrent": 1, "TotalCompletions": 1}})
+    return (
+        spec.with_replicas(1)
+        .with_labels({SCALE_LABEL: Scale.FILE.value})
+        .with_template(spec.template.with_restart(Restart.NONE))
+        .changed(UpdateConfig={**spec.update_config, "FailureAction": "continue"})
+    )
+
+
+def run_job(name: str) -> None:
+    finish_runs(COMMAND)
+    job, now = job_of(inspect_jobs(COMMAND), name), time.time()
+    history = settled(job, now)
+    if not job.triggers.manual:
+        raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
+    if history.started:
+        raise running_already(name)
+    start(job, replace(history, started=now))
+
+    def tasks() -> Optional[Sequence[Task]]:
+        current = job_of(inspect_jobs(COMMAND), name)
+        return current.run.tasks if current.run and current.history.started == now else None
+
+    follow(name, tasks)
+    finish_runs(COMMAND)
+    history = job_of(inspect_jobs(COMMAND), name).history
+    if history.last_started != now:
+        raise Refusal(f"the run of {name} was removed before it ended")
+    reply({"status": history.status, "error": history.error})
+
+
+def follow(name: str, poll: Callable[[], Optional[Sequence[Task]]]) -> Optional[Task]:
+    """Streams the log of a run's task, and returns the task once it has ended. poll: returns the run's
+    tasks, or None if the run was removed."""
+    output, shown = Output(), ""
+    follower: Optional[subprocess.Popen[str]] = None
+    try:
+        while (tasks := poll()) is not None:
+            task = next(iter(tasks), None)
+            if task and not task.is_live:
+                process, threads = output.read(task.id)
+                for thread in threads:
+                    thread.join(LOG_SECONDS)
+                process.kill()
+                return task
+            if task and task.state is State.RUNNING and not follower:
+                follower = output.read("--follow", task.id)[0]
+            with output.lock:
+                if task and task.error not in ("", shown):
+                    reply({"progress": f"{name} waits: {(shown := task.error)}"})
+                # This keeps the CLI waiting, and raises an error if it has exited.
+                print(flush=True)
+            time.sleep(POLL_SECONDS)
+    finally:
+        if follower:
+            follower.kill()
+    return None

@@ -1,0 +1,41 @@
+"""Lists the services with their tasks and nodes, so that the CLI can resolve a name. Checks nothing."""
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from cli.dialog import COMMAND, Refusal, reply
+from shared.engine import EngineError, Json, ask, look_at_engine
+from shared.progress import retry
+from shared.service_labels import RUN_LABEL, UNAVAILABLE_LABEL
+
+
+def services() -> None:
+    def listed(kind: str, filters: Json) -> list[Json]:
+        return retry(COMMAND, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
+
+    hidden = {RUN_LABEL, UNAVAILABLE_LABEL}
+    with on_a_manager():
+        shown = [own for own in listed("services", {}) if hidden.isdisjoint(own["Spec"].get("Labels") or {})]
+        tasks = listed("tasks", {"desired-state": ["running"]})
+        reply({"nodes": listed("nodes", {}), "services": shown, "tasks": tasks})
+
+
+@contextmanager
+def on_a_manager() -> Iterator[None]:
+    """Explains why this node could not read the swarm."""
+    try:
+        yield
+    except EngineError as error:
+        raise Refusal("the swarm has no leader" if error.passes else node_problem() or str(error)) from error
+
+
+def node_problem() -> str:
+    here = look_at_engine().get("Swarm")
+    if not here:
+        return "its Docker engine does not respond"
+    if here["LocalNodeState"] == "locked":
+        return "the manager is locked"
+    if not here["ControlAvailable"]:
+        return f"the node is not a manager of a swarm (state: {here['LocalNodeState']})"
+    return ""

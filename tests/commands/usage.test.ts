@@ -1,0 +1,144 @@
+/** Runs each verb in this process, with a fake Pulumi CLI and an SSH that reaches no host. */
+import { execFileSync } from "node:child_process";
+import * as path from "node:path";
+
+import type { Command } from "commander";
+
+import { STATE_FORMAT } from "../../components/last-state/format";
+import { FakePrograms } from "./fake-programs";
+import { OUTPUTS } from "./fixtures";
+
+const secret = (value: unknown) => ({
+  "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
+  plaintext: JSON.stringify(value),
+});
+const newProgram = () => {
+  jest.resetModules();
+  return jest.requireActual<{ program: Command }>("../../commands/usage/program").program;
+};
+
+let fake: FakePrograms;
+beforeEach(() => {
+  fake = new FakePrograms({
+    pulumi: 'if [ "$1" = config ]; then echo {}; else cat "$DIR/state"; fi',
+    ssh: "exit 255",
+  });
+  for (const stream of [process.stdout, process.stderr]) jest.spyOn(stream, "write").mockReturnValue(true);
+  process.setMaxListeners(0);
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  process.exitCode = undefined;
+  fake.remove();
+});
+
+async function run(line: string, stateFormat = STATE_FORMAT) {
+  const outputs = { ...OUTPUTS, sshPrivateKey: secret(OUTPUTS.sshPrivateKey) };
+  const resources = [
+    { type: "pulumi:pulumi:Stack", urn: "stack", outputs },
+    { type: "digitalocean-swarm:index:SwarmCluster", urn: "cluster", outputs: { ...outputs, stateFormat } },
+  ];
+  fake.write("state", JSON.stringify({ deployment: { resources } }));
+  const terminals = [process.stdin.isTTY, process.stdout.isTTY] as const;
+  process.stdin.isTTY = process.stdout.isTTY = false;
+  const error = await newProgram()
+    .parseAsync(line.split(" "), { from: "user" })
+    .then(() => "", String);
+  [process.stdin.isTTY, process.stdout.isTTY] = terminals;
+  const calls = fake.calls();
+  const of = (start: string) => calls.filter(call => call.startsWith(start));
+  return { error, reads: of("pulumi stack"), logins: of("ssh") };
+}
+
+const READING = [
+  "status",
+  "logs web",
+  "exec web",
+  "ssh web-0",
+  "topology",
+  "volumes",
+  "volumes backups",
+  "volumes export rows",
+];
+const CHANGING = [
+  ...["restart web", "run dump", "replace web --yes", "take-back", "volumes backup", "volumes restore"],
+  ...["volumes move rows web-0", "volumes export rows --stop", "volumes import rows", "volumes remove rows"],
+];
+
+test.each([...READING, ...CHANGING, "unlock", "bundle", "orphans"])(
+  "`%s --stack prod` reads that stack, once",
+  async line => {
+    expect((await run(`${line} --stack prod`)).reads).toEqual([expect.stringContaining(" --stack prod ")]);
+  },
+);
+
+test.each([
+  ["--stack prod exec web ls", true],
+  ["exec --stack prod web ls", true],
+  ["exec web --stack=prod ls", true],
+  ["exec web ls --stack prod", false],
+  ["ssh web-0 --stack=prod ls", true],
+  ["ssh web-0 ls --stack prod", false],
+  ["volumes --stack prod backups", true],
+])("`%s` selects the stack: %s", async (line, selects) => {
+  const { reads, logins } = await run(line);
+  expect(reads.map(call => call.includes("--stack prod"))).toEqual([selects]);
+  expect(logins.join().includes("--stack")).toBe(line.startsWith("ssh") && !selects);
+});
+
+test.each(["--stack prod restart web --stack dev", "--stack prod exec web --stack dev"])(
+  "`%s` is refused",
+  async line => {
+    expect(await run(line)).toEqual({
+      error: expect.stringContaining("given twice") as string,
+      reads: [],
+      logins: [],
+    });
+  },
+);
+
+test.each([...READING, ...CHANGING])(
+  "with a newer state format, `%s` runs only if it changes nothing",
+  async line => {
+    const { error, logins } = await run(line, STATE_FORMAT + 1);
+    const changes = CHANGING.includes(line);
+    expect([error.includes("a newer version"), logins.length === 0]).toEqual([changes, changes]);
+  },
+);
+
+test("the help names `pulumi up`, and then the daily verbs", () => {
+  expect(newProgram().helpInformation()).toMatch(
+    /`pulumi up`[^]*Daily commands:\n {2}status[^]*restart[^]*Setup:\n {2}init/,
+  );
+});
+
+test.each([
+  "status --json --watch",
+  "context --tls --remove",
+  "unlock --json",
+  "doctor --json --config --address",
+  "topology --svg --json",
+  "bundle --lines --config",
+  "replace --parallel --yes",
+  "orphans --json --stack",
+  "image --region --size --from --docker-version --docker-mirror --json --config",
+  "logs --follow --tail --since --timestamps",
+  "exec --node --user",
+])("the released `%s` is still there", line => {
+  const [name, ...flags] = line.split(" ");
+  const { options = [] } = newProgram().commands.find(command => command.name() === name) ?? {};
+  expect(options.map(({ long }) => long)).toEqual(expect.arrayContaining(flags));
+});
+
+test("the daily verbs, except `status`, load no library but the parser of the command line", () => {
+  const script = `require("sucrase/register/ts");
+    require("./commands/common/print");
+    const before = new Set(Object.keys(require.cache));
+    for (const file of ["../usage/program", "logs", "exec", "restart", "run", "ssh", "volumes/volumes"]) require("./commands/verbs/" + file);
+    console.log(Object.keys(require.cache).filter(file => !before.has(file)).join("\\n"));`;
+  const loaded = execFileSync(process.execPath, ["-e", script], {
+    cwd: path.join(__dirname, "../.."),
+    encoding: "utf8",
+  });
+  expect([...new Set(loaded.match(/(?<=node_modules\/)[^/]+/g))]).toEqual(["commander"]);
+});

@@ -1,0 +1,62 @@
+/** `logs`, `exec` and `restart` on the README's example. */
+import * as assert from "node:assert/strict";
+
+import type { Example } from "../first-example";
+import { pageOf } from "../https";
+import { say } from "../make-world";
+import type { Storage } from "../storage";
+
+/** The cluster must have volume backups in `storage`. */
+export async function dailyCommands({ reader, site, swarm }: Example, storage: Storage): Promise<void> {
+  const onHost = (script: string) => reader.run(`digitalocean-swarm ssh manager-0 --stack prod '${script}'`);
+  const containers = (name: string) => onHost(`docker ps --quiet --filter name=${name}`);
+
+  storage.fault = "hangs";
+  assert.match(await swarm("logs db --stack prod"), /ready to accept connections/);
+  assert.match(await swarm("exec web --stack prod echo --stack dev"), /^--stack dev$/m);
+  await swarm("exec web sh -c 'exit 7'", 7);
+  storage.fault = undefined;
+
+  for (const [name, order] of [
+    ["web", /^start die start die$/],
+    ["db", /^die start$/],
+  ] as const) {
+    const since = await onHost("date +%s");
+    // Follow the events, because Docker keeps only the last few.
+    const filters = `-f event=start -f event=die -f label=com.docker.swarm.service.name=shop_${name}`;
+    await onHost(
+      `timeout 600 docker events --since ${since} ${filters} --format {{.Action}} &>/tmp/${name} </dev/null &`,
+    );
+    say(await swarm(`restart ${name}`));
+    assert.match(await onHost(`xargs </tmp/${name}`), order);
+    await pageOf(site);
+  }
+  const restarted = await containers("shop_");
+  await reader.run("pulumi up --yes --skip-preview --expect-no-changes");
+  await reader.run(
+    "pulumi config set --path stacks.shop.timeoutSeconds 601 && pulumi up --yes --skip-preview",
+  );
+  assert.equal(await containers("shop_"), restarted);
+
+  await onHost(
+    'flock swarm-stacks/shop timeout 600 sh -c "touch /tmp/held; while [ -e /tmp/held ]; do sleep 0.1; done" &>/dev/null </dev/null &',
+  );
+  assert.match(await swarm("restart web", 2), /shop is being deployed/);
+  await onHost("rm /tmp/held");
+
+  const flags =
+    "--label com.docker.stack.namespace=api --update-order start-first --mount type=bind,src=/tmp,dst=/host,ro --health-cmd true --health-interval 1s";
+  await onHost(
+    `docker service create --quiet --no-resolve-image --name api_api ${flags} --entrypoint sh postgres:17 -c "[ ! -e /host/broken ] && exec sleep 3600"`,
+  );
+  const old = await containers("api_api");
+  await onHost("touch /tmp/broken");
+  const failure = await swarm("restart api", 1);
+  say(failure);
+  assert.match(failure, /exit \(1\).*old tasks keep running/);
+  assert.equal(await containers("api_api"), old);
+  await onHost("rm /tmp/broken");
+  await swarm("restart api");
+  assert.notEqual(await containers("api_api"), old);
+  await onHost("docker service rm api_api");
+}

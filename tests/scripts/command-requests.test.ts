@@ -1,0 +1,21 @@
+import { spawnSync } from "node:child_process";
+
+import { IMPORTER, packModules } from "../../commands/remote/python";
+import { ACTIONS, callOf, type Request } from "../../commands/remote/requests";
+
+test.each(ACTIONS)("the request %s uploads exactly the modules that Python imports for it", action => {
+  const call = callOf({ action } as Request);
+  const script = `${IMPORTER}
+import cli.main
+from ${call.module} import ${call.function}
+print(sorted(sources.keys() - sys.modules.keys()))`;
+  const input = `${packModules("cli.main", call.module)}\n`;
+  expect(spawnSync("python3", ["-BIS", "-c", script], { input, encoding: "utf8" })).toMatchObject({
+    stderr: "",
+    stdout: "[]\n",
+  });
+});
+
+test("the request of `logs` and `exec` stays small", () => {
+  expect(packModules("cli.main", callOf({ action: "services" }).module).length).toBeLessThan(10_000);
+});
