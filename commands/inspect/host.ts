@@ -3,10 +3,10 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import type { Ssh } from "../remote/ssh";
-import type { Finding } from "./finding";
 import { type Inventory, inventoryIn } from "../remote/inventory";
+import type { Ssh } from "../remote/ssh";
 import type { EngineInfo } from "./engine-objects";
+import type { Finding } from "./finding";
 import { tasksIn, type TaskView } from "./listeners";
 
 const SCRIPT = [

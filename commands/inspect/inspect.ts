@@ -2,8 +2,8 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Cluster } from "../pulumi/cluster";
 import { eachOf } from "../common/process";
+import type { Cluster } from "../pulumi/cluster";
 import { type Ssh, TOO_SLOW } from "../remote/ssh";
 import { type HostView, inspectHost } from "./host";
 import { type Inspected, inspected, querySwarm, type SwarmView } from "./swarm";

@@ -2,14 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { PortRoute, Route } from "../../components/network/url-check";
-import { type Cluster, managerNames } from "../pulumi/cluster";
 import { CommandFailed, messageOf } from "../common/process";
+import { type Cluster, managerNames } from "../pulumi/cluster";
+import { Manager } from "../remote/manager";
 import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
-import type { Finding } from "./finding";
-import { Manager } from "../remote/manager";
 import type { DataView } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
+import type { Finding } from "./finding";
 
 /** How long the control endpoint may take before the other managers are asked too. */
 const HEAD_START_MS = 3000;

@@ -4,10 +4,10 @@ import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 
-import { nodeOf } from "../pulumi/cluster";
 import { CommandFailed, waitForExit } from "../common/process";
-import type { Session } from "./session";
+import { nodeOf } from "../pulumi/cluster";
 import { type Inventory, inventoryIn } from "./inventory";
+import type { Session } from "./session";
 
 const SCRIPT = ["scripts/inventory.sh", "scripts/disk.sh"]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))

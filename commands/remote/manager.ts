@@ -2,12 +2,12 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createInterface } from "node:readline";
 
+import { CommandFailed, type ExitStatus, waitForExit } from "../common/process";
+import { Disk } from "./disk";
 import { IMPORTER, packModules } from "./python";
 import { callOf, type Request } from "./requests";
-import { CommandFailed, type ExitStatus, waitForExit } from "../common/process";
-import { CONTROL } from "./ssh-files";
-import { Disk } from "./disk";
 import type { Session } from "./session";
+import { CONTROL } from "./ssh-files";
 
 const LOADER = `${IMPORTER}
 import os

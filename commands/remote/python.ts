@@ -34,8 +34,8 @@ export function packModules(...names: readonly string[]): string {
     wanted.add(name.replace(/\.\w+$/, ""));
     for (const [, plain, from = plain ?? "", members = ""] of source.matchAll(IMPORT)) {
       wanted.add(from);
-      // Leave out classes, which a case-insensitive file system could mistake for modules.
-      for (const member of members.match(/\b[a-z_]\w*/g) ?? []) wanted.add(`${from}.${member}`);
+      // Leave out aliases, and classes, which a case-insensitive file system could mistake for modules.
+      for (const member of members.match(/(?<! as )\b[a-z_]\w*/g) ?? []) wanted.add(`${from}.${member}`);
     }
   }
   return deflateSync(JSON.stringify(sources)).toString("base64");

@@ -1,5 +1,5 @@
-import type { Cluster } from "../pulumi/cluster";
 import { report } from "../common/print";
+import type { Cluster } from "../pulumi/cluster";
 import { Ssh } from "./ssh";
 
 /** A cluster, SSH access to its hosts, and a callback for progress messages. */

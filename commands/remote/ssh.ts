@@ -4,7 +4,6 @@ import { constants, tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { quote } from "../../components/common/quote";
-import type { Cluster } from "../pulumi/cluster";
 import {
   type Result,
   run,
@@ -13,6 +12,7 @@ import {
   startPiped,
   TERMINATION_SIGNALS,
 } from "../common/process";
+import type { Cluster } from "../pulumi/cluster";
 import { shareConnection, writeSshFiles } from "./ssh-files";
 
 /** The exit status of ssh if it could not connect or lost the connection. */

@@ -80,7 +80,7 @@ function addBackups(volumes: Command): void {
     .argument(
       "[names...]",
       "volumes or paths, optionally followed by their node; by default all data that no node has",
-      (name: string, earlier: readonly string[] = []) => [...earlier, NAME[2](name)],
+      (name: string, earlier?: readonly string[]) => [...(earlier ?? []), NAME[2](name)],
     )
     .option("--at <time>", "use the last backup until this day or time in UTC, such as 2026-12-24", parseTime)
     .option("--as <name>", "restore into this volume or path instead", NAME[2])

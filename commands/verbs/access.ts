@@ -6,13 +6,13 @@ import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { Api } from "../common/api";
-import { clusterOf } from "../pulumi/current-cluster";
 import { print } from "../common/print";
-import { readConfig } from "../pulumi/config";
-import { wantedOf } from "../pulumi/wanted";
-import type { Source } from "../pulumi/cli";
 import { CommandFailed } from "../common/process";
+import type { Source } from "../pulumi/cli";
+import { readConfig } from "../pulumi/config";
+import { clusterOf } from "../pulumi/current-cluster";
 import { readStack, readState, tagsIn } from "../pulumi/state";
+import { wantedOf } from "../pulumi/wanted";
 
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */
 const MAX_WAIT_SECONDS = 120;

@@ -1,13 +1,13 @@
 /** Creates and removes Docker contexts, with which `docker --context NAME` connects to the cluster. */
-import type { Source } from "../pulumi/cli";
-import { currentCluster } from "../pulumi/current-cluster";
-import { print } from "../common/print";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import * as path from "node:path";
 
-import type { Cluster, DockerApi } from "../pulumi/cluster";
+import { print } from "../common/print";
 import { CommandFailed, run } from "../common/process";
+import type { Source } from "../pulumi/cli";
+import type { Cluster, DockerApi } from "../pulumi/cluster";
+import { currentCluster } from "../pulumi/current-cluster";
 import { CONTROL, writeSshFiles } from "../remote/ssh-files";
 
 export async function main(

@@ -2,9 +2,9 @@
 import { Command } from "commander";
 
 import { containerOf, serviceIn, withServices } from "../inspect/services";
+import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { STACK_FLAG, withExecOptions, withStack } from "../usage/options";
-import type { Source } from "../pulumi/cli";
 
 const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
 

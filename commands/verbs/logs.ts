@@ -4,10 +4,10 @@ import { CommandFailed } from "../common/process";
 import { stackOf } from "../inspect/facts";
 import { isNamed, servicesIn, withServices } from "../inspect/services";
 import type { JobList, JobStatus, ServiceList } from "../inspect/swarm";
+import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
 import type { Ssh } from "../remote/ssh";
-import type { Source } from "../pulumi/cli";
 
 const JOB_LABEL = "digitalocean-swarm.job";
 

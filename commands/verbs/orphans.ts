@@ -2,13 +2,13 @@
  * Finds droplets that have the cluster's tag but are not in the stack's state. Such a droplet is left behind if `pulumi up`
  * is killed while DigitalOcean creates it. The droplet is billed, but is not a node of the swarm.
  */
+import { Api } from "../common/api";
+import { EXIT_PROBLEM, type Json, show } from "../common/print";
+import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
-import { wantedOf } from "../pulumi/wanted";
-import { EXIT_PROBLEM, type Json, show } from "../common/print";
-import { Api } from "../common/api";
-import { CommandFailed } from "../common/process";
 import { DROPLET, readState, type StateResource, tagsIn } from "../pulumi/state";
+import { wantedOf } from "../pulumi/wanted";
 
 /** A droplet that is not in the stack's state. */
 export interface Orphan {

@@ -1,9 +1,9 @@
 /** `restart`: replaces the tasks of a service. See components/scripts/cli/restart.py. */
-import { serviceIn, withServices } from "../inspect/services";
 import { EXIT_PROBLEM, print, report } from "../common/print";
+import { serviceIn, withServices } from "../inspect/services";
+import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
-import type { Source } from "../pulumi/cli";
 
 interface Outcome {
   readonly error?: string;

@@ -1,9 +1,9 @@
 /** `run`: runs a job or a one-off now. See components/scripts/cli/run.py. */
-import { serviceIn, withServices } from "../inspect/services";
 import { report } from "../common/print";
+import { serviceIn, withServices } from "../inspect/services";
+import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
-import type { Source } from "../pulumi/cli";
 
 interface Message {
   readonly stdout?: string;

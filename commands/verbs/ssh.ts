@@ -1,10 +1,10 @@
 /** `ssh`: opens a shell on a node, or runs a command on it. */
+import type { Source } from "../pulumi/cli";
 import { nodeOf } from "../pulumi/cluster";
 import { currentCluster } from "../pulumi/current-cluster";
 import { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
 import { withStack } from "../usage/options";
-import type { Source } from "../pulumi/cli";
 
 /** @param words - May begin with `--stack`. Any other option, such as `-L`, is for the system's `ssh`. */
 export async function main(

@@ -4,8 +4,8 @@
  * delete the old resource although it is still in use.
  */
 import { print } from "../common/print";
-import { refuseNewerFormat } from "../pulumi/current-cluster";
 import { pulumi, type Source } from "../pulumi/cli";
+import { refuseNewerFormat } from "../pulumi/current-cluster";
 import { DROPLET, type StateResource } from "../pulumi/state";
 
 export async function main(source: Source): Promise<void> {

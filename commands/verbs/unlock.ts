@@ -1,8 +1,8 @@
-import type { Source } from "../pulumi/cli";
-import { currentCluster } from "../pulumi/current-cluster";
 import { EXIT_PROBLEM, type Json, show } from "../common/print";
-import type { Cluster } from "../pulumi/cluster";
 import { CommandFailed, eachOf, messageOf } from "../common/process";
+import type { Source } from "../pulumi/cli";
+import type { Cluster } from "../pulumi/cluster";
+import { currentCluster } from "../pulumi/current-cluster";
 import { Ssh } from "../remote/ssh";
 
 /** The result for one manager. */

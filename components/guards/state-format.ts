@@ -1,8 +1,8 @@
-import { STATE_FORMAT } from "../last-state/format";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
 import { lastFormat } from "../last-state/cluster";
+import { STATE_FORMAT } from "../last-state/format";
 
 /** @throws UserError if a newer version of this package has changed the stack. */
 export async function refuseNewerState(): Promise<void> {

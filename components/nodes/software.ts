@@ -1,4 +1,3 @@
-import { DOCKER_MIRROR } from "./args";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { map, parseEnum, type Reader, type Report } from "../common/reader";

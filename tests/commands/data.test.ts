@@ -1,9 +1,9 @@
+import type { CheckedService, Copy } from "../../commands/inspect/data";
 import { withUnlisted } from "../../commands/pulumi/current-cluster";
 import type { StateResource } from "../../commands/pulumi/state";
+import { inventoryIn } from "../../commands/remote/inventory";
 import { diagnose } from "../../commands/verbs/status/diagnose";
 import { reportOn, textOf } from "../../commands/verbs/status/report";
-import { inventoryIn } from "../../commands/remote/inventory";
-import type { CheckedService, Copy } from "../../commands/inspect/data";
 import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));

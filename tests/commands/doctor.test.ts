@@ -1,9 +1,9 @@
 import type { AddressInfo } from "node:net";
 
 import { Api } from "../../commands/common/api";
+import { type Wanted, wantedOf } from "../../commands/pulumi/wanted";
 import { checkAccount } from "../../commands/verbs/doctor/account";
 import { checkAddress } from "../../commands/verbs/doctor/machine";
-import { type Wanted, wantedOf } from "../../commands/pulumi/wanted";
 import { Lab } from "../../lab/tests/api/helpers";
 
 const WANTED: Wanted = {

@@ -1,10 +1,10 @@
 /** A cluster as a stack's outputs describe it, and as its engines report it. */
-import { readCluster } from "../../commands/pulumi/cluster";
+import type { CheckedService, DataView } from "../../commands/inspect/data";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/inspect/engine-objects";
 import type { HostView } from "../../commands/inspect/host";
 import type { ClusterView } from "../../commands/inspect/inspect";
 import type { SwarmView } from "../../commands/inspect/swarm";
-import type { CheckedService, DataView } from "../../commands/inspect/data";
+import { readCluster } from "../../commands/pulumi/cluster";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");
 export const KEY = [

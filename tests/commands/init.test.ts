@@ -4,9 +4,9 @@ import * as path from "node:path";
 
 import { parse } from "yaml";
 
+import * as terminal from "../../commands/common/prompt";
 import { init } from "../../commands/verbs/init/init";
 import type { Flags } from "../../commands/verbs/init/questions";
-import * as terminal from "../../commands/common/prompt";
 import { readCompose } from "../../components/stack/compose/compose";
 import { Lab } from "../../lab/tests/api/helpers";
 import { type Contents, save } from "../compose/folder";

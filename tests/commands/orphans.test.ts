@@ -1,6 +1,6 @@
 import type { Api } from "../../commands/common/api";
-import { findOrphans, orphansText } from "../../commands/verbs/orphans";
 import { resourcesOf } from "../../commands/pulumi/state";
+import { findOrphans, orphansText } from "../../commands/verbs/orphans";
 
 const STATE = JSON.stringify({
   deployment: {

@@ -1,6 +1,6 @@
-import { readState } from "../../commands/pulumi/state";
 import { existsSync, rmSync } from "node:fs";
 
+import { readState } from "../../commands/pulumi/state";
 import { batchesOf, PLAN_FILE, planOf, replace } from "../../commands/verbs/replace/plan";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER } from "./fixtures";

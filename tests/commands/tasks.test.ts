@@ -1,6 +1,6 @@
-import { splitCommand } from "../../commands/verbs/exec";
-import type { SwarmView } from "../../commands/inspect/swarm";
 import { containerOf, serviceIn, servicesIn } from "../../commands/inspect/services";
+import type { SwarmView } from "../../commands/inspect/swarm";
+import { splitCommand } from "../../commands/verbs/exec";
 import { CLUSTER, engineNode, found, service, task } from "./fixtures";
 
 const inStack = (stack: string, name: string) => {

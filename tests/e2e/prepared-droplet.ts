@@ -1,4 +1,3 @@
-import { DOCKER_MIRROR } from "../../components/nodes/args";
 import * as assert from "node:assert/strict";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,6 +7,7 @@ import execa from "execa";
 import { parse, stringify } from "yaml";
 
 import { swarmPorts } from "../../components/network/ports";
+import { DOCKER_MIRROR } from "../../components/nodes/args";
 import { parseDaemon } from "../../components/nodes/daemon";
 import { userData } from "../../components/nodes/user-data";
 import type { ExecResult } from "../../lab/hosts/exec";

@@ -1,8 +1,8 @@
 /** The host's part of `volumes`, on paths of this machine. */
 import { mkdirSync } from "node:fs";
 
-import { Ssh } from "../../commands/remote/ssh";
 import { Disk, FilesChanged } from "../../commands/remote/disk";
+import { Ssh } from "../../commands/remote/ssh";
 import { FakePrograms } from "../commands/fake-programs";
 import { CLUSTER } from "../commands/fixtures";
 

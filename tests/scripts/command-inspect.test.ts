@@ -3,8 +3,8 @@ import { mkdirSync, rmSync } from "node:fs";
 
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
 
-import type { Cluster } from "../../commands/pulumi/cluster";
 import { inspectCluster } from "../../commands/inspect/inspect";
+import type { Cluster } from "../../commands/pulumi/cluster";
 import { Ssh } from "../../commands/remote/ssh";
 import { reportOn, type StatusReport } from "../../commands/verbs/status/report";
 import { unlock } from "../../commands/verbs/unlock";

@@ -3,12 +3,12 @@ import { execFileSync } from "node:child_process";
 import * as fc from "fast-check";
 
 import type { SwarmClusterArgs } from "../../components";
+import { quote } from "../../components/common/quote";
 import { Reader } from "../../components/common/reader";
 import { contains, isNetworkAddress, overlap, parseCidr } from "../../components/network/cidr";
 import { guardedPorts } from "../../components/network/firewall";
 import { swarmPorts } from "../../components/network/ports";
 import { indices, resolvePool } from "../../components/nodes/resolve";
-import { quote } from "../../components/common/quote";
 import { rosterOf } from "../../components/swarm/membership/reconcile-pool";
 import { faultsOf } from "./cluster";
 

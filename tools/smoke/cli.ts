@@ -9,11 +9,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 
 import { Api } from "../../commands/common/api";
-import { checkMachine, ownAddress } from "../../commands/verbs/doctor/machine";
-import { wantedOf } from "../../commands/pulumi/wanted";
 import { CommandFailed, interruptible, messageOf, run } from "../../commands/common/process";
 import { confirm } from "../../commands/common/prompt";
 import { redactor } from "../../commands/common/redact";
+import { wantedOf } from "../../commands/pulumi/wanted";
+import { checkMachine, ownAddress } from "../../commands/verbs/doctor/machine";
 import { checkLeftovers, destroy, inventory } from "./cleanup";
 import { Project, ROOT } from "./project";
 import { Report } from "./report";

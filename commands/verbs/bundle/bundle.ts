@@ -1,14 +1,14 @@
-import type { Source } from "../../pulumi/cli";
-import { print } from "../../common/print";
-import { readStack } from "../../pulumi/state";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { type Cluster, readCluster, secretsIn } from "../../pulumi/cluster";
-import { type Config, readConfig } from "../../pulumi/config";
-import { inspectCluster } from "../../inspect/inspect";
+import { print } from "../../common/print";
 import { eachOf, messageOf } from "../../common/process";
 import { REDACTED, redactor, textsIn } from "../../common/redact";
+import { inspectCluster } from "../../inspect/inspect";
+import type { Source } from "../../pulumi/cli";
+import { type Cluster, readCluster, secretsIn } from "../../pulumi/cluster";
+import { type Config, readConfig } from "../../pulumi/config";
+import { readStack } from "../../pulumi/state";
 import { Ssh } from "../../remote/ssh";
 import { reportOn, textOf } from "../status/report";
 

@@ -1,20 +1,20 @@
 import type { Check } from "../../../components/account/checks";
 import { Api } from "../../common/api";
-import type { Cluster } from "../../pulumi/cluster";
-import { readConfig } from "../../pulumi/config";
-import { clusterWithStacks } from "../status/services";
-import { checksText } from "./check";
 import { EXIT_PROBLEM, type Json, show } from "../../common/print";
+import { CommandFailed } from "../../common/process";
 import { inspectCluster } from "../../inspect/inspect";
 import type { Source } from "../../pulumi/cli";
-import { CommandFailed } from "../../common/process";
-import { Ssh } from "../../remote/ssh";
+import type { Cluster } from "../../pulumi/cluster";
+import { readConfig } from "../../pulumi/config";
 import { readStack, tagsIn } from "../../pulumi/state";
+import { wantedOf } from "../../pulumi/wanted";
+import { Ssh } from "../../remote/ssh";
 import { accountOf, type AccountView } from "../status/account";
 import { diagnose } from "../status/diagnose";
+import { clusterWithStacks } from "../status/services";
 import { checkAccount } from "./account";
+import { checksText } from "./check";
 import { checkAddress, checkMachine } from "./machine";
-import { wantedOf } from "../../pulumi/wanted";
 
 /** The options of `doctor`. */
 export interface DoctorOptions {

@@ -1,8 +1,4 @@
 /** Creates a droplet image with Docker preinstalled, so that nodes created from the image have nothing to install. */
-import type { Source } from "../../pulumi/cli";
-import { readConfig } from "../../pulumi/config";
-import { wantedOf } from "../../pulumi/wanted";
-import { type Json, report as toStderr, show } from "../../common/print";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -12,8 +8,12 @@ import { swarmPorts } from "../../../components/network/ports";
 import { parseDaemon } from "../../../components/nodes/daemon";
 import { userData } from "../../../components/nodes/user-data";
 import { Api } from "../../common/api";
-import type { Cluster } from "../../pulumi/cluster";
+import { type Json, report as toStderr, show } from "../../common/print";
 import { CommandFailed, interruptible, messageOf } from "../../common/process";
+import type { Source } from "../../pulumi/cli";
+import type { Cluster } from "../../pulumi/cluster";
+import { readConfig } from "../../pulumi/config";
+import { wantedOf } from "../../pulumi/wanted";
 import { Ssh } from "../../remote/ssh";
 import { Droplets } from "./droplets";
 

@@ -1,6 +1,6 @@
 /** Asks all questions of `init`, in order. */
-import { checkAccount } from "../doctor/account";
 import { wantedOf } from "../../pulumi/wanted";
+import { checkAccount } from "../doctor/account";
 import { askApplication } from "./application";
 import { askBackend, type Backend, currentState } from "./backend";
 import { apiOf, askDroplet, askToken, type Droplet } from "./droplet";

@@ -3,8 +3,8 @@ import { homedir } from "node:os";
 import * as path from "node:path";
 
 import { bucketIn, DEFAULT_REGION, readEndpoint } from "../../../components/swarm/backup/endpoint";
-import { pulumi } from "../../pulumi/cli";
 import { run, runInTerminal } from "../../common/process";
+import { pulumi } from "../../pulumi/cli";
 import { textOf } from "./local-files";
 import { type Flags, type Questions, refuse, say } from "./questions";
 

@@ -1,7 +1,7 @@
 /** `digitalocean-swarm init`. It writes no file until it has asked and checked everything. */
-import type { Source } from "../../pulumi/cli";
 import * as path from "node:path";
 
+import type { Source } from "../../pulumi/cli";
 import { checkMachine } from "../doctor/machine";
 import { type Answers, askAll, clusterOf } from "./answers";
 import { stackName } from "./backend";

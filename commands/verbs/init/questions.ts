@@ -1,8 +1,8 @@
 /** Gets each answer from its flag or environment variable, from the terminal, or from its default. */
 import type { Check } from "../../../components/account/checks";
-import { checksText } from "../doctor/check";
 import { CommandFailed } from "../../common/process";
 import { prompt } from "../../common/prompt";
+import { checksText } from "../doctor/check";
 
 /** The flags of `init`, which command.ts describes. */
 export interface Flags {

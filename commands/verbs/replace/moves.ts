@@ -1,12 +1,12 @@
 /** Moves the volumes and host paths of an old node to the node that replaces it, for the `replace` command. */
-import type { Cluster } from "../../pulumi/cluster";
 import { CommandFailed } from "../../common/process";
-import type { Replacement } from "./plan";
+import type { Copy } from "../../inspect/data";
+import type { Cluster } from "../../pulumi/cluster";
 import { DROPLET, type StateResource } from "../../pulumi/state";
 import { inSession } from "../../remote/session";
 import { inspectData } from "../volumes/list";
 import { move } from "../volumes/move";
-import type { Copy } from "../../inspect/data";
+import type { Replacement } from "./plan";
 
 /** Data on a node that has to be moved before the node can be replaced. */
 export interface PendingMove {

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
 import { REPLACED_DROPLETS } from "../../../components/nodes/node";
-import type { Cluster } from "../../pulumi/cluster";
-import type { Source } from "../../pulumi/cli";
 import { CommandFailed, messageOf, runInTerminal } from "../../common/process";
+import type { Source } from "../../pulumi/cli";
+import type { Cluster } from "../../pulumi/cluster";
 import { DROPLET, type StateResource } from "../../pulumi/state";
 
 /**

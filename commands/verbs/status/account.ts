@@ -5,12 +5,12 @@ import { clusterIn, type LastCluster } from "../../../components/last-state/clus
 import { byUrn, LastState } from "../../../components/last-state/read";
 import { attachAgain } from "../../../components/nodes/missing-volumes";
 import { Api } from "../../common/api";
+import { CommandFailed } from "../../common/process";
+import type { Finding } from "../../inspect/finding";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
-import { type Wanted, wantedOf } from "../../pulumi/wanted";
-import { CommandFailed } from "../../common/process";
 import type { StateResource } from "../../pulumi/state";
-import type { Finding } from "../../inspect/finding";
+import { type Wanted, wantedOf } from "../../pulumi/wanted";
 
 /** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountView {

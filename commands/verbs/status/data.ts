@@ -1,13 +1,13 @@
 /** Finds problems with a cluster's volumes, host paths and block volumes. */
 import { basename } from "node:path/posix";
 
-import type { Cluster } from "../../pulumi/cluster";
-import type { ClusterView } from "../../inspect/inspect";
-import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../../remote/inventory";
-import { nodeName } from "../volumes/list";
 import type { Copy } from "../../inspect/data";
 import { percentUsed, stackOf } from "../../inspect/facts";
 import type { Finding } from "../../inspect/finding";
+import type { ClusterView } from "../../inspect/inspect";
+import type { Cluster } from "../../pulumi/cluster";
+import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../../remote/inventory";
+import { nodeName } from "../volumes/list";
 
 /** Returns the list of Docker volumes on each host that responded, keyed by hostname. */
 export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inventories {

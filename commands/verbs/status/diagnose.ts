@@ -1,14 +1,14 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import type { NodeOutput } from "../../../components/nodes/node";
-import type { Cluster } from "../../pulumi/cluster";
+import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import type { Inspected, SwarmView } from "../../inspect/swarm";
+import type { Cluster } from "../../pulumi/cluster";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
 import { ofAnonymous } from "./data";
-import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
 import { ofDamagedState, ofFullDisks, ofUnreachable } from "./outages";
 import { ofChecks, ofMissingStacks } from "./services";
 

@@ -1,8 +1,8 @@
 /** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
+import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
-import type { Finding } from "../../inspect/finding";
 
 /** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
 const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;

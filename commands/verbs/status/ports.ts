@@ -5,14 +5,14 @@ import { INGRESS_LABEL } from "../../../components/network/ingress";
 import { cutsConnections } from "../../../components/network/mesh";
 import { accessTo, mayBeHttp } from "../../../components/network/ports";
 import type { NodeOutput } from "../../../components/nodes/node";
-import type { Cluster } from "../../pulumi/cluster";
+import { eachOf } from "../../common/process";
 import type { EngineService } from "../../inspect/engine-objects";
+import { liveTasks, taskCounts } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import type { Listener } from "../../inspect/listeners";
 import type { SwarmView } from "../../inspect/swarm";
-import { eachOf } from "../../common/process";
-import { liveTasks, taskCounts } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
+import type { Cluster } from "../../pulumi/cluster";
 
 /** The connection timeout. A firewall drops packets silently, so a blocked port only shows as a timeout. */
 const CONNECT_TIMEOUT_MS = 4000;

@@ -1,18 +1,18 @@
 /** Builds the report of `status`, and formats it as text. */
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
-import type { Cluster } from "../../pulumi/cluster";
+import { table } from "../../common/table";
+import type { Copy } from "../../inspect/data";
+import { backupOf, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
-import { table } from "../../common/table";
+import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, withRealNames } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
-import type { Copy } from "../../inspect/data";
 import type { AccountView } from "./account";
 import { anonymousOf, diskUsageOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
-import { backupOf, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
 import type { Cause, PortStatus } from "./ports";
 import { causesOfUrls, urlTable } from "./urls";
 

@@ -1,13 +1,13 @@
 /** Finds problems with the services of a swarm. */
 import { byUrn, LastState } from "../../../components/last-state/read";
 import { stacksIn } from "../../../components/last-state/stacks";
-import { clusterOf, componentOf } from "../../pulumi/current-cluster";
-import type { Stack } from "../../pulumi/state";
-import type { Cluster } from "../../pulumi/cluster";
-import type { ClusterView } from "../../inspect/inspect";
-import type { SwarmView } from "../../inspect/swarm";
 import { stackOf } from "../../inspect/facts";
 import type { Finding } from "../../inspect/finding";
+import type { ClusterView } from "../../inspect/inspect";
+import type { SwarmView } from "../../inspect/swarm";
+import type { Cluster } from "../../pulumi/cluster";
+import { clusterOf, componentOf } from "../../pulumi/current-cluster";
+import type { Stack } from "../../pulumi/state";
 
 /** Returns the problems that the manager has found, except unavailable nodes. Adds what only the hosts know about exits. */
 export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Finding[] {

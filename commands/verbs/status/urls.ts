@@ -2,11 +2,11 @@
 import { ADDRESS_LABEL } from "../../../components/network/ingress";
 import { hasUrl } from "../../../components/network/ports";
 import { checkPort, checkUrl, type UrlStatus } from "../../../components/network/url-check";
-import type { Cluster } from "../../pulumi/cluster";
-import type { SwarmView } from "../../inspect/swarm";
 import { eachOf } from "../../common/process";
 import { table } from "../../common/table";
 import { span } from "../../inspect/facts";
+import type { SwarmView } from "../../inspect/swarm";
+import type { Cluster } from "../../pulumi/cluster";
 import type { Cause } from "./ports";
 
 const AT_A_TIME = 20;

@@ -2,10 +2,10 @@
  * Builds the data for a cluster diagram: its services, pools and nodes. Diagrams are meant for READMEs, so they omit
  * addresses, and show an ID only if there is no name.
  */
-import type { Cluster } from "../../pulumi/cluster";
 import type { EngineNode, EnginePort, EngineService, EngineTask } from "../../inspect/engine-objects";
-import type { SwarmView } from "../../inspect/swarm";
 import { hostnameOf, stackOf, taskCounts } from "../../inspect/facts";
+import type { SwarmView } from "../../inspect/swarm";
+import type { Cluster } from "../../pulumi/cluster";
 
 /** The content of a picture of a cluster. */
 export interface Topology {

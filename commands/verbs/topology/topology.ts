@@ -1,8 +1,8 @@
 /** `topology`: draws the services and nodes. */
-import type { Source } from "../../pulumi/cli";
-import { currentCluster } from "../../pulumi/current-cluster";
 import { type Json, show } from "../../common/print";
 import { inspectSwarm } from "../../inspect/swarm";
+import type { Source } from "../../pulumi/cli";
+import { currentCluster } from "../../pulumi/current-cluster";
 import { Ssh } from "../../remote/ssh";
 import { mermaid } from "./mermaid";
 import { topologyOf } from "./model";

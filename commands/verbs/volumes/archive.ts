@@ -3,14 +3,14 @@ import { PassThrough, Readable, type Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 
-import { nodeOf } from "../../pulumi/cluster";
 import { CommandFailed, messageOf } from "../../common/process";
-import { CONTROL } from "../../remote/ssh-files";
+import { nodeOf } from "../../pulumi/cluster";
 import { Disk, FilesChanged } from "../../remote/disk";
-import type { Session } from "../../remote/session";
-import { ANONYMOUS, findAnonymous } from "./list";
 import { Manager } from "../../remote/manager";
+import type { Session } from "../../remote/session";
+import { CONTROL } from "../../remote/ssh-files";
 import { awaitStop, type Hold, reportCompleted } from "./hold";
+import { ANONYMOUS, findAnonymous } from "./list";
 import { archiveOutput, transfer } from "./transfer";
 
 /**

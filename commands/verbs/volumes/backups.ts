@@ -1,8 +1,8 @@
 /** `volumes backup` and `volumes backups`: takes and lists the backups of volumes. */
 import { CommandFailed, eachOf, messageOf } from "../../common/process";
 import { bytesText, table } from "../../common/table";
-import type { Session } from "../../remote/session";
 import { Manager } from "../../remote/manager";
+import type { Session } from "../../remote/session";
 
 const AT_A_TIME = 24;
 

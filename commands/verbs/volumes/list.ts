@@ -1,9 +1,9 @@
 /** Lists the volumes and host paths in which a cluster's services store data, and the node that has each. */
-import { type Cluster, hostsOf } from "../../pulumi/cluster";
 import { CommandFailed, eachOf, messageOf } from "../../common/process";
 import { bytesText, table } from "../../common/table";
+import type { Copy, DataView } from "../../inspect/data";
+import { type Cluster, hostsOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
-import type { Session } from "../../remote/session";
 import {
   type AnonymousVolume,
   anonymousVolumes,
@@ -11,7 +11,7 @@ import {
   withRealNames,
 } from "../../remote/inventory";
 import { Manager } from "../../remote/manager";
-import type { Copy, DataView } from "../../inspect/data";
+import type { Session } from "../../remote/session";
 
 /** The number of hosts that are queried in parallel. */
 const AT_A_TIME = 24;

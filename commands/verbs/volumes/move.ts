@@ -2,11 +2,11 @@
  * `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks
  * that the move is possible, and updates the node labels that record the data's location.
  */
-import { nodeOf } from "../../pulumi/cluster";
 import { CommandFailed, messageOf } from "../../common/process";
+import { nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
-import type { Session } from "../../remote/session";
 import { Manager } from "../../remote/manager";
+import type { Session } from "../../remote/session";
 import { awaitStop, type Hold } from "./hold";
 import { transfer } from "./transfer";
 

@@ -1,10 +1,10 @@
 /** `volumes remove`: deletes a volume that no service uses. */
-import { nodeOf } from "../../pulumi/cluster";
 import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
+import { nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
-import type { Session } from "../../remote/session";
 import { Manager } from "../../remote/manager";
+import type { Session } from "../../remote/session";
 
 export interface RemoveOptions {
   readonly from?: string;

@@ -1,7 +1,11 @@
 /** `volumes restore`: decides what goes where, and tells the user what that means for the application. */
-import { hostsOf, nodeOf } from "../../pulumi/cluster";
 import { CommandFailed, messageOf } from "../../common/process";
 import { confirm } from "../../common/prompt";
+import type { Copy } from "../../inspect/data";
+import { hostsOf, nodeOf } from "../../pulumi/cluster";
+import { Disk } from "../../remote/disk";
+import { Manager } from "../../remote/manager";
+import type { Session } from "../../remote/session";
 import { type Backup, type BackupList, listBackups, sizeOf } from "./backups";
 import {
   chooseBackup,
@@ -11,12 +15,8 @@ import {
   type RestoreOptions,
   warningsOn,
 } from "./choose-backup";
-import { Disk } from "../../remote/disk";
-import type { Session } from "../../remote/session";
 import { inspectData } from "./list";
-import { Manager } from "../../remote/manager";
 import { download, isInside, placesOf, planSwap, replaceData, type Swap } from "./swap";
-import type { Copy } from "../../inspect/data";
 
 /** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
 interface Item {

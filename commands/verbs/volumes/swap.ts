@@ -1,16 +1,16 @@
 /** Puts backups on the nodes. Data arrives by the rules of an import, and replaces existing data only once it is verified. */
 import { quote } from "../../../components/common/quote";
-import { nodeOf } from "../../pulumi/cluster";
 import { CommandFailed, messageOf } from "../../common/process";
+import type { Copy } from "../../inspect/data";
+import { nodeOf } from "../../pulumi/cluster";
+import type { Disk } from "../../remote/disk";
+import { Manager } from "../../remote/manager";
+import type { Places } from "../../remote/requests";
+import type { Session } from "../../remote/session";
 import { type Backup, sizeOf } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
-import type { Disk } from "../../remote/disk";
-import type { Session } from "../../remote/session";
-import { Manager } from "../../remote/manager";
-import { type Places } from "../../remote/requests";
 import { awaitStop, type Hold, reportCompleted } from "./hold";
 import { removeData } from "./remove";
-import type { Copy } from "../../inspect/data";
 
 /** The replacement of a volume's or a path's files with a backup. */
 export interface Swap {

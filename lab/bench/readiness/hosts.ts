@@ -1,11 +1,11 @@
 /** Creates droplets in the lab for benchmarks, either set up by this project's cloud-init user data or left unconfigured. */
-import { DOCKER_MIRROR } from "../../../components/nodes/args";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import execa from "execa";
 
 import { swarmPorts } from "../../../components/network/ports";
+import { DOCKER_MIRROR } from "../../../components/nodes/args";
 import { parseDaemon } from "../../../components/nodes/daemon";
 import { userData } from "../../../components/nodes/user-data";
 import { ApiClient, POLL_MS } from "../../client";

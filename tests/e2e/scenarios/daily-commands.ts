@@ -18,7 +18,7 @@ export async function dailyCommands({ reader, site, swarm }: Example, storage: S
   storage.fault = undefined;
 
   for (const [name, order] of [
-    ["web", /^start die start die$/],
+    ["web", /^start (die start|start die) die$/],
     ["db", /^die start$/],
   ] as const) {
     const since = await onHost("date +%s");

@@ -1,5 +1,4 @@
 /** The README's first example: one droplet with a site and a database. */
-import { dailyCommands } from "./daily-commands";
 import * as assert from "node:assert/strict";
 import { access } from "node:fs/promises";
 import * as path from "node:path";
@@ -21,6 +20,7 @@ import { Storage } from "../storage";
 import { gone } from "../swarm";
 import type { Answers } from "../terminal";
 import type { World } from "../world";
+import { dailyCommands } from "./daily-commands";
 import { ordinaryReleases } from "./ordinary-releases";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [
