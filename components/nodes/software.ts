@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import { map, parseEnum, type Reader, type Report } from "../common/reader";
-import { type PoolOptions, SecurityUpdates } from "./args";
+import { DOCKER_MIRROR, type PoolOptions, SecurityUpdates } from "./args";
 import { mergeExtras, parseCloudInit } from "./cloud-init";
 import { mergeDaemons, parseDaemon } from "./daemon";
 import type { SOFTWARE } from "./table";
