@@ -9,11 +9,11 @@ import execa from "execa";
 
 import { RunFailed } from "../drivers";
 import { measureMove } from "./application/move";
-import { measureRelease } from "./application/release";
 import { withSite } from "./application/site";
 import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
+import { measureDaily } from "./daily";
 import { measureHash } from "./hash";
 import { measurePlan } from "./plan";
 import { measureReadiness } from "./readiness/measure";
@@ -34,7 +34,7 @@ const BENCHMARKS = {
   stock: () => measureStock(runsBySize({ 5: 3, 20: 1 }), SCRATCH, say),
   readiness: () => measureReadiness(runsBySize({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(runsBySize({ 5: 3, 50: 1 }), SCRATCH, say),
-  release: () => withSite(SCRATCH, say, site => measureRelease(site, [3, 30], say)),
+  daily: () => measureDaily("bench"),
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
@@ -58,7 +58,7 @@ program
       "stock: creating a swarm on new droplets, including the installation of Docker",
       "readiness: creating a swarm on running hosts that already have Docker",
       "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
-      "release: deploying a new image for one service",
+      "daily: releases, `logs`, `exec` and `status` of the installed package, on one droplet",
       "busy: operating a cluster with many stacks",
       "plan: planning the deployment of many services",
       "move: moving a volume from one node to another",

@@ -1,0 +1,102 @@
+/**
+ * Measures releases and the daily commands of the installed package, in the project that `init` writes for the README's
+ * example. Each command runs in turns with its baseline.
+ */
+import * as assert from "node:assert/strict";
+
+import { type Example, withFirstExample } from "../../tests/e2e/first-example";
+import { pageOf } from "../../tests/e2e/https";
+import { say, withWorlds } from "../../tests/e2e/make-world";
+import { timed } from "./application/site";
+import { markdownTable, median, spread } from "./table";
+
+const UP = "pulumi up --yes";
+const OUTPUTS = "pulumi stack output --json --show-secrets >/dev/null";
+const IN_WEB = "docker exec $(docker ps --quiet --latest --filter name=shop_web --filter status=running)";
+
+interface Case {
+  readonly title: string;
+  readonly rounds: number;
+  readonly command: string;
+  readonly baseline?: string;
+  /** Runs before the command, and is not timed. */
+  readonly edit?: (round: number) => Promise<unknown>;
+  /** Checks that the command has deployed the edit. */
+  readonly check?: (round: number) => Promise<void>;
+}
+
+export function measureDaily(lab: string): Promise<string> {
+  return withWorlds(lab, 1, {}, async ([world = assert.fail()]) => {
+    const rows: string[][] = [];
+    await withFirstExample(world, {}, async example => {
+      for (const measured of await casesOf(example)) rows.push(await measure(example, measured));
+    });
+    return markdownTable(["command", "time, s", "baseline, s", "ratio"], rows);
+  });
+}
+
+async function casesOf({ reader, site, compose }: Example): Promise<Case[]> {
+  await reader.run(`umask 077
+    pulumi stack output --show-secrets sshPrivateKey >~/key
+    echo "${site.address} $(pulumi stack output --show-secrets sshHostKey)" >~/known_hosts`);
+  const ssh = (command: string) =>
+    `ssh -i ~/key -o BatchMode=yes -o UserKnownHostsFile=~/known_hosts root@${site.address} '${command}'`;
+  const changedVariable = (replicas: number): Case => ({
+    title: `a changed variable, \`replicas: ${replicas}\``,
+    rounds: 3,
+    command: UP,
+    baseline: ssh("docker service update --force shop_web"),
+    edit: round =>
+      reader.save(
+        "../compose.yaml",
+        compose.replace("replicas: 2 }", `replicas: ${replicas} }\n    environment: [ROUND=${round}]`),
+      ),
+    check: async round => assert.equal(await reader.run(ssh(`${IN_WEB} printenv ROUND`)), String(round)),
+  });
+  return [
+    {
+      title: "`logs`",
+      rounds: 7,
+      command: "digitalocean-swarm logs db",
+      baseline: `${OUTPUTS} && ${ssh("docker service logs --tail 100 shop_db")}`,
+    },
+    {
+      title: "`exec`",
+      rounds: 7,
+      command: "digitalocean-swarm exec web true",
+      baseline: `${OUTPUTS} && ${ssh(`${IN_WEB} true`)}`,
+    },
+    { title: "`status`", rounds: 5, command: "digitalocean-swarm status" },
+    {
+      title: "a changed source file, with its build",
+      rounds: 3,
+      command: UP,
+      edit: async round => {
+        await reader.save(`../round-${round}`, "");
+        // Otherwise the next cases would build too, because the example's image contains the compose file.
+        await reader.run("echo compose.yaml >>../.dockerignore");
+      },
+      check: async round => assert.ok((await pageOf(site)).includes(`round-${round}`)),
+    },
+    changedVariable(2),
+    changedVariable(1),
+  ];
+}
+
+/** Returns a case's row of the table. The first round fills the caches, and is not counted. */
+async function measure({ reader }: Example, measured: Case): Promise<string[]> {
+  const { title, rounds, command, baseline, edit, check } = measured;
+  const [own, other]: [number[], number[]] = [[], []];
+  for (let round = 0; round <= rounds; round++) {
+    await edit?.(round);
+    const seconds = await timed(() => reader.run(command));
+    await check?.(round);
+    if (round === 0) continue;
+    own.push(seconds);
+    if (baseline) other.push(await timed(() => reader.run(baseline)));
+  }
+  const comparison = baseline ? [spread(other), (median(own) / median(other)).toFixed(2)] : ["", ""];
+  const row = [title, spread(own), ...comparison];
+  say(row.join("; "));
+  return row;
+}
