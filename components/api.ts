@@ -1,4 +1,5 @@
 /** The public API of the package. `index.ts` adds the deprecated names that programs written for earlier releases use. */
+import "./common/lazy-sdk";
 import "./common/runner";
 
 export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";

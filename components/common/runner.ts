@@ -9,15 +9,14 @@ import { createRequire } from "node:module";
 
 import * as pulumi from "@pulumi/pulumi";
 
-/** The module of Pulumi's SDK that runs a program or a plugin. */
-const RUNNER = /[/\\]@pulumi[/\\]pulumi[/\\]cmd[/\\]run(-plugin)?[/\\]run\.js$/;
+import { runner } from "./lazy-sdk";
+
 /**
  * Matches a stack frame whose file is directly in `node_modules` or `node_modules/@scope`, and so belongs to no
  * package.
  */
 const IN_NO_PACKAGE = /([/\\])(node_modules\1(?:@[^/\\]+\1)?)(?=[^/\\\s]+:\d+:\d+)/g;
 
-const runner = Object.keys(require.cache).find(file => RUNNER.test(file));
 if (runner) {
   if (Number.parseInt(process.versions.node) < 22) void disableDebugger(runner);
   keepTracesInPackages();
