@@ -101,7 +101,7 @@ function outputOf(
     if (value !== undefined) return value;
     return reference.name.apply((stack): never => {
       throw new UserError(
-        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no \`pulumi up\` has succeeded there, or its program does not export what \`SwarmCluster\` has as "${name}"`,
+        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no \`pulumi up\` has succeeded there, or its program does not export what \`SwarmCluster\` has as "${name}". If its index.js has \`briefOutputs\`, remove that`,
       );
     });
   });

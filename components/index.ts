@@ -1,5 +1,5 @@
 export * from "./api";
-export { swarmFromConfig } from "./program";
+export { type ProgramOptions, swarmFromConfig } from "./program";
 // These exports override those of the same names in `api.ts`, and also accept the arguments of earlier releases.
 export {
   type DockerApiArgs,

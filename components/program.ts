@@ -1,11 +1,38 @@
+import * as pulumi from "@pulumi/pulumi";
+
 import { applicationsOn } from "./applications";
 import { readConfig } from "./config";
 import { refuseOtherName } from "./guards/fixed-settings";
 import { refuseNewerState } from "./guards/state-format";
 import { STATE_FORMAT } from "./last-state/format";
+import { pendingCommands } from "./last-state/read";
 import { outputsOf } from "./outputs";
 import { SwarmCluster } from "./released-programs";
 import { skipUnusedTraces } from "./stack-traces";
+
+/** The outputs that neither the commands nor another stack's `access` need. */
+const UNNEEDED = [
+  "dockerHost",
+  "firewallId",
+  "managerToken",
+  "services",
+  "tag",
+  "vpcId",
+  "vpcRange",
+  "workerToken",
+];
+/** The needed outputs that would fill the screen. Pulumi prints a secret in one line, and has no other way to shorten an output. */
+const LONG = ["dockerApi", "managers", "openPorts", "sshHostKey", "sshProxy", "workers"];
+
+/** Options of `swarmFromConfig`. */
+export interface ProgramOptions {
+  /**
+   * Keeps the outputs short, so that the result of `pulumi up` fits on one screen. Omits those that neither the commands nor
+   * another stack's `access` need, and marks long ones as secret.
+   * @default false
+   */
+  readonly briefOutputs?: boolean;
+}
 
 /**
  * Runs a whole Pulumi program: creates the cluster, the ingress and the stacks that Pulumi.STACK.yaml describes, and returns
@@ -14,12 +41,30 @@ import { skipUnusedTraces } from "./stack-traces";
  * @example
  * module.exports = () => swarmFromConfig();
  */
-export async function swarmFromConfig(): Promise<Record<string, unknown>> {
+export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Record<string, unknown>> {
   skipUnusedTraces();
   // Check the state's format before reading the configuration, which may have keys that only a newer version knows.
   await refuseNewerState();
+  // The preflight checks need this, and it takes a child process, which can run while the resources are constructed.
+  void pendingCommands();
   const config = readConfig();
   await refuseOtherName(config.name);
   const cluster = new SwarmCluster(config.name, config.args);
-  return { ...outputsOf(cluster), ...applicationsOn(cluster, config), stateFormat: STATE_FORMAT };
+  const outputs = { ...outputsOf(cluster), ...applicationsOn(cluster, config), stateFormat: STATE_FORMAT };
+  return options.briefOutputs ? brief(outputs) : outputs;
+}
+
+function brief(outputs: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(outputs)
+      .filter(([name]) => !UNNEEDED.includes(name))
+      .map(([name, value]) => [name, LONG.includes(name) ? collapsed(value) : value]),
+  );
+}
+
+function collapsed(output: unknown): pulumi.Output<unknown> {
+  // Pulumi does not print an empty list at all.
+  return pulumi
+    .output(output as object)
+    .apply(value => (Array.isArray(value) && value.length === 0 ? value : pulumi.secret(value)));
 }

@@ -1,4 +1,5 @@
 const { swarmFromConfig } = require("digitalocean-swarm");
 
 // Pulumi.STACK.yaml describes the cluster and its stacks.
-module.exports = () => swarmFromConfig();
+// Without `briefOutputs`, the program also exports the tag, the VPC, the firewall, the join tokens and the services.
+module.exports = () => swarmFromConfig({ briefOutputs: true });

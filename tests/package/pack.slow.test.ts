@@ -134,7 +134,8 @@ describe("the template", () => {
     expect(resources.filter(({ type }) => type === DROPLET)).toMatchObject([
       { inputs: { region: "nyc3", image: "debian-13-x64" } },
     ]);
-    expect(outputs).toMatchObject({ controlEndpoint: "198.51.100.1", dockerHost: "ssh://root@198.51.100.1" });
+    expect(outputs).toMatchObject({ controlEndpoint: "198.51.100.1" });
+    expect(outputs).not.toHaveProperty("vpcId");
   });
 
   needing("pulumi")("is accepted by `pulumi new`", async () => {

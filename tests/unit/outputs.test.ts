@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as path from "node:path";
 
+import { readCluster } from "../../commands/cluster";
 import { type ClusterOutputs, SwarmCluster } from "../../components";
 import { CLUSTER } from "./cluster";
 import { consume } from "./consume-stack";
@@ -134,6 +135,17 @@ test("another stack gets every output of a cluster unchanged, and secrets stay s
   expect(Object.keys(seen).sort()).toEqual(Object.keys(outputs).sort());
   expect(seen).toEqual(outputs);
   expect(Object.values(seen).some(({ secret }) => secret)).toBe(true);
+});
+
+test("brief outputs take one line each, and give the commands and other stacks the same cluster", async () => {
+  const { outputs: brief } = await runProgram(false, EVERYTHING, { briefOutputs: true });
+  const shown = Object.keys(brief).filter(name => !brief[name]?.secret);
+  expect(shown.sort()).toEqual(["clusterId", "controlEndpoint", "sshPort", "sshUser", "stateFormat"]);
+  const usesOf = async (outputs: Record<string, Out>) => [
+    readCluster(Object.fromEntries(Object.entries(outputs).map(([name, { value }]) => [name, value]))),
+    await lookInto((await consume(STACK, outputs)).access),
+  ];
+  expect(await usesOf(brief)).toEqual(await usesOf(everything));
 });
 
 test("an optional output is undefined if the cluster does not have it", async () => {

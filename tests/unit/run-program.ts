@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import type * as Program from "../../components/program";
 import { CLUSTER } from "./cluster";
 import { quiet, type Recording, startRecording } from "./mocks";
 
@@ -14,6 +15,7 @@ const CONFIG = {
 export async function runProgram(
   preview: boolean,
   more: Readonly<Record<string, string>> = {},
+  options?: Program.ProgramOptions,
 ): Promise<{ world: Recording; outputs: Record<string, Out> }> {
   const outputs: Record<string, Out> = {};
   let world: Recording | undefined;
@@ -21,7 +23,9 @@ export async function runProgram(
     world = await startRecording({ preview });
     pulumi.runtime.setAllConfig({ ...CONFIG, ...more });
     const run = jest.requireActual<() => Promise<Record<string, pulumi.Output<unknown>>>>("../../index");
-    const program = await run();
+    const program = await (options
+      ? jest.requireActual<typeof Program>("../../components/program").swarmFromConfig(options)
+      : run());
     await quiet();
     // Pulumi leaves out outputs that are `undefined`.
     for (const key of Object.keys(program).filter(key => program[key] !== undefined))
