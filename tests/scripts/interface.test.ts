@@ -2,6 +2,8 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
+import { parseTar } from "nanotar";
+
 import {
   BOUNDS,
   command,
@@ -95,6 +97,12 @@ test("the scripts' default time limits are those that the program assumes", () =
   expect(read("shared/lib.sh")).toContain(`WAIT_SECONDS:-${BOUNDS.WAIT_SECONDS}}`);
   expect(read("shared/progress.py")).toContain(`"WAIT_SECONDS", "${BOUNDS.WAIT_SECONDS}"`);
   expect(read("shared/swarm.py")).toContain(`"LOCK_SECONDS", "${BOUNDS.LOCK_SECONDS}"`);
+});
+
+test("scripts with different contents have different times in the archive, so that Python recompiles them", async () => {
+  const files = parseTar(readFileSync(await scriptArchive().path));
+  expect(files.length).toBeGreaterThan(100);
+  expect(new Set(files.map(file => file.attrs?.mtime)).size).toBe(new Set(files.map(file => file.text)).size);
 });
 
 describe("a command line", () => {

@@ -13,14 +13,24 @@ export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
 /** Name of the tar file on a host. */
 export const ARCHIVE = "scripts.tar";
 
+/**
+ * Derives a time before 2005, in ms, from a file's content. Python reuses a compiled module while its source has the same time
+ * and size, so unpacking the scripts again recompiles only those that have changed.
+ */
+const mtimeOf = (data: Buffer): number =>
+  1000 * (createHash("sha256").update(data).digest().readUInt32BE() >>> 2);
+
 /** The scripts in tar format. Metadata is fixed, so that the same scripts give the same bytes on every machine. */
 const FILES = createTar(
   readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
     .map(file => file.replaceAll(path.sep, "/"))
     .sort()
-    .map(name => ({ name, data: readFileSync(path.join(SCRIPTS, name)) })),
-  { attrs: { mode: "644", uid: 0, gid: 0, mtime: 0 } },
+    .map(name => {
+      const data = readFileSync(path.join(SCRIPTS, name));
+      return { name, data, attrs: { mtime: mtimeOf(data) } };
+    }),
+  { attrs: { mode: "644", uid: 0, gid: 0 } },
 );
 /**
  * The complete tar file, padded with two empty blocks. `tar` prints a warning if those blocks are missing, and the
