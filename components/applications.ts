@@ -5,6 +5,7 @@ import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
 import { hasUrl, urlAt } from "./network/ports";
 import { savedValues } from "./saved-config";
+import { configuredStacks } from "./stack/setting-names";
 import { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 import type { SwarmCluster } from "./swarm-cluster";
 
@@ -21,6 +22,7 @@ export function applicationsOn(
   if (entries.length === 0) return ingress ? { ingressAddress: ingress.address } : {};
   const asSaved = secrecy();
   const made = entries.map(([name, { compose, variables = {}, ...args }]) => {
+    configuredStacks().add(name);
     const values = Object.entries(variables).map(
       ([key, value]) => [key, asSaved(value, name, "variables", key)] as const,
     );

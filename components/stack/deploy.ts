@@ -65,7 +65,15 @@ export function deploy(
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
     .apply(([values, folders, known]) =>
-      pulumi.jsonStringify({ ...values, ...folders, ...known, release, plain, built }),
+      pulumi.jsonStringify({
+        ...values,
+        ...folders,
+        ...known,
+        release,
+        plain,
+        built,
+        setting_prefix: context.settingPrefix,
+      }),
     );
   // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly
   // from the cluster. The cluster's `access` output also has the key, but depends on the node pools, so using `access`
@@ -93,7 +101,7 @@ export function deploy(
         // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
         // rolling back.
         const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
-        return `cd ${folderOf(name)} &&\ntar -xmf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
+        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
       // These triggers make the changes visible in `pulumi preview --diff`. Pulumi masks all of stdin, because it

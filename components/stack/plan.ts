@@ -53,7 +53,10 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const shown = readCompose({ ...requested, variables, secrets, hides: true });
     const folders = describeFolders(name, real, last.folders);
-    for (const note of [...real.notes, ...folders.notes]) void pulumi.log.info(note, parent);
+    // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
+    const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
+    for (const note of [...real.notes, ...folders.notes])
+      void pulumi.log.info(note, parent, undefined, isEphemeral);
     const unused = unusedVariables(requested.variables, merged?.used);
     for (const warning of [...real.warnings, ...folders.warnings, ...unused])
       void pulumi.log.warn(warning, parent);

@@ -15,6 +15,7 @@ import { connectionTo, type StackContext } from "./context";
 import { deploy } from "./deploy";
 import type * as Plans from "./plan";
 import { removal } from "./removal";
+import { namesOf } from "./setting-names";
 import { checkUrls } from "./urls";
 
 /** A service of a stack, as of the last deployment. */
@@ -46,7 +47,8 @@ export class SwarmStack extends pulumi.ComponentResource {
    * @throws InvalidArgsError that lists every validation error, before anything runs on the swarm.
    */
   public constructor(name: string, args: SwarmStackArgs, opts?: pulumi.ComponentResourceOptions) {
-    const reader = new Reader(`SwarmStack "${name}"`);
+    const names = namesOf(name);
+    const reader = new Reader(names.subject);
     const ignored: string[] = [];
     const read = readArguments(reader, args, STACK, path => ignored.push(path));
     const inSwarm = read.name ?? name;
@@ -62,7 +64,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     warnOfUnknownKeys(ignored, this);
 
     const common: StackContext = {
-      subject: reader.subject,
+      ...names,
       resourceName: name,
       name: inSwarm,
       history: historyOf(name, inSwarm),
@@ -109,7 +111,7 @@ function servicesOf(
     const unchecked = releases.filter(([, { always_pull }]) => always_pull).map(([key]) => `services.${key}`);
     if (unchecked.length > 0)
       void pulumi.log.warn(
-        `${unchecked.join(", ")}: the stack is unchanged, so its images were not checked, despite \`pull_policy: always\`. To deploy a tag that was pushed again, change the stack's \`redeploy\``,
+        `${unchecked.join(", ")}: the stack is unchanged, so its images were not checked, despite \`pull_policy: always\`. To deploy a tag that was pushed again, change \`${context.settingPrefix}redeploy\``,
         context.parent,
       );
     await checkUrls(context, { services, stdout, isNew });

@@ -86,6 +86,15 @@ describe("stages", () => {
     expect(host.engine.specs.events).toEqual(["shop_db starts", "shop_other starts"]);
   });
 
+  test("a long error ends with its cause, and names settings as the configuration has them", async () => {
+    const others = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`s${i}`, service(1)]));
+    const file = (command: string) => ({ services: { ...others, db: service(1, { command }) } });
+    const { stderr } = await second(file("runs"), file("unhealthy"), { setting_prefix: "stacks.shop." });
+    expect(stderr).toMatch(
+      /shop_s7: .*\nThe cause: shop_db .*\(stacks\.shop\.timeoutSeconds\).*\n {2}\| .+\n$/,
+    );
+  });
+
   test("a cycle is one stage, with a warning", async () => {
     const services = {
       a: service(1, { depends_on: ["b"] }),

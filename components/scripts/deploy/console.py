@@ -16,6 +16,7 @@ SHORTEST_SECRET = 4
 class Console:
     def __init__(self, request: Request) -> None:
         self.who = f"stack {request.name}"
+        self.setting = request.setting
         values = [
             *(set(request.hidden) - set(request.plain)),
             *(login["password"] for login in request.registries),

@@ -19,6 +19,7 @@ from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
 from deploy.apply.records import forget_unused_records, pin_running_services
 from deploy.apply.rollback import Rollback, running_one_offs
+from deploy.apply.slow_stops import slow_stops
 from deploy.apply.stages import Stages
 from deploy.model.facts import Facts
 from deploy.plan.networks import unused_networks
@@ -77,7 +78,7 @@ class Deployment:
         UNPROVEN.replace([])
         UNFINISHED.replace([])
         FAILED_ONE_OFFS.replace([])
-        for line in report.undecided(self.monitor):
+        for line in (*report.undecided(self.monitor), *slow_stops(self.monitor)):
             self.console.say(f"note: {line}")
         self.stages.label_servers()
         self.clean_up(self.plan.removals, kept=())
@@ -176,7 +177,8 @@ class Deployment:
         self.clean_up([], kept=protected | UNFINISHED.read())
         inventory = take_inventory(self.client.who, self.request.name)
         forget_unused_records(inventory, self.plan.records, self.monitor.mounted)
-        text = "\n".join([*lines, *report.running_now(self.monitor.services)])
+        lines += report.running_now(self.monitor.services)
+        text = "\n".join([*lines, *(report.cause(errors) if len(lines) > report.VISIBLE_LINES else [])])
         self.console.fail(f"the deployment failed.\n{text}")
 
     def roll_back(self, failures: Sequence[Failure], protected: frozenset[str]) -> Sequence[str]:

@@ -49,6 +49,7 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     "slow-init": slowInit,
     "quick-init": quickInit,
     "failed-init": failureDuringInit,
+    signals: ignoredSignal,
   };
   await sideBySide(world, cases).finally(() =>
     world.onControl(
@@ -100,6 +101,25 @@ async function builtDatabase(gallery: Gallery): Promise<void> {
   assert.match(log, /direct_db keeps its new version/);
   assert.equal(await stack.exec("db", "echo $VERSION"), "2");
   await gallery.serves("1");
+}
+
+/** As process 1, `sleep` ignores SIGTERM. */
+async function ignoredSignal(stack: DirectStack): Promise<void> {
+  const release = (version: number) => {
+    const service = (more: object) =>
+      sleeper({ stop_signal: undefined, environment: { VERSION: version }, ...more });
+    const services = {
+      ignoring: service({}),
+      advised: service({ init: true }),
+      fixed: service({ init: version > 1 }),
+      killed: service({ stop_signal: "SIGKILL" }),
+    };
+    return stack.deploy({ services });
+  };
+  await release(1);
+  const log = await release(2);
+  assert.deepEqual(log.match(/(?<=an old task of )\S+/g), ["signals_ignoring"]);
+  assert.match(log, /note: .* did not exit on SIGTERM, .* 10 s .*`init: true`/);
 }
 
 /** Saves a stack whose database passes its health check while its init script still runs. */

@@ -65,7 +65,12 @@ def pull_images(
         client.call("DELETE", f"/services/{key}")
         tasks = list(ended[key].values())
         if all(task.state is State.REJECTED for task in tasks):
-            reason = tasks[0].error if tasks else "no node has finished within `timeoutSeconds`"
+            limit = client.request.setting("timeoutSeconds")
+            reason = tasks[0].error if tasks else f"no node has finished within `{limit}`"
             errors.append(f"{spec.name} was not stopped, because its new image could not be pulled: {reason}")
-            errors += [f"  {explain_pull(monitor, task)}" for task in tasks[:1] if task.lacks_its_image]
+            errors += [
+                f"  {explain_pull(client.console, monitor, task)}"
+                for task in tasks[:1]
+                if task.lacks_its_image
+            ]
     return errors

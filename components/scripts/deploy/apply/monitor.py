@@ -14,7 +14,7 @@ from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import ServiceSpec
 
 # The pause between two polls. It grows with the time that a poll takes, to limit the load on a busy manager.
-SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.2, 1.0, 4
+SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4
 # How long to wait for the swarm to begin an update that changes no container setting, such as a change of a
 # published port.
 BEGIN_SECONDS = 2
@@ -72,6 +72,8 @@ class Monitor:
         self.watched: dict[str, Watched] = {}
         # The time at which each task was first seen running, keyed by task ID.
         self.running_since: dict[str, float] = {}
+        # The times at which each task was first and last seen stopping, keyed by task ID.
+        self.seen_stopping: dict[str, tuple[float, float]] = {}
         # Pairs of a node ID and a volume or path that a container has mounted on that node.
         self.mounted: set[tuple[str, str]] = set()
         self.swarm, self.orphans = poll_stack(who, stack)
@@ -103,9 +105,13 @@ class Monitor:
         self.poll()
 
     def observe(self) -> None:
+        now = time.monotonic()
+        for task in self.stopping(self.tasks()):
+            first, _ = self.seen_stopping.get(task.id, (now, now))
+            self.seen_stopping[task.id] = (first, now)
         for task in self.tasks():
             if task.state is State.RUNNING:
-                self.running_since.setdefault(task.id, time.monotonic())
+                self.running_since.setdefault(task.id, now)
             if task.has_container:
                 self.mounted |= {(task.node_id, mount.name or mount.source) for mount in task.template.mounts}
         for name, watched in self.watched.items():

@@ -1,10 +1,12 @@
 """Formats the outcome of a deployment as messages and outputs."""
 
+import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
 from typing import Optional
 
-from client.logs import excerpt, log_tail
+from client.logs import MESSAGE, excerpt, log_tail
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
@@ -16,6 +18,9 @@ from model.traefik import Route, urls_of
 from shared.service_labels import LIFECYCLE_LABEL
 
 LOG_LINES, LONGEST_LINE = 10, 500
+QUOTE = "  | "
+# How many lines of an error stay on the screen above the outputs and the summary that Pulumi prints.
+VISIBLE_LINES = 8
 # How many lines are searched for the message above a stack trace.
 SEARCHED_LINES = 500
 # After this long in one state, the progress says what a task waits for.
@@ -28,8 +33,8 @@ REASONS = {
     Reason.CRASH_LOOP: f"has exited {MOST_EXITS} times",
     Reason.NOT_RESTARTED: "has failed, and is not started again",
     Reason.NO_NODE: "finds no node",
-    Reason.TIMEOUT: "is not healthy after {seconds} s (timeoutSeconds)",
-    Reason.STILL_RUNNING: "has not finished after {seconds} s (timeoutSeconds).",
+    Reason.TIMEOUT: "is not healthy after {seconds} s ({limit})",
+    Reason.STILL_RUNNING: "has not finished after {seconds} s ({limit}).",
     Reason.REMOVED: "was removed by somebody else during the deployment.",
 }
 # Explanations for the task states in which the swarm reports no error.
@@ -44,16 +49,15 @@ AFTER_EXIT = {
     Restart.ON_FAILURE: "it runs again only after a failure, which does not fail this deployment",
     Restart.NONE: "it stays stopped, and a failure does not fail this deployment",
 }
-PRIVATE = "If the image is private, give the stack a login in `registries` or `dockerConfig`."
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
 def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[str]:
     """Describes each failure, with the swarm's reason and the last log lines of the most relevant task."""
-    lines = []
+    lines, limit = [], console.setting("timeoutSeconds")
     for failure in failures:
         name = failure.service
-        line = f"{name} {REASONS[failure.reason].format(seconds=seconds)}"
+        line = f"{name} {REASONS[failure.reason].format(seconds=seconds, limit=limit)}"
         if failure.reason in (Reason.STILL_RUNNING, Reason.REMOVED):
             lines.append(line)
             continue
@@ -64,7 +68,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         if task and task.is_unhealthy:
             lines += describe_health_check(console, monitor, task)
         if task and task.lacks_its_image:
-            lines.append(f"  {explain_pull(monitor, task)}")
+            lines.append(f"  {explain_pull(console, monitor, task)}")
         if task and task.has_no_node and "insufficient resources" in task.error:
             lines.append(
                 "  Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
@@ -108,16 +112,18 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
                 )
 
 
-def explain_pull(monitor: Monitor, task: Task) -> str:
+def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
+    logins = console.setting("registries")
+    private = f"If the image is private, give the stack a login in `{logins}` or `dockerConfig`."
     if cause := pull_error(task):
-        login = "" if "@" in task.template.image and "auth" not in cause else f" {PRIVATE}"
+        login = "" if "@" in task.template.image and "auth" not in cause else f" {private}"
         return f"The pull failed: {cause}.{login}"
     node = monitor.swarm.node(task.node_id)
     if "@" not in task.template.image or not node:
-        return PRIVATE
+        return private
     name = node.name or node.hostname
     return (
-        f"{name} could not pull the image, for example because its disk is full or the login in `registries`"
+        f"{name} could not pull the image, for example because its disk is full or the login in `{logins}`"
         f" has expired. This shows the cause: digitalocean-swarm ssh {name} journalctl -u docker -g pulling"
     )
 
@@ -141,7 +147,7 @@ def undecided(monitor: Monitor) -> Iterator[str]:
 def quoted(console: Console, lines: Sequence[str]) -> list[str]:
     """Formats log lines for an error. Secrets are masked before a line is truncated, so that no partial
     secret remains."""
-    return [f"  | {console.mask(line)[:LONGEST_LINE]}" for line in lines]
+    return [QUOTE + console.mask(line)[:LONGEST_LINE] for line in lines]
 
 
 def describe_health_check(console: Console, monitor: Monitor, task: Task) -> list[str]:
@@ -198,7 +204,16 @@ def left_running(name: str) -> str:
 def running_now(services: Mapping[str, Service]) -> Iterator[str]:
     yield "These tasks run now:" if services else "Nothing of the stack runs now."
     for name, service in sorted(services.items()):
-        yield f"  {name}: {sum(task.is_running for task in service.tasks)} of {service.spec.template.image}"
+        image = re.sub(r"(@sha256:\w{12})\w+", r"\1", service.spec.template.image)
+        yield f"  {name}: {sum(task.is_running for task in service.tasks)} of {image}"
+
+
+def cause(errors: Sequence[str]) -> list[str]:
+    """Repeats the first error, with the last error message of its log, or else the last line."""
+    details = takewhile(lambda line: line.startswith(" "), errors[1:])
+    log = [line.removeprefix(QUOTE) for line in details if line.startswith(QUOTE)]
+    telling = list(filter(MESSAGE.match, log)) or log
+    return [f"The cause: {errors[0]}", *(QUOTE + line for line in telling[-1:])]
 
 
 def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping[str, object]]:

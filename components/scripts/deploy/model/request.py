@@ -97,6 +97,12 @@ class Request:
     new_mounts: Sequence[str] = ()
     # The stacks that the same `pulumi up` removes, after it has deployed this stack.
     removed_stacks: Sequence[str] = ()
+    # The path of the stack's settings in the configuration, such as "stacks.shop.". Empty in a program.
+    setting_prefix: str = ""
+
+    def setting(self, key: str) -> str:
+        """Returns a setting of the stack as the user writes it."""
+        return self.setting_prefix + key
 
     def scoped(self, key: str) -> str:
         """Returns the swarm name for a key of the compose file, by adding the stack's name as a prefix."""

@@ -123,8 +123,8 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
     """Refuses a new stack that appears to be `former` under a new name, if `former` has data. former: a stack
     that this `pulumi up` removes after deploying the new stack."""
     advice = (
-        f'If this is {former} under a new name, give the SwarmStack `name: "{former}"`. Otherwise remove'
-        f" {former} in a `pulumi up` of its own"
+        f"If this is {former} under a new name, set `{request.setting('name')}` to {former} on the new stack."
+        f" Otherwise remove {former} in a `pulumi up` of its own"
     )
     written = {name for draft in drafts for name in draft.spec.data}
     for key in request.compose["volumes"]:

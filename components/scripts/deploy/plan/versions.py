@@ -59,7 +59,7 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
             refusals.append(
                 f"services.{key}.build: {tag} was pushed, but the nodes cannot pull it. The registry"
                 f" responds: {lookup.error}. If the repository is private, give the stack a login that may"
-                " read it, in `registries` or `dockerConfig`"
+                f" read it, in `{request.setting('registries')}` or `dockerConfig`"
             )
         elif lookup.error and "@" in deployed:
             refusals.append(
@@ -109,7 +109,7 @@ def mixed_builds(request: Request, file: compose.File) -> Iterator[Notice]:
         if len(keys.keys() - {""}) > 1:
             yield Notice(
                 f"{' and '.join(keys.values())} run different builds of {tag}. To give all services the"
-                " newest, change the stack's `redeploy`"
+                f" newest, change `{request.setting('redeploy')}`"
             )
 
 

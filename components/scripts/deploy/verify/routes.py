@@ -137,7 +137,8 @@ class RouteCheck:
             Problem.TIMEOUT: f"the requests to {at} hang",
         }
         is_slow = self.may_be_starting(monitor, route, problem)
-        advice = ". If the program needs longer to start, raise `timeoutSeconds`" if is_slow else ""
+        limit = self.request.setting("timeoutSeconds")
+        advice = f". If the program needs longer to start, raise `{limit}`" if is_slow else ""
         return f"https://{route.url} does not answer: {reasons[problem]}{advice}"
 
     def broken_neighbours(self, proxy: Proxy) -> list[str]:
