@@ -105,6 +105,16 @@ test("scripts with different contents have different times in the archive, so th
   expect(new Set(files.map(file => file.attrs?.mtime)).size).toBe(new Set(files.map(file => file.text)).size);
 });
 
+test("the archive has every folder from which its scripts import", async () => {
+  const files = parseTar(readFileSync(await scriptArchive().path));
+  const omitted = readdirSync(SCRIPTS).filter(
+    entry => !files.some(({ name }) => name.split("/")[0] === entry),
+  );
+  expect(omitted).toContain("cli");
+  const imports = new RegExp(`^\\s*(from|import) (${omitted.join("|")})[. ]`, "m");
+  expect(files.filter(({ text }) => imports.test(text)).map(({ name }) => name)).toEqual([]);
+});
+
 describe("a command line", () => {
   test("says what it runs, as root, and ends it in time", () => {
     const start = `cd ${PLACE} &&\nflock -w 60 . sh -c '[ ! -e scripts.tar ] || tar -xmf scripts.tar && rm -f scripts.tar'`;

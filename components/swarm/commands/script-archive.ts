@@ -1,7 +1,4 @@
-/**
- * Packs the host scripts into one tar file, and defines where it is stored on a host. Both the Pulumi program and the
- * `digitalocean-swarm` CLI upload it. This file must not import a Pulumi provider, which would slow down the CLI's startup.
- */
+/** Packs the scripts that the Pulumi program runs into one tar file, and defines where it is stored on a host. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -25,6 +22,8 @@ const FILES = createTar(
   readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
     .map(file => file.replaceAll(path.sep, "/"))
+    // The CLI uploads these itself.
+    .filter(file => !/^(cli|volumes)\//.test(file))
     .sort()
     .map(name => {
       const data = readFileSync(path.join(SCRIPTS, name));
