@@ -8,6 +8,9 @@ import { hasEngine } from "../common/run";
 import { zonesOfRecords } from "../last-state/ingress";
 import { lookUp } from "../network/name-lookup";
 
+/** How long clients may keep using an address after it has changed. */
+export const TTL_SECONDS = 300;
+
 const inZone = (name: string, zone: string): string =>
   name === zone ? "@" : name.slice(0, -zone.length - 1);
 const resourceOf = (ingress: string, name: string): string => `${ingress}-${name.replace("*", "all")}`;
@@ -88,14 +91,20 @@ export function makeRecords(
   names: readonly string[],
   zone: pulumi.Output<string>,
   address: pulumi.Output<string>,
+  dependsOn: Promise<pulumi.Resource[]>,
 ): digitalocean.DnsRecord[] {
   return names.map(
     name =>
       new digitalocean.DnsRecord(
         resourceOf(ingress, name),
-        // With this TTL, clients pick up a new address within 5 minutes.
-        { domain: zone, name: zone.apply(known => inZone(name, known)), type: "A", value: address, ttl: 300 },
-        { parent },
+        {
+          domain: zone,
+          name: zone.apply(known => inZone(name, known)),
+          type: "A",
+          value: address,
+          ttl: TTL_SECONDS,
+        },
+        { parent, dependsOn },
       ),
   );
 }

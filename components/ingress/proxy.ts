@@ -16,6 +16,8 @@ const DRAIN_SECONDS = 25;
 const LAST_REQUESTS_SECONDS = 10;
 /** The pause between updating one proxy and the next. It lets the load balancer start using the updated proxy first. */
 const UPDATE_DELAY_SECONDS = 10;
+/** The default of `letsEncrypt.retrySeconds`. */
+export const RETRY_SECONDS = 720;
 
 /**
  * A Docker API filter that selects the services with Traefik's label. Percent signs are doubled to escape them in
@@ -162,7 +164,7 @@ function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSe
 }
 
 function direct(
-  { email, server, serverCertificate, retrySeconds = 720 }: Direct,
+  { email, server, serverCertificate, retrySeconds = RETRY_SECONDS }: Direct,
   timeoutSeconds: number,
 ): Part {
   const acme = Object.entries({

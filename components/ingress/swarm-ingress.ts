@@ -15,6 +15,7 @@ import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { BEHIND_BALANCER, type Form, proxyFile } from "./proxy";
 import { resolveIngress } from "./resolve";
 import { type Site, siteOf } from "./site";
+import { interruptionOf, switchOf, untilProxySwitches } from "./switch";
 
 /**
  * Serves a cluster's services over HTTPS. To give a service a host name, add `x-ports: [shop.example.com:8000/https]` to it
@@ -69,10 +70,24 @@ export class SwarmIngress extends pulumi.ComponentResource {
         : makeBalancer(name, site, { certificateName, timeoutSeconds }, { parent: this, dependsOn });
     this.address = balancer?.ip ?? site.controlAddress;
     const firewall = this.firewall(name, site, balancer);
-    const records = zones.flatMap(({ names, zone }) => makeRecords(owner, names, zone, this.address));
+    const isOpen = known(firewall.id);
+    const switched = switchOf(name, site.controlAddress, balancer?.ip).then(change => {
+      if (!change) return [];
+      void pulumi.log.warn(interruptionOf(change, hasDns, read.letsEncrypt?.retrySeconds), this);
+      const deployment = { ready: Promise.all([known(args.cluster), isOpen]), ended: proxyDeployed };
+      return zones[0] ? untilProxySwitches(change, zones[0].domain, deployment, this) : [];
+    });
+    const records = zones.flatMap(({ names, zone }) =>
+      makeRecords(owner, names, zone, this.address, switched),
+    );
     if (!hasDns) this.logRecords(domains.flatMap(({ names }) => names));
 
-    const address = pulumi.output(formerAddress.then(former => (balancer && former) ?? this.address));
+    // The proxy gives up its old ports only once the new ones are open.
+    const address = pulumi.output(
+      formerAddress.then(
+        async (former): Promise<pulumi.Input<string>> => (balancer && former) ?? (await isOpen, this.address),
+      ),
+    );
     const form: pulumi.Output<Form> = balancer
       ? pulumi.output({ address, trusted: site.vpcRange, certificateNames })
       : pulumi.output({ ...read.letsEncrypt, address, node: site.firstManager });
@@ -96,6 +111,9 @@ export class SwarmIngress extends pulumi.ComponentResource {
   /**
    * Opens the proxy's port to the load balancer. Without a load balancer, opens ports 80 and 443 on the first manager to
    * everyone.
+   *
+   * When its droplets change, the firewall is replaced, so the old one stays until the end of the update. An update in place
+   * would close the ports of a proxy that still serves requests.
    */
   private firewall(name: string, site: Site, balancer?: digitalocean.LoadBalancer): digitalocean.Firewall {
     if (balancer) {
@@ -104,12 +122,14 @@ export class SwarmIngress extends pulumi.ComponentResource {
         portRange: String(BEHIND_BALANCER),
         sourceLoadBalancerUids: [balancer.id],
       };
-      return new digitalocean.Firewall(name, { tags: [site.tag], inboundRules: [rule] }, { parent: this });
+      return new digitalocean.Firewall(
+        name,
+        { tags: [site.tag], inboundRules: [rule] },
+        { parent: this, replaceOnChanges: ["tags", "tags[*]"] },
+      );
     }
     const sourceAddresses = ["0.0.0.0/0", "::/0"];
     const inboundRules = ["80", "443"].map(portRange => ({ protocol: "tcp", portRange, sourceAddresses }));
-    // When the first manager changes, replace the firewall instead of updating it. An update would close the ports on
-    // the old manager, which still serves requests until it is deleted.
     return new digitalocean.Firewall(
       name,
       { dropletIds: [site.firstManagerId], inboundRules },

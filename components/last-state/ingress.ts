@@ -28,6 +28,19 @@ export async function balancerWithoutProxyProtocol(ingress: string): Promise<str
   return enableProxyProtocol || ip === "" ? undefined : ip;
 }
 
+export async function lastBalancerAddress(ingress: string): Promise<string | undefined> {
+  return (await lastState()).byName<{ ip: string }>("LoadBalancer").get(ingress)?.ip;
+}
+
+/** Returns the addresses that any ingress has in its DNS records or in its output. These can differ after a failed update. */
+export async function publishedAddresses(): Promise<string[]> {
+  const state = await lastState();
+  return [
+    ...state.all<{ value: string }>("DnsRecord").flatMap(({ outputs }) => outputs.value ?? []),
+    ...state.all<{ address: string }>("SwarmIngress").flatMap(({ outputs }) => outputs.address ?? []),
+  ];
+}
+
 export async function hadIngress(): Promise<boolean> {
   return (await lastState()).all("SwarmIngress").length > 0;
 }

@@ -148,6 +148,14 @@ export async function checkPort(
   }
 }
 
+/** Returns whether an HTTPS request gets the status 200, whatever the server's certificate. */
+export function respondsOk(host: string, path: string, address: string): Promise<boolean> {
+  return get(host, path, address).then(
+    ({ response }) => response.statusCode === 200,
+    () => false,
+  );
+}
+
 /** Repeats a request until it gives a server error, and returns the last result. */
 async function sample<Result>(
   requests: number,

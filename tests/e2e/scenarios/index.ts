@@ -24,6 +24,7 @@ import { FIRST_HOUR } from "./first-hour";
 import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
+import { GROWTH } from "./growth";
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { CLOUD_INITS, HOSTS } from "./hosts";
 import { IMAGE_CLEANUP } from "./image-cleanup";
@@ -104,7 +105,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,
-  ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, ...ISOLATION], 1),
+  ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, GROWTH, ...ISOLATION], 1),
   ...inParts([...UNATTENDED, ...TRUTHFUL_ALERTS, ...RECOVERY, ...VOLUME_BACKUPS, VOLUME_RESTORES, DUMPS], 1),
   STRUCK,
   ERRORS,
