@@ -139,7 +139,7 @@ export interface SwarmClusterArgs {
    *
    * Changing to another version also upgrades the running nodes in turn (see `rollout`): each node is drained and
    * upgraded, and gets its tasks back before the next node is drained. Downgrades are refused. A change to `any` or
-   * `distribution` only affects new nodes; change `revision` to replace existing nodes. @default "any"
+   * `distribution` only affects new nodes; `digitalocean-swarm replace` replaces existing ones. @default "any"
    * @change applied
    */
   readonly dockerVersion?: pulumi.Input<string>;
@@ -165,8 +165,8 @@ export interface SwarmClusterArgs {
   /**
    * Whether new nodes automatically install the operating system's security updates every day (unattended-upgrades). If
    * containerd and runc come from Docker's package repository, only `maintenance` updates them. The value `image` keeps
-   * the setting of the droplet's image, which is on for Ubuntu. To apply a change to existing nodes, replace them by
-   * changing `revision`. @default "image"
+   * the setting of the droplet's image, which is on for Ubuntu. To apply a change to existing nodes, run
+   * `digitalocean-swarm replace`. @default "image"
    * @change for new nodes
    */
   readonly securityUpdates?: pulumi.Input<SecurityUpdates>;
@@ -186,7 +186,7 @@ export interface SwarmClusterArgs {
    *
    * The value may be a secret, and is encrypted in the Pulumi state. On the node, host processes and containers on the
    * host network can read the value, but other containers cannot. The limit is 40 KiB. To apply a change to existing
-   * nodes, replace them by changing `revision`. @default none
+   * nodes, run `digitalocean-swarm replace`. @default none
    * @change for new nodes
    */
   readonly cloudInit?: pulumi.Input<string>;

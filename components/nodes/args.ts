@@ -24,25 +24,25 @@ type WordOrNumber = any;
  * Settings of a node.
  *
  * If you edit `size`, `image`, `monitoring` or `ipv6`, a running droplet keeps its old value, and `pulumi up` prints a
- * warning, until you replace the node by changing `revision`. A running droplet also keeps its SSH keys and its user
- * data, without a warning.
+ * warning, until you replace the node. `digitalocean-swarm replace` does that and moves the node's data; for a node without
+ * data, a new `revision` is enough. A running droplet also keeps its SSH keys and its user data, without a warning.
  */
 export interface NodeOptions {
   /**
-   * Droplet size slug. To apply a change to an existing node, replace the node by changing `revision`.
+   * Droplet size slug. To apply a change to an existing node, run `digitalocean-swarm replace`.
    * @default "s-1vcpu-2gb"
    * @change for new nodes
    */
   readonly size?: pulumi.Input<string>;
   /**
    * Slug of a Debian or Ubuntu image, or the ID of an image or snapshot: `195932981`. To apply a change to an existing
-   * node, replace the node by changing `revision`. @default "ubuntu-24-04-x64"
+   * node, run `digitalocean-swarm replace`. @default "ubuntu-24-04-x64"
    * @change for new nodes
    */
   readonly image?: pulumi.Input<string>;
   /**
    * Whether to install DigitalOcean's metrics agent, which provides memory and disk graphs, and alerts. To apply a
-   * change to an existing node, replace the node by changing `revision`. @default false
+   * change to an existing node, run `digitalocean-swarm replace`. @default false
    * @change for new nodes
    */
   readonly monitoring?: pulumi.Input<boolean>;
@@ -55,7 +55,7 @@ export interface NodeOptions {
   /**
    * Whether the droplet has a public IPv6 address in addition to its IPv4 address. The outputs show the address as
    * `publicIpv6`; the swarm itself uses only IPv4. A running droplet cannot turn IPv6 off, and needs manual
-   * configuration to turn it on, so a change only applies when you replace the node by changing `revision`.
+   * configuration to turn it on, so a change only applies when you replace the node.
    * @default false
    * @change for new nodes
    */
@@ -75,6 +75,7 @@ export interface NodeOptions {
    * Any string of up to 12 lower case letters, digits and hyphens. Change it to replace the node with a new droplet
    * that has the current `size`, `image` and other settings. The new node joins before the old node leaves, except that
    * a node with volumes leaves first. Changing a pool's `revision` replaces all of the pool's nodes in one update.
+   * A new `revision` moves no data: for a node with data on its own disk, run `digitalocean-swarm replace` instead.
    * @default none
    * @change applied
    */
@@ -122,7 +123,7 @@ export interface PoolOptions extends NodeOptions {
   /**
    * Custom setup for the first boot of this pool's nodes. It runs after the cluster's `cloudInit`. The pool's lists are
    * appended to the cluster's lists, and its other keys replace the cluster's keys. To apply a change to existing
-   * nodes, replace them by changing `revision`. @default none
+   * nodes, run `digitalocean-swarm replace`. @default none
    * @change for new nodes
    */
   readonly cloudInit?: pulumi.Input<string>;

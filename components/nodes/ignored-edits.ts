@@ -39,25 +39,30 @@ export function warnOfIgnoredEdits(
       { ...of(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
     ])
     .apply(async ([is, asked]) => {
-      const edits = ignoredEdits(is, asked);
+      const edits = ignoredEdits(name, is, asked);
       // Skip the warning if the node's volume was detached or deleted: that case has its own error, with different
       // advice.
       if (edits && !(await missing).some(({ node }) => node.name === name))
-        void pulumi.log.warn(`${name} ${edits}`, droplet);
+        void pulumi.log.warn(edits, droplet);
     });
 }
 
 /**
- * Returns a warning, without the node's name at its start, that lists the edits that are not applied to a running
- * droplet. Returns `undefined` if there are none. The edits take effect when the user changes the node's `revision`.
+ * Returns a warning that lists the edits that are not applied to a running droplet, and says how to apply them. Returns
+ * `undefined` if there are none.
  */
-export function ignoredEdits(running: Settings, wanted: Settings): string | undefined {
+function ignoredEdits(node: string, running: Settings, wanted: Settings): string | undefined {
   const edits = [...KEPT, "publicAddress", "volumes"]
     .map(key => ({ key, is: inWords(running[key]), asked: inWords(wanted[key]) }))
     .filter(({ is, asked }) => is !== asked)
     .map(({ key, is, asked }) => `${key} ${is}, not ${asked}`);
   if (edits.length === 0) return undefined;
-  return `keeps ${edits.join(" and ")}: running nodes are not replaced by an edit. Change the node's \`revision\` to replace it`;
+  // An edit of `volumes` goes with a new `revision`, so that the volumes and the droplet change in the same update.
+  const advice =
+    inWords(running.volumes) === inWords(wanted.volumes)
+      ? `Run \`digitalocean-swarm replace ${node}\`, which also moves its data`
+      : "Change the node's `revision` to replace it; data on the droplet's own disk needs `digitalocean-swarm volumes move`";
+  return `${node} keeps ${edits.join(" and ")}: running nodes are not replaced by an edit. ${advice}`;
 }
 
 /** Returns a comparator that sorts strings by their position in `names`, with unlisted strings last. */

@@ -106,7 +106,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-1": { size: "s-1vcpu-2gb", image: "debian-12-x64" } } },
     );
     expect(world.warnings).toEqual([
-      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Change the node's `revision` to replace it",
+      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-1`, which also moves its data",
     ]);
   });
 
@@ -117,7 +117,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-0": { monitoring: false, ipv6: true, backups: false } } },
     );
     expect(world.warnings).toEqual([
-      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Change the node's `revision` to replace it",
+      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-0`, which also moves its data",
     ]);
   });
 

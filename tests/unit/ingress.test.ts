@@ -6,12 +6,13 @@ import { loginsIn } from "../../components/stack/logins";
 import { unservedUrls } from "../../components/stack/served-names";
 import { FakePrograms } from "../commands/fake-programs";
 import { CLUSTER } from "./cluster";
-import { quiet, type Recording, startRecording, valueOf } from "./mocks";
+import { type MockOptions, quiet, type Recording, startRecording, valueOf } from "./mocks";
+import { after } from "./next-up";
 import { runProgram } from "./run-program";
 import { faults, GOOD } from "./stack-config";
 
-async function withIngress(args: Partial<SwarmIngressArgs>): Promise<Recording> {
-  const world = await startRecording();
+async function withIngress(args: Partial<SwarmIngressArgs>, options?: MockOptions): Promise<Recording> {
+  const world = await startRecording(options);
   new SwarmIngress("ingress", {
     cluster: new SwarmCluster("demo", CLUSTER).access,
     domain: "example.org",
@@ -89,6 +90,45 @@ test("without a load balancer, the proxy is on the first manager, at the control
   expect(stdinOf(world, "ingress")).toHaveProperty("compose.services.traefik.deploy.placement.constraints", [
     "node.labels.digitalocean-swarm.node == manager-0",
   ]);
+});
+
+describe.each([
+  ["on", true],
+  ["off", false],
+])("turning the load balancer %s", (word, loadBalancer) => {
+  const announced = ({ warnings }: Recording) => warnings.filter(text => text.startsWith("turning")).join();
+
+  test("opens the firewall, then deploys the proxy, then changes the records, and is announced once", async () => {
+    const answers = after(await withIngress({ loadBalancer: !loadBalancer }));
+    const world = await withIngress({ loadBalancer }, { answers, slow: ["ingress", "ingress-stack-deploy"] });
+    const [firewall, proxy] = [world.get("ingress", "Firewall"), world.get("ingress-stack-deploy")];
+    expect(firewall.replaceOnChanges).toContain(loadBalancer ? "tags" : "dropletIds");
+    expect(firewall.finished).toBeLessThan(proxy.started);
+    expect(proxy.finished).toBeLessThan(world.get("ingress-example.org").started);
+    expect(announced(world)).toMatch(
+      new RegExp(`${word} interrupts .* DNS cache .* 5 minutes.* new certificate`),
+    );
+    expect(announced(await withIngress({ loadBalancer }, { answers: after(world) }))).toBe("");
+  });
+
+  test("is resumed if a failed update has left the records unchanged", async () => {
+    const { state } = await withIngress({ loadBalancer: !loadBalancer });
+    const failed = await withIngress({ loadBalancer });
+    for (const [urn, old] of Object.entries(state))
+      if (/:(DnsRecord|LoadBalancer)::/.test(urn)) failed.state[urn] = old;
+    expect(announced(await withIngress({ loadBalancer }, { answers: after(failed) }))).toContain(
+      `${word} interrupts`,
+    );
+  });
+
+  test("tells the user to change records that are elsewhere", async () => {
+    const args = (isOn: boolean) =>
+      ({ dns: "elsewhere", loadBalancer: isOn, ...(isOn && { certificate: "mine" }) }) as const;
+    const answers = after(await withIngress(args(!loadBalancer)));
+    expect(announced(await withIngress(args(loadBalancer), { answers }))).toContain(
+      "until you point their A records",
+    );
+  });
 });
 
 test.each<[Partial<SwarmIngressArgs>, RegExp]>([

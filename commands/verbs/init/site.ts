@@ -265,7 +265,7 @@ async function askIngress(
     return { ...names, dns: Dns.Elsewhere, loadBalancer: false };
   }
   const answer = await questions.ask({
-    text: `Add a load balancer for $${BALANCER_PRICE} a month, to stay up while a droplet is replaced`,
+    text: `Add a load balancer for $${BALANCER_PRICE} a month, so that a site without volumes stays up while a droplet is replaced`,
     flag: "loadBalancer",
     byDefault: hasWildcard ? "yes" : "no",
     parse(typed) {
