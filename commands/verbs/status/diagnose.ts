@@ -177,7 +177,7 @@ function ofHost(about: string, { problems, memory, certificate, lacking }: HostV
   if (isShort(memory, MIN_FRACTION.memory))
     note(
       `the memory of ${about} is ${percentUsed(memory)} full`,
-      "Set memory limits on the services, or give the pool a larger `size` and a new `revision`",
+      `Set memory limits on the services, or raise the pool's \`size\` and run \`digitalocean-swarm replace ${about}\``,
     );
   if (certificate) {
     const [from, to] = [certificate.from.getTime(), certificate.to.getTime()];

@@ -14,6 +14,7 @@ import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { pageAt } from "../traffic";
 import type { World } from "../world";
 import { managers } from "./configs";
+import { killedWhen } from "./kills";
 
 const HOST = `shop.${DOMAIN}`;
 const EVERY_MS = 500;
@@ -138,7 +139,9 @@ async function story(world: World, outside: Outside): Promise<void> {
     ingress: names,
     stacks: shop(2),
   };
-  const back = { ...grown, ingress: small.ingress };
+  // With the default pause between attempts, the first request for a certificate must succeed.
+  const letsEncrypt = { ...outside.letsEncrypt, retrySeconds: undefined };
+  const back = { ...grown, ingress: { ...small.ingress, letsEncrypt } };
   const direct = { env: await outside.visitorEnvironment() };
   const preview = async (config: typeof grown) =>
     (await world.driver.preview(world.config(config), { env })).log;
@@ -174,5 +177,12 @@ async function story(world: World, outside: Outside): Promise<void> {
   );
   assert.equal((await visitor.site()).address, address);
   await switchTo("the next attempt", grown);
+
+  await visitor.during("a switch that is killed and repeated", async () => {
+    await killedWhen(world, back, async () => (await visitor.site()).address === address);
+    await world.driver.cancel();
+    await world.up(back, direct);
+  });
+  await world.unchanged(back, direct);
   assert.ok(seconds <= LONGEST_OUTAGE_SECONDS, `requests failed for ${seconds} s`);
 }
