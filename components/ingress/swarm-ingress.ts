@@ -75,7 +75,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       if (!change) return [];
       void pulumi.log.warn(interruptionOf(change, hasDns, read.letsEncrypt?.retrySeconds), this);
       const deployment = { ready: Promise.all([known(args.cluster), isOpen]), ended: proxyDeployed };
-      return zones[0] ? untilProxySwitches(change, zones[0].domain, deployment, this) : [];
+      return hasDns ? untilProxySwitches(change, deployment, this) : [];
     });
     const records = zones.flatMap(({ names, zone }) =>
       makeRecords(owner, names, zone, this.address, switched),

@@ -10,6 +10,8 @@ import { TTL_SECONDS } from "./dns";
 import { CHECK_PATH, RETRY_SECONDS } from "./proxy";
 
 const PAUSE_MS = 500;
+/** A name that no service has. A service could respond with 200 after the route of the health check is gone. */
+const CHECK_HOST = "ingress-check.invalid";
 
 /** A change of `loadBalancer` that this update makes, or that a failed update has left unfinished. */
 export interface Switch {
@@ -35,7 +37,7 @@ export async function switchOf(
 /** Returns the warning that says how long a switch interrupts the sites. */
 export function interruptionOf({ turnsOn }: Switch, hasDns: boolean, retrySeconds = RETRY_SECONDS): string {
   const duration = hasDns
-    ? `for about ${turnsOn ? 15 : 40} s. Their address changes, so visitors whose DNS cache has the old one are cut off for up to ${TTL_SECONDS / 60} minutes more`
+    ? `for about ${turnsOn ? 10 : 30} s. Their address changes, so visitors whose DNS cache has the old one are cut off for up to ${TTL_SECONDS / 60} minutes more`
     : "until you point their A records to the new address, which `pulumi up` prints, and DNS caches have dropped the old one. Lower the records' TTL beforehand";
   const certificate = turnsOn
     ? "The old address serves until all managers have joined, and the load balancer exists with its new certificate"
@@ -61,7 +63,6 @@ export interface ProxyDeployment {
  */
 export async function untilProxySwitches(
   { turnsOn, balancerAddress }: Switch,
-  host: string,
   { ready, ended }: ProxyDeployment,
   parent: pulumi.Resource,
 ): Promise<pulumi.Resource[]> {
@@ -72,7 +73,7 @@ export async function untilProxySwitches(
   const done = new AbortController();
   const watch = async (): Promise<never[]> => {
     // The timer must not keep the program alive after Pulumi has given up on the deployment.
-    while (!done.signal.aborted && (await respondsOk(host, CHECK_PATH, address)) !== turnsOn)
+    while (!done.signal.aborted && (await respondsOk(CHECK_HOST, CHECK_PATH, address)) !== turnsOn)
       await sleep(PAUSE_MS, undefined, { ref: false });
     return [];
   };

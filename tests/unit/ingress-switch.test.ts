@@ -8,7 +8,7 @@ const proxy = {} as pulumi.Resource;
 const wait = (turnsOn: boolean, ended: Promise<pulumi.Resource>) =>
   untilProxySwitches(
     { turnsOn, balancerAddress: "127.0.0.1" },
-    "example.org",
+
     { ready: Promise.resolve(), ended },
     proxy,
   );
