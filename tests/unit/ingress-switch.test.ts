@@ -3,8 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import * as run from "../../components/common/run";
 import { untilProxySwitches } from "../../components/ingress/switch";
 import * as urls from "../../components/network/url-check";
+import { quiet, startRecording } from "./mocks";
 
-const proxy = {} as pulumi.Resource;
+let proxy: pulumi.Resource;
 const wait = (turnsOn: boolean, ended: Promise<pulumi.Resource>) =>
   untilProxySwitches(
     { turnsOn, balancerAddress: "127.0.0.1" },
@@ -13,7 +14,10 @@ const wait = (turnsOn: boolean, ended: Promise<pulumi.Resource>) =>
     proxy,
   );
 
-beforeEach(() => {
+beforeEach(async () => {
+  await startRecording();
+  proxy = new pulumi.ComponentResource("test:index:Proxy", "proxy");
+  await quiet();
   jest.spyOn(run, "hasEngine").mockReturnValue(true);
   jest.spyOn(pulumi.log, "info").mockResolvedValue();
 });
