@@ -30,7 +30,7 @@ export function measureDaily(lab: string): Promise<string> {
     const rows: string[][] = [];
     await withFirstExample(world, {}, async example => {
       for (const measured of await casesOf(example)) rows.push(await measure(example, measured));
-    });
+    }).finally(() => world.tidy());
     return markdownTable(["command", "time, s", "baseline, s", "ratio"], rows);
   });
 }
