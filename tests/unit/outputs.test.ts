@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as path from "node:path";
 
-import { readCluster } from "../../commands/cluster";
+import { readCluster } from "../../commands/pulumi/cluster";
 import { type ClusterOutputs, SwarmCluster } from "../../components";
 import { CLUSTER } from "./cluster";
 import { consume } from "./consume-stack";
