@@ -78,7 +78,7 @@ export const CLUSTER = {
   alerts: keys({ url: required(string, "see docs/alerts.md") } satisfies Keys<AlertOptions>),
   volumeBackups: keys({
     ...all(
-      required(string, "see docs/volume-backups.md"),
+      required(string, "see docs/backups.md"),
       "endpoint",
       "bucket",
       "accessKeyId",

@@ -9,6 +9,8 @@ export interface Fence {
   readonly text: string;
   /** Line of the page on which it begins, counted from 1. */
   readonly line: number;
+  /** The last heading above it. */
+  readonly heading: string;
 }
 
 /** Returns all blocks of code, also those in lists, without their indentation. */
@@ -19,6 +21,10 @@ export function fencesOf(page: string): Fence[] {
       info: info.trim(),
       text: text.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
       line: page.slice(0, all[i]?.index).split("\n").length,
+      heading:
+        proseOf(page.slice(0, all[i]?.index))
+          .match(/(?<=^#+ ).*/gm)
+          ?.at(-1) ?? "",
     }),
   );
 }

@@ -12,8 +12,11 @@ defaults:
 env:
   STACK: prod
   REGISTRY: ghcr.io
-  # If Pulumi's state is in a bucket, set PULUMI_BACKEND_URL and the bucket's credentials instead of PULUMI_ACCESS_TOKEN.
+  # For a state in Pulumi Cloud:
   PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+  # For a state in the bucket that `backend.url` in Pulumi.yaml names:
+  AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
+  AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
   PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
 jobs:
   preview:

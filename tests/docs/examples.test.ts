@@ -1,7 +1,4 @@
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
-
-import { parse } from "yaml";
+import { generatePrivateKey } from "sshpk";
 
 import type { Argument } from "../../components/common/kinds";
 import { readConfig } from "../../components/config";
@@ -9,16 +6,16 @@ import { resolve } from "../../components/resolve";
 import { CLUSTER } from "../../components/table";
 import { fencesOf } from "../../tools/markdown";
 import { configure, GOOD, setPath } from "../unit/stack-config";
-import { PAGES, ROOT } from "./pages";
-import { examplesIn, keysOf, PREFIX } from "./yaml-examples";
+import { pageAt, PAGES } from "./pages";
+import { examplesIn, keysOf } from "./yaml-examples";
 
 /** The YAML examples that have keys of the program, each with its page and line. */
 const EXAMPLES = [...PAGES].flatMap(([page, text]) => examplesIn(page, text));
 
-test("the first example of docs/configure.md has every key", () => {
+test("the reference has every key", () => {
   const below = ({ keys = {}, each }: Partial<Argument>): string[] =>
     each ? below(each) : Object.entries(keys).flatMap(([key, argument]) => [key, ...below(argument)]);
-  const words = EXAMPLES.find(({ place }) => place.startsWith("docs/configure.md"))?.text.split(/\W+/);
+  const words = pageAt("docs/reference.md").match(/(?<=`)\w+(?=`)/g);
   expect(below({ keys: CLUSTER }).filter(key => !words?.includes(key))).toEqual([]);
 });
 
@@ -51,10 +48,12 @@ const CHANGES = [...PAGES]
   }))
   .filter(({ changes }) => changes.length > 0);
 
+const KEY = generatePrivateKey("ed25519");
 /** The values that a reader, the shell or a prompt puts in place of some words, or gives to a key. */
 const TYPED: Readonly<Record<string, string>> = {
   '"$(curl -s https://api.ipify.org)/32"': "203.0.113.7/32",
-  "<install-drivers.sh": "#!/bin/sh",
+  "<~/shop-key": KEY.toString("openssh"),
+  "<~/shop-key.pub": KEY.toPublic().toString("ssh"),
   "SNAPSHOT-ID": "1c2bb1a4-7f1c-4c1d-9d8c-0123456789ab",
   "alerts.url": "https://hc.example/ping/1",
   "": "secret",
@@ -65,13 +64,10 @@ test("there are commands that change a part of the configuration", () => {
 });
 
 test.each(CHANGES)(
-  "$page: the program accepts the values that its `pulumi config set --path` commands set",
+  "$page: the tutorial's project accepts the values that its `pulumi config set --path` commands set",
   async ({ changes }) => {
-    const { config } = parse(readFileSync(path.join(ROOT, "Pulumi.dev.yaml"), "utf8")) as { config: object };
-    const values = Object.fromEntries(
-      Object.entries(config).map(([key, value]) => [key.slice(PREFIX.length), value as unknown]),
-    );
-    setPath(values, "firewall.sshFrom[0]", "203.0.113.7/32");
+    const [tutorial] = examplesIn("", pageAt("docs/configure.md"));
+    const values = Object.fromEntries(keysOf(tutorial?.text ?? ""));
     for (const [key = "", value = ""] of changes)
       setPath(values, key, TYPED[key] ?? TYPED[value] ?? value.replace(/^'(.*)'$/, "$1"));
     await configure(values);

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { scripts, version } from "../../package.json";
@@ -100,4 +100,29 @@ test("no block uses `$(pulumi ...)`: without a terminal Pulumi asks for no passp
 test("commands can be copied as they are: without a prompt, and without comments, which zsh takes for arguments", () => {
   const odd = COMMANDS.filter(({ text }) => /^\$ |(^| )# /m.test(text));
   expect(odd.map(({ place }) => place)).toEqual([]);
+});
+
+test("the guides use no key, file or stack of a clone", () => {
+  const guides = [...PAGES].filter(([page]) => /^docs\/(?!architecture|projects)/.test(page));
+  expect(guides.length).toBeGreaterThan(20);
+  const ofClone = /digitalocean-swarm:(?!index)\w+|Pulumi\.dev\.yaml|stacks\.hello/g;
+  expect(
+    guides.flatMap(([page, text]) => text.match(ofClone)?.map(word => `${page}: ${word}`) ?? []),
+  ).toEqual([]);
+});
+
+test("each page and heading that the product's messages name exists", () => {
+  const named = ["components", "commands"]
+    .flatMap(folder =>
+      readdirSync(path.join(ROOT, folder), { recursive: true, encoding: "utf8" }).map(file =>
+        path.join(ROOT, folder, file),
+      ),
+    )
+    .filter(file => /\.(ts|py|sh)$/.test(file))
+    .flatMap(file => [
+      ...readFileSync(file, "utf8").matchAll(/(?:"([A-Z][\w ,'`-]+)\\?" in )?(?<!\/)(docs\/[a-z-]+\.md)/g),
+    ]);
+  expect(named.length).toBeGreaterThan(20);
+  const missing = named.filter(([, heading = "", page = ""]) => !PAGES.get(page)?.includes(`# ${heading}`));
+  expect(missing.map(([text]) => text)).toEqual([]);
 });

@@ -3,7 +3,8 @@ import { parse } from "yaml";
 
 import { fencesOf } from "../../tools/markdown";
 
-export const PREFIX = "digitalocean-swarm:";
+/** The name of the tutorial's project, or of a clone, before a key. */
+const PREFIX = /(?<=^\s*)(shop|digitalocean-swarm):(?=\w)/m;
 
 /** An example, with its page and line. */
 export interface Example {
@@ -14,7 +15,7 @@ export interface Example {
 /** Returns the examples of a page that have keys of the program. */
 export function examplesIn(page: string, text: string): Example[] {
   return fencesOf(text)
-    .filter(fence => fence.language === "yaml" && fence.text.includes(PREFIX))
+    .filter(fence => fence.language === "yaml" && PREFIX.test(fence.text))
     .map(fence => ({ place: `${page}:${fence.line}`, text: fence.text }));
 }
 
@@ -22,6 +23,6 @@ export function examplesIn(page: string, text: string): Example[] {
 export function keysOf(text: string): [string, unknown][] {
   const example = parse(text) as Record<string, unknown>;
   return Object.entries((example.config ?? example) as Record<string, unknown>)
-    .filter(([key]) => key.startsWith(PREFIX))
-    .map(([key, value]) => [key.slice(PREFIX.length), value]);
+    .filter(([key]) => PREFIX.test(key))
+    .map(([key, value]) => [key.replace(PREFIX, ""), value]);
 }

@@ -41,6 +41,8 @@ export interface Example {
 export interface Choices {
   /** What the package is installed from. @default a tarball */
   readonly source?: string;
+  /** The version of `source`, if it is an earlier one. */
+  readonly version?: string;
   readonly hasBalancer?: boolean;
   /** A storage that the droplet trusts. */
   readonly storage?: Storage;
@@ -98,7 +100,9 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   await reader.save("Dockerfile", DOCKERFILE);
   await reader.save("page.sh", PAGE);
   const [install = "", init = "", up = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
-  await reader.paste(install.replace("SOURCE", source));
+  await reader.paste(
+    install.replace(/[\d.]+(?=\.tgz)/, own => choices.version ?? own).replace("SOURCE", source),
+  );
   const interview = await reader.paste(init, [
     [/API token: /, world.lab.token],
     [/(Region|Droplet size|Where to store).*\]: /, ""],

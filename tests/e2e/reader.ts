@@ -9,7 +9,7 @@ import { parseDocument } from "yaml";
 
 import { installApprox } from "../../lab/packages/approx";
 import { withCleanup } from "../../lab/with-lab";
-import { fencesOf } from "../../tools/markdown";
+import { type Fence, fencesOf } from "../../tools/markdown";
 import { say } from "./make-world";
 import { copyExamples } from "./project";
 import { type Answers, Terminal } from "./terminal";
@@ -32,6 +32,10 @@ export function blockOf(page: string, text: string): string {
   return block.text;
 }
 
+export function runnableIn(page: string): Fence[] {
+  return fencesOf(readFileSync(path.join(ROOT, page), "utf8")).filter(({ info }) => info === "run");
+}
+
 /**
  * A user who follows the documentation in a new terminal, at first in a clone of this repository. The reader has a new home directory,
  * and the lab stands in for DigitalOcean. This needs the Pulumi CLI and root.
@@ -39,6 +43,10 @@ export function blockOf(page: string, text: string): string {
 export class Reader {
   private readonly terminal: Terminal;
   private cwd: string;
+  /** Texts of the manual, each with what the lab has in its place. */
+  public readonly substitutes = new Map([["example.com", "example.org"]]);
+  /** The places of the blocks that `follow` has pasted. */
+  public readonly followed = new Set<string>();
 
   private constructor(
     private readonly world: World,
@@ -67,25 +75,31 @@ export class Reader {
     await reader.configure({ dockerMirror: world.lab.dockerMirror });
     const cleanUp = async () => {
       reader.terminal.close();
-      for (const stack of ["dev", "prod"])
+      for (const stack of ["dev", "staging", "prod"])
         await reader.run(`! pulumi stack select ${stack} || pulumi destroy --yes --refresh --skip-preview`);
       await rm(dir, { recursive: true });
     };
     await withCleanup(() => act(reader), cleanUp, say);
   }
 
-  /** Pastes the commands of each `console run` of a page into the terminal. */
-  public async follow(page: string): Promise<void> {
-    for (const { info, text, line } of fencesOf(await readFile(path.join(ROOT, page), "utf8"))) {
-      if (info !== "run") continue;
+  /** Pastes the commands of each `console run` of a page into the terminal, or only those below one heading. */
+  public async follow(page: string, heading?: string, answers: Answers = []): Promise<void> {
+    const blocks = runnableIn(page).filter(block => block.heading === (heading ?? block.heading));
+    assert.ok(blocks.length > 0, `${page} has no such commands`);
+    for (const { text, line } of blocks) {
       const start = Date.now();
       try {
-        await this.paste(text);
+        await this.paste(this.adapted(text), answers);
+        this.followed.add(`${page}:${line}`);
       } catch (error) {
         throw new Error(`${page}:${line} does not work as it is written`, { cause: error });
       }
       say(`       ${page}:${line}: ${Math.round((Date.now() - start) / 1000)} s`);
     }
+  }
+
+  public adapted(text: string): string {
+    return [...this.substitutes].reduce((result, [printed, own]) => result.replaceAll(printed, own), text);
   }
 
   /** Pastes commands into the terminal, and answers their prompts. */

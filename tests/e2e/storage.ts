@@ -116,6 +116,14 @@ export class Storage {
     return { endpoint, bucket, prefix, ...KEY, password: "the 'password' of $restic \\ ü" };
   }
 
+  /** Creates a further bucket, without faults and object lock. Returns its endpoint. */
+  public async addBucket(name: string): Promise<string> {
+    await mkdir(path.join(this.directory, "data", name));
+    // rclone caches the list of buckets until it gets this signal.
+    this.rclone?.kill("SIGHUP");
+    return `http://${this.host}:${RCLONE_PORT}`;
+  }
+
   /** Returns the cloud-config that makes nodes trust the storage's certificate. */
   public cloudInit(...commands: readonly string[]): string {
     const file = { path: "/usr/local/share/ca-certificates/storage.crt", content: this.certificate };

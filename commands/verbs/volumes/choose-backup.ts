@@ -4,7 +4,7 @@ import { CommandFailed } from "../../common/process";
 import { type Backup, type BackupList, sizeOf } from "./backups";
 
 const DAY_MS = 86_400_000;
-const DUMP_RECIPE = 'see "A large database" in docs/volume-backups.md';
+const DUMP_RECIPE = 'see "A large database" in docs/backups.md';
 
 export interface RestoreOptions {
   /** The latest time of the backup, as `parseTime` returns it. */

@@ -174,7 +174,7 @@ def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mappi
         console.say(f"plan: {line}")
     if names := without_backup(plan):
         console.say(
-            f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/volume-backups.md"
+            f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/backups.md"
         )
     for spec in (service.spec for service in plan.services.values()):
         for name in not_backed_up(swarm, spec):

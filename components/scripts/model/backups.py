@@ -15,7 +15,7 @@ from model.volume_templates import is_template, patterns_of
 BACKUP_LABEL = "digitalocean-swarm.backup"
 # Its values, the safest first.
 MODES = PAUSE, LIVE, OFF = ("pause", "live", "off")
-DUMP_RECIPE = 'see "A large database" in docs/volume-backups.md'
+DUMP_RECIPE = 'see "A large database" in docs/backups.md'
 
 
 @dataclass(frozen=True)

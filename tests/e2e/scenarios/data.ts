@@ -221,7 +221,7 @@ export const DATA: readonly Scenario[] = [
       );
       assert.match(
         await command(world, "volumes move shop_rows worker-0", 2),
-        /No such image[^]*stays on worker-1/,
+        /(No such image|failed to resolve reference)[^]*stays on worker-1/,
       );
       await hasFile(world, "shop_db");
 

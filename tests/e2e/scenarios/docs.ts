@@ -1,13 +1,10 @@
 import * as assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import { forThisKernel } from "../../../lab/engine/mesh";
-import { fencesOf } from "../../../tools/markdown";
 import { whilePacking } from "../../package/consumer";
 import { limitDroplets } from "../account-api";
 import { containersOf } from "../data";
-import { onEachDroplet, provideBusybox } from "../images/images";
+import { provideBusybox } from "../images/images";
 import { blockOf, Reader } from "../reader";
 import type { Scenario } from "../scenario";
 import { pageAt } from "../traffic";
@@ -17,21 +14,13 @@ import { EXISTING_SWARM } from "./existing-swarm";
 /** The documentation's own commands, as they are written. */
 export const DOCS: readonly Scenario[] = [
   {
-    name: "docs: the commands for a clone work, and then those of all other pages",
+    name: "docs: the commands for a clone work, within an account's limit of 3 droplets",
     run: world =>
       Reader.begin(world, async reader => {
         await limitDroplets(world, 3);
         await beginInClone(world, reader);
         await reader.paste("digitalocean-swarm replace worker");
         await growToThreeManagers(world, reader);
-        onEachDroplet(world, hostname => makeWebServer(world, hostname));
-        const [first] = fencesOf(await readFile(path.join(__dirname, "../../../docs/services.md"), "utf8"));
-        await reader.save("compose.yaml", await forThisKernel(first?.text ?? ""));
-        await reader.follow("docs/services.md");
-        for (const page of ["configure", "networking", "operate", "security", "migrating", "recovery"])
-          await reader.follow(`docs/${page}.md`);
-        const nodes = await reader.run("docker --context swarm node ls --format '{{.Status}}'");
-        assert.deepEqual(nodes.split("\n"), Array(6).fill("Ready"));
       }),
   },
   {
@@ -43,7 +32,7 @@ export const DOCS: readonly Scenario[] = [
 
 async function beginInClone(world: World, reader: Reader): Promise<void> {
   provideBusybox(world);
-  await reader.follow("docs/projects.md");
+  await reader.follow("CONTRIBUTING.md");
   const address = await reader.run("pulumi stack output controlEndpoint");
   assert.equal(await pageAt(`http://${address}/`), "Hello from your swarm");
 }
@@ -73,12 +62,4 @@ async function moveOutOfClone(world: World, reader: Reader): Promise<void> {
   await reader.run("echo GREETING=Moved >../.env && pulumi up --yes --skip-preview");
   const [url = ""] = JSON.parse(await reader.run("pulumi stack output --json urls")) as string[];
   assert.deepEqual([await pageAt(url), await world.lab.droplets()], ["Moved", droplets]);
-}
-
-/** Gives a droplet a stand-in for nginx, made from busybox, because droplets reach no registry. */
-async function makeWebServer(world: World, hostname: string): Promise<void> {
-  const change = `--change 'CMD ["sh", "-c", "echo Welcome >index.html && httpd -f -p 80"]' --change 'STOPSIGNAL SIGKILL'`;
-  const command = `docker commit ${change} "$(docker create lab/workload:1)" nginx:alpine`;
-  const { code, stderr } = await world.lab.exec(hostname, ["sh", "-c", command]);
-  assert.equal(code, 0, stderr);
 }

@@ -1,7 +1,6 @@
 /** The README's first example: one droplet with a site and a database. */
 import * as assert from "node:assert/strict";
 import { access } from "node:fs/promises";
-import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { quote } from "../../../components/common/quote";
@@ -10,7 +9,6 @@ import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ask } from "../account-api";
 import { containersOf } from "../data";
 import { type Example, withFirstExample } from "../first-example";
-import { type Ping, withHeartbeat } from "../heartbeat";
 import { failuresDuring, pageOf } from "../https";
 import { Ledger } from "../ledger";
 import { say } from "../make-world";
@@ -18,7 +16,7 @@ import { PASSPHRASE } from "../reader";
 import type { Scenario } from "../scenario";
 import { Storage } from "../storage";
 import { gone } from "../swarm";
-import type { Answers } from "../terminal";
+import { REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
 import type { World } from "../world";
 import { dailyCommands } from "./daily-commands";
 import { ordinaryReleases } from "./ordinary-releases";
@@ -43,10 +41,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
     name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
     gate: true,
-    run: world =>
-      Storage.with(world, storage =>
-        withHeartbeat(world, (url, pings) => tutorial(world, storage, url, pings)),
-      ),
+    run: world => withTutorial(world, { source: REPOSITORY }, tutorial),
   },
   {
     name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
@@ -60,43 +55,37 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
   },
 ];
 
-function tutorial(world: World, storage: Storage, url: string, pings: readonly Ping[]): Promise<void> {
-  const { bucket, endpoint, accessKeyId, secretAccessKey } = storage.forVolumes;
-  const protection: Answers = [
-    [/S3 bucket.*: /, bucket],
-    [/Its endpoint.*: /, endpoint],
-    [/Access key ID: /, accessKeyId],
-    [/Secret access key: /, secretAccessKey],
-    [/New password.*: /, PASSPHRASE],
-    [/Its ping URL.*: /, url],
-  ];
-  const source = `git+file://${path.resolve(__dirname, "../../..")}`;
-  return withFirstExample(
-    world,
-    { source, storage, protection },
-    async ({ reader, outside, site, swarm }) => {
-      await reader.follow("docs/first-site.md");
-      assert.match(await pageOf(site), /^VERSION$/m);
-      await world.eventually(120, "the restored table", () =>
-        swarm("exec db psql --username postgres --command 'TABLE books'"),
-      );
-      assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
-      const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
-      for (const secret of [secretAccessKey, PASSPHRASE, url]) assert.ok(!saved.includes(secret), secret);
-
-      world.adopt(await reader.run("pulumi stack output --json --show-secrets"));
-      await ask(world, "POST", "domains/example.org/records", { type: "A", name: "*", data: site.address });
-      // The package from Git lacks changes that are not committed.
-      await world.onControl(
-        `mkdir -p ${PLACE} && base64 -d | tar -xmC ${PLACE}`,
-        Buffer.from(BYTES).toString("base64"),
-      );
-      await ordinaryReleases(world, outside);
-    },
+async function tutorial({
+  world,
+  reader,
+  outside,
+  site,
+  swarm,
+  storage,
+  url,
+  pings,
+}: Tutorial): Promise<void> {
+  await reader.follow("docs/first-site.md");
+  assert.match(await pageOf(site), /^VERSION$/m);
+  await world.eventually(120, "the restored table", () =>
+    swarm("exec db psql --username postgres --command 'TABLE books'"),
   );
+  assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
+  const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
+  for (const secret of [storage.forVolumes.secretAccessKey, PASSPHRASE, url])
+    assert.ok(!saved.includes(secret), secret);
+
+  world.adopt(await reader.run("pulumi stack output --json --show-secrets"));
+  await ask(world, "POST", "domains/example.org/records", { type: "A", name: "*", data: site.address });
+  // The package from Git lacks changes that are not committed.
+  await world.onControl(
+    `mkdir -p ${PLACE} && base64 -d | tar -xmC ${PLACE}`,
+    Buffer.from(BYTES).toString("base64"),
+  );
+  await ordinaryReleases(world, outside);
 }
 
-/** Follows docs/volume-backups.md, while a client writes rows. */
+/** Follows docs/backups.md, while a client writes rows. */
 async function drill(example: Example, storage: Storage): Promise<void> {
   const { world, reader, site, swarm } = example;
   const up = (flags = "") => reader.run(`pulumi up --yes --skip-preview ${flags} 2>&1`);

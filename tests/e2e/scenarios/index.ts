@@ -24,7 +24,7 @@ import { FIRST_HOUR } from "./first-hour";
 import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
-import { GROWTH } from "./growth";
+import { GUIDES } from "./guides";
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { CLOUD_INITS, HOSTS } from "./hosts";
 import { IMAGE_CLEANUP } from "./image-cleanup";
@@ -101,7 +101,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
     ...ROOM_AND_DRAINS,
     ...RULES_IN_PULUMI,
   ],
-  ...inParts([...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
+  ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,

@@ -26,7 +26,10 @@ export const RELEASE_FAILURES: Scenario = onThreeNodes(
 async function namesEachReason(stack: DirectStack): Promise<void> {
   const fails = async (one: object, reason: RegExp, args = {}) =>
     assert.match(await stack.fails({ services: { one } }, args), reason);
-  await fails(sleeper({ image: "nowhere/none:1", deploy: QUICKLY }), /_one cannot be started: No such image/);
+  await fails(
+    sleeper({ image: "nowhere/none:1", deploy: QUICKLY }),
+    /_one cannot be started: (No such image|failed to resolve reference)/,
+  );
   await fails(
     sleeper({ command: "true", restart: "always", deploy: QUICKLY }),
     /has exited 5 times: it is a server, and its command exits with status 0/,

@@ -1,4 +1,4 @@
-/** Follows docs/volume-backups.md on one droplet: a large database after a lost droplet, and a small one after a destroy. */
+/** Follows docs/backups.md on one droplet: a large database after a lost droplet, and a small one after a destroy. */
 import * as assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
@@ -29,7 +29,7 @@ interface Recipe {
 /** Returns the manual's compose file, with changes to the job `dump`. */
 function recipe(changes: object = {}): Recipe {
   const file = parse(
-    blockOf("docs/volume-backups.md", "pg_restore").replaceAll("$PASSWORD", "of-the-lab"),
+    blockOf("docs/backups.md", "pg_restore").replaceAll("$PASSWORD", "of-the-lab"),
   ) as Recipe;
   // A kernel without IPVS has no virtual IPs.
   const db = { ...file.services.db, deploy: { endpoint_mode: "dnsrr" } };
@@ -125,13 +125,13 @@ async function lostDroplet(world: World, storage: Storage): Promise<void> {
   const config = (compose: object) => nextGeneration(configOf(storage, compose));
   await lose(world, "manager-0");
   const log = await world.upFails(config(recipe()), { refresh: true });
-  assert.match(log, /waits for shop_rows.*\s+.*"A large database"/);
-  assert.doesNotMatch(log, /volumes restore shop_rows/);
+  assert.match(log, /waits for shop_data.*\s+.*"A large database"/);
+  assert.doesNotMatch(log, /volumes restore shop_data/);
   const printed = await command(world, "volumes restore");
   say(printed);
-  assert.match(printed, /shop_rows is skipped, because its backups are off/);
+  assert.match(printed, /shop_data is skipped, because its backups are off/);
   assert.match(printed, /has a newer backup, which is incomplete/);
-  await world.up({ ...config(recipe({ profiles: ["later"] })), deleteData: ["shop_rows"] });
+  await world.up({ ...config(recipe({ profiles: ["later"] })), deleteData: ["shop_data"] });
   await world.eventually(120, "the dump to be loaded", () => command(world, "run load"));
   await world.up(config(recipe()));
   assert.equal(await sql(world, "SELECT count(*) FROM orders"), String(ROWS));
@@ -140,7 +140,7 @@ async function lostDroplet(world: World, storage: Storage): Promise<void> {
 }
 
 async function destroyed(world: World, storage: Storage): Promise<void> {
-  const compose = { services: recipe().services, volumes: { rows: null } };
+  const compose = { services: recipe().services, volumes: { data: null } };
   await sql(world, "DROP TABLE orders");
   await world.up(nextGeneration(configOf(storage, compose)));
   const ledger = new Ledger(world, "shop_db");

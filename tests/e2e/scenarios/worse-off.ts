@@ -26,7 +26,7 @@ export const WORSE_OFF: readonly Scenario[] = [
       assert.doesNotMatch(await command(world, "status", 1), /docker node rm/);
       assert.match(
         log,
-        /error: stays in the swarm, .* without it: web runs 1 of 2 tasks \(No such image: only/,
+        /error: stays in the swarm, .* without it: web runs 1 of 2 tasks \((No such image: |failed to resolve reference .*)only/,
       );
       assert.match(log, /error: stays in the swarm, as another node that was to leave before it/);
       await serves(world);

@@ -1,0 +1,158 @@
+/** Pastes the commands of all guides into the tutorial's project. */
+import * as assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import * as path from "node:path";
+
+import { pack } from "../../package/consumer";
+import { pageOf, provideProxy } from "../https";
+import { provide } from "../images/images";
+import { blockOf, runnableIn } from "../reader";
+import type { Scenario } from "../scenario";
+import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
+import type { BackupList } from "../../../commands/verbs/volumes/backups";
+import { STATE_FORMAT } from "../../../components/last-state/format";
+import {
+  databasePassword,
+  hasBooks,
+  largerDroplet,
+  leavingColleague,
+  moveState,
+  newLaptop,
+  redirectWww,
+  refusesOldKey,
+  staging,
+} from "./recipes";
+
+const UPGRADE = ["docs/projects.md", "Upgrade"] as const;
+
+type Step = (tutorial: Tutorial) => Promise<void>;
+
+const follow =
+  (page: string, heading?: string): Step =>
+  ({ reader }) =>
+    reader.follow(`docs/${page}.md`, heading);
+
+export const STEPS: readonly Step[] = [
+  prepareForWorkers,
+  follow("first-site"),
+  follow("https"),
+  ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[/value: /, url]]),
+  serviceAndJob,
+  ...["commands", "configure", "networking", "backups"].map(page => follow(page)),
+  redirectWww,
+  databasePassword,
+  moveState,
+  newLaptop,
+  largerDroplet,
+  follow("recipes", "More nodes"),
+  follow("data"),
+  staging,
+  leavingColleague,
+  follow("operate"),
+  refusesOldKey,
+  follow("recovery"),
+  follow("security"),
+  follow("projects", "Run `pulumi up` from CI"),
+  ownProgram,
+  nothingIsLeft,
+];
+
+export const GUIDES: readonly Scenario[] = [
+  {
+    name: "docs: the commands of all guides and recipes work in the tutorial's project",
+    alone: true,
+    run: world =>
+      withTutorial(world, {}, async tutorial => {
+        for (const step of STEPS) await step(tutorial);
+      }),
+  },
+  {
+    name: "docs: a project of 0.6.0's init is upgraded without a restart, and its backups, job and alerts go on",
+    run: world => withTutorial(world, { source: `${REPOSITORY}#c2302c0a`, version: "0.6.0" }, upgrade),
+  },
+];
+
+/** Lifts the account's limit, and gives workers the stand-ins for public images too. */
+async function prepareForWorkers({ world }: Tutorial): Promise<void> {
+  await world.lab.behaveAsUsual();
+  await provideProxy(world, /worker/);
+  await provide(world, "postgres", "17", /worker/);
+}
+
+async function serviceAndJob({ reader, swarm }: Tutorial): Promise<void> {
+  await reader.run("mkdir -p ../bin");
+  await reader.save("../bin/work", "#!/bin/sh\necho working\nexec sleep infinity\n");
+  await reader.save("../bin/send-invoices", "#!/bin/sh\necho sent\n");
+  await reader.run("chmod +x ../bin/*");
+  for (const page of ["docs/services.md", "docs/jobs.md"]) {
+    await addToCompose(reader, blockOf(page, "command: bin/"));
+    await reader.follow(page);
+  }
+  assert.match(await swarm("logs invoices queue"), /sent[^]*working/);
+}
+
+async function ownProgram({ reader }: Tutorial): Promise<void> {
+  await reader.save("index.js", blockOf("docs/program.md", "swarmFromConfig"));
+  const log = await reader.run("pulumi config rm deletionProtection && pulumi up --yes --skip-preview");
+  assert.match(log, /UptimeAlert shop created/);
+}
+
+async function nothingIsLeft(tutorial: Tutorial): Promise<void> {
+  const { world, reader, site, swarm } = tutorial;
+  await hasBooks(tutorial);
+  await pageOf(site);
+  await world.eventually(120, "a healthy cluster", () => swarm("status"));
+  const pages = readdirSync(path.join(__dirname, "../../../docs")).filter(name => name.endsWith(".md"));
+  const left = pages
+    .map(name => `docs/${name}`)
+    .flatMap(page =>
+      runnableIn(page)
+        .filter(({ line }) => !reader.followed.has(`${page}:${line}`))
+        .map(({ heading }) => [page, heading]),
+    );
+  assert.deepEqual(left, [UPGRADE]);
+}
+
+async function upgrade(tutorial: Tutorial): Promise<void> {
+  const { world, reader, storage, swarm, pings } = tutorial;
+  const onHost = (command: string) => reader.run(`digitalocean-swarm ssh manager-0 ${command}`);
+  const containers = () => onHost("docker ps --quiet -f name=shop_web -f name=shop_db -f name=ingress");
+  const backups = async () =>
+    (JSON.parse(await reader.run("digitalocean-swarm volumes backups --json")) as BackupList).backups
+      .map(({ time }) => time)
+      .sort();
+  // Version 0.6.0 does not retry such a write.
+  storage.limitsWrites = false;
+  await reader.follow("docs/first-site.md", "Look around");
+  await addToCompose(
+    reader,
+    'jobs: { clock: { build: ., command: date +%s, triggers: { schedule: ["* * * * *"] } } }',
+  );
+  await reader.paste(
+    "pulumi config set --path volumeBackups.schedule '*:0/2' && pulumi up && digitalocean-swarm volumes backup",
+  );
+  assert.match(await swarm("--version"), /^0\.6\.0$/m);
+  const [before, [oldBackup]] = [await containers(), await backups()];
+
+  const [install = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
+  await reader.paste(install.replace("SOURCE", (await pack(world.dir)).file));
+  await reader.follow(...UPGRADE);
+  const upgraded = Date.now();
+  assert.equal(await reader.run("pulumi stack output stateFormat"), String(STATE_FORMAT));
+  assert.match(await reader.run("pulumi stack output dockerHost"), /^ssh:/);
+  await world.eventually(240, "two heartbeats", () => {
+    assert.ok(pings.filter(({ time }) => time > upgraded).length >= 2);
+    return Promise.resolve();
+  });
+  await world.eventually(240, "a run of the job, and a scheduled backup", async () => {
+    assert.ok(Number(/\b\d{10}$/m.exec(await swarm("logs clock"))?.[0]) * 1000 > upgraded);
+    assert.ok((await backups()).some(time => Date.parse(time) > upgraded));
+  });
+  assert.deepEqual([await containers(), pings.filter(({ isFailure }) => isFailure)], [before, []]);
+  await swarm("status");
+  await world.eventually(60, "the database between two backups", () =>
+    swarm("exec db psql --username postgres --command 'DROP TABLE books'"),
+  );
+  await swarm(`volumes restore shop_data --yes --at ${oldBackup}`);
+  await hasBooks(tutorial);
+}

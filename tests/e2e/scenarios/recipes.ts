@@ -1,0 +1,163 @@
+/** Follows each section of docs/recipes.md, and checks what it promises. */
+import * as assert from "node:assert/strict";
+import * as path from "node:path";
+
+import execa from "execa";
+
+import { failuresDuring, pageOf } from "../https";
+import { blockOf, PASSPHRASE, runnableIn } from "../reader";
+import { addToCompose, type Tutorial } from "../tutorial";
+
+const PAGE = "docs/recipes.md";
+const PASSWORD = "the-second-password";
+
+export async function hasBooks({ world, swarm }: Tutorial, stack = "prod"): Promise<void> {
+  await world.eventually(120, "the tutorial's table", () =>
+    swarm(`exec --stack ${stack} db psql --username postgres --command 'TABLE books'`),
+  );
+}
+
+export async function largerDroplet(tutorial: Tutorial): Promise<void> {
+  const { world, reader, site } = tutorial;
+  await failuresDuring(site, "a larger droplet", async () => {
+    await reader.follow(PAGE, "A larger droplet");
+    await world.eventually(120, "the new certificate", () => pageOf(site));
+  });
+  assert.deepEqual(
+    new Set((await reader.run("pulumi stack export")).match(/(?<="size": ")[^"]+/g)),
+    new Set(["s-2vcpu-4gb"]),
+  );
+  await hasBooks(tutorial);
+}
+
+export async function redirectWww({ world, reader, site }: Tutorial): Promise<void> {
+  await addToCompose(reader, blockOf(PAGE, "no-www"));
+  await reader.follow(PAGE, "www");
+  const name = `www.${site.name}`;
+  const options = [
+    "--silent",
+    "--head",
+    "--noproxy",
+    "*",
+    "--cacert",
+    path.join(world.dir, "authorities.pem"),
+  ];
+  await world.eventually(120, "the redirect", async () => {
+    const { stdout } = await execa("curl", [
+      ...options,
+      "--resolve",
+      `${name}:443:${site.address}`,
+      `https://${name}/a?b=c`,
+    ]);
+    assert.match(stdout, / 30[18][^]*^location: https:\/\/shop\.example\.org\/a\?b=c\s/im);
+  });
+}
+
+/** Logs in through the container's own address, at which PostgreSQL asks for the password. */
+function logIn({ reader }: Tutorial, password: string, stack = "prod"): Promise<string> {
+  return reader.run(
+    `digitalocean-swarm exec --stack ${stack} db sh -c 'PGPASSWORD=${password} psql --host "$HOSTNAME" --username postgres --list'`,
+  );
+}
+
+export async function databasePassword(tutorial: Tutorial): Promise<void> {
+  const { reader } = tutorial;
+  await reader.save("../db.env", `POSTGRES_PASSWORD=${PASSWORD}\n`);
+  await reader.follow(PAGE, "A database password", [[/Enter new password.*: |Enter it again: /, PASSWORD]]);
+  await logIn(tutorial, "$POSTGRES_PASSWORD");
+  await assert.rejects(logIn(tutorial, "a-long-password"), /password authentication failed/);
+}
+
+export async function moveState({ reader, storage }: Tutorial): Promise<void> {
+  const { accessKeyId, secretAccessKey } = storage.forVolumes;
+  await reader.run(
+    `mkdir -p ~/.aws && printf '[default]\\naws_access_key_id=${accessKeyId}\\naws_secret_access_key=${secretAccessKey}\\n' >~/.aws/credentials`,
+  );
+  reader.substitutes.set("https://fra1.digitaloceanspaces.com", await storage.addBucket("shop-state"));
+  await reader.follow(PAGE, "Move the state off your laptop");
+}
+
+/** The new laptop has another address, and only the repository, db.env, the bucket's key and Pulumi's providers. */
+export async function newLaptop({ reader, outside, site }: Tutorial): Promise<void> {
+  await reader.run(`pulumi config set --path 'firewall.sshFrom[0]' 203.0.113.7 && pulumi up --yes --skip-preview
+    cd .. && touch NEW-LAPTOP && git init --quiet && git add --all -- . ':!db.env'
+    git -c user.name=test -c user.email=test@example.org commit --quiet --message shop
+    git clone --quiet . ../laptop && cp db.env ../laptop && rm -r ../shop
+    find ~/.pulumi -mindepth 1 -maxdepth 1 ! -name plugins -exec rm -r {} +
+    rm -rf ~/.ssh "$DOCKER_CONFIG/config.json"`);
+  const folder = path.join(reader.clone, "../laptop/deploy");
+  await reader.paste(`unset PULUMI_CONFIG_PASSPHRASE; cd ${folder}`);
+  reader.workIn(folder);
+  reader.substitutes.set("ghcr.io", outside.server);
+  // `git clone` is the fifth.
+  assert.equal(
+    runnableIn(PAGE)
+      .find(({ text }) => text.includes("npm ci"))
+      ?.text.trim()
+      .split(/\n|&&/).length,
+    4,
+  );
+  const release = () =>
+    reader.follow(PAGE, "A new laptop", [
+      [/Username: /, "me"],
+      [/Password: /, "lab"],
+    ]);
+  assert.deepEqual(await failuresDuring(site, "a release from a new laptop", release), []);
+  assert.match(await pageOf(site), /NEW-LAPTOP/);
+  await reader.paste(blockOf("docs/first-site.md", "read -rs"));
+}
+
+export async function staging(tutorial: Tutorial): Promise<void> {
+  const { world, reader, site, swarm, storage, url } = tutorial;
+  const production = () =>
+    reader.run("cat Pulumi.prod.yaml; pulumi stack history --json; digitalocean-swarm exec db hostname");
+  const before = await production();
+  await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
+  const secrets = [world.lab.token, "lab", "of-staging"];
+  await reader.follow(
+    PAGE,
+    "Staging",
+    secrets.map(secret => [/value: /, secret, "once"]),
+  );
+  await hasBooks(tutorial, "staging");
+  await logIn(tutorial, "of-staging", "staging");
+  const address = await reader.run("pulumi stack output --stack staging ingressAddress");
+  await world.eventually(120, "staging's certificate", () =>
+    pageOf({ ...site, name: "staging.example.org", address }),
+  );
+  assert.doesNotMatch(await swarm("status --stack staging"), /invoices/);
+  const state = await reader.run("pulumi stack export --stack staging --show-secrets");
+  for (const secret of [PASSWORD, url, storage.forVolumes.secretAccessKey])
+    assert.ok(!state.includes(secret), secret);
+  await reader.paste("pulumi destroy --stack staging --remove");
+  assert.equal(await production(), before);
+}
+
+export async function leavingColleague(tutorial: Tutorial): Promise<void> {
+  const { reader } = tutorial;
+  await reader.run("umask 077; pulumi stack output --show-secrets sshPrivateKey >~/old-key");
+  assert.deepEqual(await loginsWithOldKey(tutorial), ["accepted", "accepted"]);
+  // The same passphrase gets a new salt, so all secrets are encrypted anew.
+  await reader.paste("pulumi stack change-secrets-provider passphrase", [
+    [/your new passphrase[^:]*:/, PASSPHRASE],
+  ]);
+  await reader.follow(PAGE, "A colleague leaves");
+  await refusesOldKey(tutorial);
+}
+
+export async function refusesOldKey(tutorial: Tutorial): Promise<void> {
+  assert.deepEqual(await loginsWithOldKey(tutorial), ["Permission denied", "Permission denied"]);
+}
+
+async function loginsWithOldKey({ world, reader }: Tutorial): Promise<string[]> {
+  const nodes = (await world.lab.droplets()).filter(({ hostname }) => hostname.startsWith("swarm-"));
+  const ssh =
+    "ssh -F none -i ~/old-key -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
+  return Promise.all(
+    nodes.map(({ publicAddress }) =>
+      reader
+        .run(`${ssh} root@${publicAddress} echo accepted`)
+        .catch((error: unknown) => /Permission denied/.exec(String(error))?.[0] ?? String(error)),
+    ),
+  );
+}
