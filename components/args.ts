@@ -38,8 +38,9 @@ export interface RolloutOptions {
  */
 export interface ImageCleanupOptions {
   /**
-   * A node removes an image after none of its containers has used the image for this many days, provided that the
-   * registry still has the image. 1 to 3650, or 0 to keep all images. A change is applied to running nodes without a
+   * A node removes an image after none of its containers has used the image for this many days, unless it was built there,
+   * or a public registry lacks it. A private registry is not checked.
+   * 1 to 3650, or 0 to keep all images. A change is applied to running nodes without a
    * restart. @default 14
    */
   readonly days?: number;

@@ -16,7 +16,7 @@ const CHAPTERS: readonly Chapter[] = [
   { title: "Outputs of a cluster", types: ["SwarmCluster", "outputsOf"] },
   { title: "A stack of services", types: ["SwarmStack", "SwarmStackArgs"] },
   { title: "An ingress", types: ["SwarmIngress", "SwarmIngressArgs"] },
-  { title: "A whole program", types: ["swarmFromConfig"] },
+  { title: "A whole program", types: ["swarmFromConfig", "ProgramOptions"] },
   { title: "A cluster in another stack", types: ["clusterFromStack", "ClusterOutputs"] },
   { title: "A swarm of hosts of your own", types: ["Swarm", "SwarmArgs"] },
   { title: "Errors", types: ["InvalidArgsError", "UserError"] },
@@ -24,24 +24,28 @@ const CHAPTERS: readonly Chapter[] = [
 
 const HEAD = `# Reference
 
-Every argument and output of the package, as its types say it: \`npm run reference\` makes this page. In a stack's
-configuration the arguments of a cluster are keys, \`digitalocean-swarm:region\`. \`Input\` is a value, or an output of
-another resource.
+These are all settings and outputs, generated from the package's types. An \`Input\` is a value, or another resource's output.
+
+| in \`Pulumi.prod.yaml\` | see |
+| --- | --- |
+| \`shop:region\`, \`shop:managers\` and the cluster's other keys | [SwarmClusterArgs](#swarmclusterargs) |
+| each entry of \`shop:stacks\` | [SwarmStackArgs](#swarmstackargs), without \`cluster\` |
+| \`shop:ingress\` | [SwarmIngressArgs](#swarmingressargs), without \`cluster\` |
+| \`shop:name\` | the prefix of every hostname, by default \`swarm\`. It cannot be changed |
 
 "A change" says what \`pulumi up\` does if you change the argument of a running cluster:
 
 - **applied**: the running cluster gets it.
 - **for new nodes**: running nodes stay as they are, until you [replace them](operate.md#replace-nodes).
-- **refused**: the preview fails, and nothing is changed. [Operate](operate.md#what-cannot-change) has the ways on.
+- **refused**: the preview fails, and nothing is changed. [Operate](operate.md#what-cannot-change) says what to do instead.
 `;
 
 /** Returns the page, in Markdown. */
 export function reference(): string {
-  const entry = path.join(COMPONENTS, "api.ts");
+  const entries = ["api.ts", "program.ts"].map(file => path.join(COMPONENTS, file));
   const config = ts.readConfigFile(path.join(ROOT, "tsconfig.json"), file => ts.sys.readFile(file));
-  const { options } = ts.parseJsonConfigFileContent({ ...config.config, include: [entry] }, ts.sys, ROOT);
-  const checker = ts.createProgram([entry], options);
-  return new Page(checker, entry).text();
+  const { options } = ts.parseJsonConfigFileContent({ ...config.config, include: entries }, ts.sys, ROOT);
+  return new Page(ts.createProgram(entries, options), entries).text();
 }
 
 /** The parts of a docstring. */
@@ -60,13 +64,14 @@ class Page {
   private readonly described = new Set<string>();
   private readonly sections: string[] = [];
 
-  public constructor(program: ts.Program, entry: string) {
+  public constructor(program: ts.Program, entries: readonly string[]) {
     this.checker = program.getTypeChecker();
-    const module = this.checker.getSymbolAtLocation(program.getSourceFile(entry) as ts.Node);
-    if (!module) throw new Error(`${entry} exports nothing`);
-    this.exported = new Map(
-      this.checker.getExportsOfModule(module).map(symbol => [symbol.name, this.original(symbol)]),
-    );
+    const symbols = entries.flatMap(entry => {
+      const module = this.checker.getSymbolAtLocation(program.getSourceFile(entry) as ts.Node);
+      if (!module) throw new Error(`${entry} exports nothing`);
+      return this.checker.getExportsOfModule(module);
+    });
+    this.exported = new Map(symbols.map(symbol => [symbol.name, this.original(symbol)]));
   }
 
   public text(): string {
@@ -81,14 +86,15 @@ class Page {
   private describe(name: string): void {
     const symbol = this.exported.get(name);
     const declaration = symbol?.declarations?.[0];
-    if (!symbol || !declaration || this.described.has(name) || isChoice(symbol)) return;
+    if (!symbol || !declaration) throw new Error(`the package does not export ${name}`);
+    if (this.described.has(name) || isChoice(symbol)) return;
     this.described.add(name);
     const { text, example, throws, change } = this.docOf(symbol);
     const lines = [`### ${name}\n`, text, ""];
     if (throws) lines.push(`It throws: ${throws}`, "");
     if (example) lines.push("```ts", example, "```", "");
     const parents = this.linked(heritageOf(declaration));
-    if (parents.length > 0) lines.push(`It has what ${parents.map(link).join(" and ")} has, and:`, "");
+    if (parents.length > 0) lines.push(`It extends ${parents.map(link).join(" and ")} with:`, "");
     const named = new Set(parents);
     const isOutput = ts.isClassDeclaration(declaration) || /(Outputs?|Fault)$/.test(name);
     const members = membersOf(declaration).flatMap(node => {
@@ -154,11 +160,10 @@ class Page {
         .getJsDocTags(this.checker)
         .map(({ name, text: parts }) => [name, ts.displayPartsToString(parts)]),
     );
-    // Lines after the default are about the whole property again.
-    const [byDefault, ...more] = (tags.get("default") ?? "").split("\n");
+    const byDefault = plain(tags.get("default") ?? "");
     return {
-      text: plain([text, ...more].join(" ")),
-      ...(byDefault ? { byDefault: quoted(byDefault.trim()) } : {}),
+      text: plain(text),
+      ...(byDefault ? { byDefault: quoted(byDefault) } : {}),
       change: tags.get("change"),
       example: tags.get("example")?.trim(),
       throws: tags.has("throws") ? plain(tags.get("throws") ?? "") : undefined,

@@ -33,7 +33,7 @@ export interface ServiceOutput {
 }
 
 /**
- * Deploys a compose file to a swarm. `pulumi up` succeeds only if every service is healthy.
+ * Deploys a compose file to a swarm. `pulumi up` succeeds only if every service that it changes is healthy.
  *
  * @example
  * new SwarmStack("shop", { cluster: cluster.access, compose: "compose.yaml", variables: { TAG: "1.4.2" } });

@@ -39,5 +39,11 @@ test("choices and defaults are spelt out, and `Input` types and inherited proper
     '| `availability` | `Input<"active" \\| "pause" \\| "drain">` | `"active"` | applied | ',
   );
   expect(page).toContain("| `sshFrom` | `Input<string[]>` | **required** | applied | CIDR ranges");
-  expect(page).toContain("It has what [PoolOptions](#pooloptions) has, and:");
+  expect(page).toContain("It extends [PoolOptions](#pooloptions) with:");
+});
+
+test("no chapter is empty, and a default that is wrapped in its docstring stays in its column", () => {
+  expect(page.match(/^## .*\n\n(?!### )/gm)).toBeNull();
+  expect(page).toContain("| the key for the nodes |");
+  expect(page.split("\n").filter(line => /^\| `\w+` \|/.test(line) && !/[.)] \|$/.test(line))).toEqual([]);
 });

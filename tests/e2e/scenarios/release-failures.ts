@@ -26,10 +26,14 @@ export const RELEASE_FAILURES: Scenario = onThreeNodes(
 async function namesEachReason(stack: DirectStack): Promise<void> {
   const fails = async (one: object, reason: RegExp, args = {}) =>
     assert.match(await stack.fails({ services: { one } }, args), reason);
-  await fails(
-    sleeper({ image: "nowhere/none:1", deploy: QUICKLY }),
-    /_one cannot be started: (No such image|failed to resolve reference)/,
+  const missing = await stack.fails({
+    services: { one: sleeper({ image: "nowhere/none:1", deploy: QUICKLY }) },
+  });
+  assert.match(
+    missing,
+    /_one cannot be started: (No such image|failed to resolve reference)[^]*If the image is private/,
   );
+  assert.doesNotMatch(missing, /The pull failed: failed to resolve reference/);
   await fails(
     sleeper({ command: "true", restart: "always", deploy: QUICKLY }),
     /has exited 5 times: it is a server, and its command exits with status 0/,

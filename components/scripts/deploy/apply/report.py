@@ -115,9 +115,11 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
     logins = console.setting("registries")
     private = f"If the image is private, give the stack a login in `{logins}` or `dockerConfig`."
-    if cause := pull_error(task):
+    # Since Docker 29.7, the task's own error is that of the pull, and has been printed.
+    is_printed = "No such image" not in task.error
+    if cause := task.error if is_printed else pull_error(task):
         login = "" if "@" in task.template.image and "auth" not in cause else f" {private}"
-        return f"The pull failed: {cause}.{login}"
+        return f"The pull failed.{login}" if is_printed else f"The pull failed: {cause}.{login}"
     node = monitor.swarm.node(task.node_id)
     if "@" not in task.template.image or not node:
         return private
