@@ -79,7 +79,11 @@ async function prepareForWorkers({ world }: Tutorial): Promise<void> {
   await provide(world, "postgres", "17", /worker/);
 }
 
-async function serviceAndJob({ reader, swarm }: Tutorial): Promise<void> {
+async function serviceAndJob({ reader, outside, swarm }: Tutorial): Promise<void> {
+  // `redeploy` pulls the base image, so that must be in a registry.
+  const base = `${outside.repository}:base`;
+  await reader.run(`docker tag debian:trixie-slim ${base} && docker push ${base}`);
+  await reader.run(`sed -i '1c FROM ${base}' ../Dockerfile`);
   await reader.run("mkdir -p ../bin");
   await reader.save("../bin/work", "#!/bin/sh\necho working\nexec sleep infinity\n");
   await reader.save("../bin/send-invoices", "#!/bin/sh\necho sent\n");
