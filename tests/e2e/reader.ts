@@ -44,7 +44,10 @@ export class Reader {
   private readonly terminal: Terminal;
   private cwd: string;
   /** Texts of the manual, each with what the lab has in its place. */
-  public readonly substitutes = new Map([["example.com", "example.org"]]);
+  public readonly substitutes = new Map([
+    ["example.com", "example.org"],
+    ["example_com", "example_org"],
+  ]);
   /** The places of the blocks that `follow` has pasted. */
   public readonly followed = new Set<string>();
 
