@@ -81,6 +81,10 @@ export function readCluster(outputs: Values): Cluster {
   const controlEndpoint = find("controlEndpoint") ?? sshTarget?.host;
   const access = objects.filter(isLogin).find(({ host }) => host === controlEndpoint);
   const privateKey = find("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
+  if (privateKey === HIDDEN)
+    throw new CommandFailed(
+      "the secrets in these outputs are masked: create the file with `pulumi stack output --json --show-secrets`",
+    );
   const missing = [
     ...(nodes.some(({ role }) => role === "manager") ? [] : ["managers"]),
     ...(controlEndpoint ? [] : ["dockerHost"]),
@@ -89,10 +93,6 @@ export function readCluster(outputs: Values): Cluster {
   if (!controlEndpoint || !privateKey || missing.length > 0)
     throw new CommandFailed(
       `these outputs of a cluster are missing: ${missing.join(", ")}. Export these properties of \`SwarmCluster\` from your program, then run \`pulumi up\``,
-    );
-  if (privateKey === HIDDEN)
-    throw new CommandFailed(
-      "the secrets in these outputs are masked: create the file with `pulumi stack output --json --show-secrets`",
     );
   const port = plain.map(object => object.sshPort).find(value => typeof value === "number");
   return {

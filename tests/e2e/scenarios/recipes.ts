@@ -75,6 +75,7 @@ export async function moveState({ reader, storage }: Tutorial): Promise<void> {
   );
   reader.substitutes.set("https://fra1.digitaloceanspaces.com", await storage.addBucket("shop-state"));
   await reader.follow(PAGE, "Move the state off your laptop");
+  assert.match(await reader.run("pulumi whoami --json"), /s3:\/\/shop-state/);
 }
 
 /** The new laptop has another address, and only the repository, db.env, the bucket's key and Pulumi's providers. */
