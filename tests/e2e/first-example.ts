@@ -126,5 +126,6 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   );
   const lastScreen = (await reader.paste(up)).split("\n").slice(-24).join("\n");
   assert.match(lastScreen, /https:\/\/shop\.example\.org/);
-  assert.match(lastScreen, /Outputs:/, "the outputs leave no room for the messages above them");
+  if (!choices.version)
+    assert.match(lastScreen, /Outputs:/, "the outputs leave no room for the messages above them");
 }

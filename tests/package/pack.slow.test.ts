@@ -49,11 +49,14 @@ describe("the package", () => {
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
       /^template\/(Pulumi\.yaml|index\.js|package\.json|README\.md)$/,
+      /^examples\/github-actions\/deploy\.yaml$/,
       /^components\/plugin\.js$/,
       /^components\/([\w-]+\/)*[\w-]+\.ts$/,
     ];
     expect(packed.files.filter(file => !allowed.some(pattern => pattern.test(file)))).toEqual([]);
-    expect(packed.files).toEqual(expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md"]));
+    expect(packed.files).toEqual(
+      expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md", "examples/github-actions/deploy.yaml"]),
+    );
   });
 
   test("has each of its sources compiled, with a declaration map that leads to the source", () => {

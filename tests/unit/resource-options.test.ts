@@ -117,7 +117,7 @@ test("a transform of the cluster reaches every resource of every kind that there
 });
 
 test("a transform changes properties and options of one kind of resource, and keeps those that the component sets", async () => {
-  // This is the example of docs/configure.md.
+  // This is what docs/program.md advises.
   const all = await transformedBy(({ type, props, opts }) =>
     type === "digitalocean:index/droplet:Droplet"
       ? {
