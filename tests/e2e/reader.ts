@@ -20,6 +20,8 @@ const ROOT = path.resolve(__dirname, "../..");
 const OWN_FILES = ["Pulumi.yaml", "Pulumi.dev.yaml"];
 /** The passphrase of the secrets in the reader's state. */
 export const PASSPHRASE = "correct horse";
+/** The prompt of `pulumi config set`, but not its redrawn copies, which follow the code that clears a line. */
+export const VALUE = /(?<!\[K\s*)value: /;
 /** The time limit for one block of commands, in ms. */
 const LONGEST = 20 * 60_000;
 
@@ -113,7 +115,7 @@ export class Reader {
       [/to remember\): /, PASSPHRASE, "once"],
       // `read` has no prompt of its own.
       ...(commands.includes("pulumi login") ? [[/Logged in to/, PASSPHRASE] as const] : []),
-      [/value: /, this.world.lab.token],
+      [VALUE, this.world.lab.token],
       [/Do you want to perform this \w+\?|Continue\? \(yes\/no\)/, "yes"],
     ];
     return this.terminal.paste(commands, answers, LONGEST * this.world.labs);

@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { pack } from "../../package/consumer";
 import { pageOf, provideProxy } from "../https";
 import { provide } from "../images/images";
-import { blockOf, runnableIn } from "../reader";
+import { blockOf, runnableIn, VALUE } from "../reader";
 import type { Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
 import type { BackupList } from "../../../commands/verbs/volumes/backups";
@@ -36,7 +36,7 @@ export const STEPS: readonly Step[] = [
   prepareForWorkers,
   follow("first-site"),
   follow("https"),
-  ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[/value: /, url]]),
+  ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
   ...["commands", "configure", "networking", "backups"].map(page => follow(page)),
   redirectWww,

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { failuresDuring, pageOf } from "../https";
-import { blockOf, PASSPHRASE, runnableIn } from "../reader";
+import { blockOf, PASSPHRASE, runnableIn, VALUE } from "../reader";
 import { addToCompose, type Tutorial } from "../tutorial";
 
 const PAGE = "docs/recipes.md";
@@ -111,14 +111,16 @@ export async function newLaptop({ reader, outside, site }: Tutorial): Promise<vo
 export async function staging(tutorial: Tutorial): Promise<void> {
   const { world, reader, site, swarm, storage, url } = tutorial;
   const production = () =>
-    reader.run("cat Pulumi.prod.yaml; pulumi stack history --json; digitalocean-swarm exec db hostname");
+    reader.run(
+      "cat Pulumi.prod.yaml; pulumi stack history --json; digitalocean-swarm exec db printenv HOSTNAME",
+    );
   const before = await production();
   await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
   const secrets = [world.lab.token, "lab", "of-staging"];
   await reader.follow(
     PAGE,
     "Staging",
-    secrets.map(secret => [/value: /, secret, "once"]),
+    secrets.map(secret => [new RegExp(VALUE), secret, "once"]),
   );
   await hasBooks(tutorial, "staging");
   await logIn(tutorial, "of-staging", "staging");
