@@ -11,31 +11,35 @@ from shared.service_labels import RUN_LABEL, UNAVAILABLE_LABEL
 
 
 def services() -> None:
+    try:
+        reply(listing())
+    except EngineError:
+        with on_a_manager():
+            reply(listing())
+
+
+def listing() -> Json:
     def listed(kind: str, filters: Json) -> list[Json]:
         return retry(COMMAND, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
 
     hidden = {RUN_LABEL, UNAVAILABLE_LABEL}
-    with on_a_manager():
-        shown = [own for own in listed("services", {}) if hidden.isdisjoint(own["Spec"].get("Labels") or {})]
-        tasks = listed("tasks", {"desired-state": ["running"]})
-        reply({"nodes": listed("nodes", {}), "services": shown, "tasks": tasks})
+    shown = [own for own in listed("services", {}) if hidden.isdisjoint(own["Spec"].get("Labels") or {})]
+    tasks = listed("tasks", {"desired-state": ["running"]})
+    return {"nodes": listed("nodes", {}), "services": shown, "tasks": tasks}
 
 
 @contextmanager
 def on_a_manager() -> Iterator[None]:
-    """Explains why this node could not read the swarm."""
+    """Explains why this node cannot read the swarm. If the leader hangs, so does the first request, which
+    gives the other managers time to elect a new one."""
+    here = look_at_engine().get("Swarm")
+    if not here:
+        raise Refusal("its Docker engine does not respond")
+    if here["LocalNodeState"] == "locked":
+        raise Refusal("the manager is locked")
+    if not here["ControlAvailable"]:
+        raise Refusal(f"the node is not a manager of a swarm (state: {here['LocalNodeState']})")
     try:
         yield
     except EngineError as error:
-        raise Refusal("the swarm has no leader" if error.passes else node_problem() or str(error)) from error
-
-
-def node_problem() -> str:
-    here = look_at_engine().get("Swarm")
-    if not here:
-        return "its Docker engine does not respond"
-    if here["LocalNodeState"] == "locked":
-        return "the manager is locked"
-    if not here["ControlAvailable"]:
-        return f"the node is not a manager of a swarm (state: {here['LocalNodeState']})"
-    return ""
+        raise Refusal("the swarm has no leader" if error.passes else str(error)) from error

@@ -83,10 +83,11 @@ export const COMMANDS: readonly Scenario[] = [
           );
         await send("STOP");
         const began = Date.now();
-        const report = await status(world);
+        const [report, exec] = await Promise.all([status(world), swarm(world, ["exec", "absent"])]);
         say(`       status with a manager whose ${unit} hangs: ${(Date.now() - began) / 1000} s`);
         await send("CONT");
         assert.ok(report.raft && about(report).includes("manager-0"), JSON.stringify(report.findings));
+        assert.match(exec.stderr, /there is no service absent/);
       }
       await settled(world);
 

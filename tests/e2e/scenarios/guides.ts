@@ -3,14 +3,14 @@ import * as assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
+import type { BackupList } from "../../../commands/verbs/volumes/backups";
+import { STATE_FORMAT } from "../../../components/last-state/format";
 import { pack } from "../../package/consumer";
 import { pageOf, provideProxy } from "../https";
 import { provide } from "../images/images";
 import { blockOf, runnableIn, VALUE } from "../reader";
 import type { Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
-import type { BackupList } from "../../../commands/verbs/volumes/backups";
-import { STATE_FORMAT } from "../../../components/last-state/format";
 import {
   databasePassword,
   hasBooks,

@@ -142,7 +142,8 @@ export async function leavingColleague(tutorial: Tutorial): Promise<void> {
   assert.deepEqual(await loginsWithOldKey(tutorial), ["accepted", "accepted"]);
   // The same passphrase gets a new salt, so all secrets are encrypted anew.
   await reader.paste("pulumi stack change-secrets-provider passphrase", [
-    [/your new passphrase[^:]*:/, PASSPHRASE],
+    [/to protect config\/secrets:/, PASSPHRASE, "once"],
+    [/to confirm:/, PASSPHRASE, "once"],
   ]);
   await reader.follow(PAGE, "A colleague leaves");
   await refusesOldKey(tutorial);
