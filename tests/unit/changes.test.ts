@@ -203,7 +203,7 @@ function documented(type: string, [key, ...rest]: readonly string[]): string | u
   const section = PAGE.split("\n### ").find(one => one.startsWith(`${type}\n`)) ?? "";
   const row = section.split("\n").find(line => line.startsWith(`| \`${key}\` |`));
   if (!row) {
-    const [, parent] = /It has what \[(\w+)\]/.exec(section) ?? [];
+    const [, parent] = /It extends \[(\w+)\]/.exec(section) ?? [];
     return parent && documented(parent, [key ?? "", ...rest]);
   }
   const keys = rest.filter(one => !["web", "data", "0"].includes(one));
