@@ -45,5 +45,7 @@ test("choices and defaults are spelt out, and `Input` types and inherited proper
 test("no chapter is empty, and a default that is wrapped in its docstring stays in its column", () => {
   expect(page.match(/^## .*\n\n(?!### )/gm)).toBeNull();
   expect(page).toContain("| the key for the nodes |");
-  expect(page.split("\n").filter(line => /^\| `\w+` \|/.test(line) && !/[.)] \|$/.test(line))).toEqual([]);
+  expect(
+    page.split("\n").filter(line => /^\| `\w+` \|/.test(line) && !/([.)]|https:\S+) \|$/.test(line)),
+  ).toEqual([]);
 });
