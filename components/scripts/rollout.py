@@ -129,6 +129,14 @@ def drain(node: Json, seconds: int) -> None:
     """Drains a node. Returns when nothing runs on it and no service is worse off; otherwise gives it its
     tasks back and fails."""
     name, node_id = name_of(node), node["ID"]
+
+    def reported() -> Optional[Json]:
+        """A new leader lists each node as unknown until it has heard from it, as after a manager's reboot."""
+        current = look_at_node(node_id)
+        return current if current and current["Status"]["State"] != "unknown" else None
+
+    if not is_ready(node):
+        node = wait_until(name, WAIT_SECONDS, "it to report to the leader", reported) or node
     if not is_ready(node):
         fail(
             name,

@@ -114,7 +114,7 @@ describe.each<[string, Record<string, NodeState>, object, string, RegExp]>([
     { "web-1": HAS_ROWS },
     PLAIN,
     "store shop",
-    /volumes.rows: would begin empty.*`name: "shop"`/,
+    /volumes.rows: would begin empty.*set `name` to shop/,
   ],
 ])("if %s", (_, nodes, compose, line, reason) => {
   test("the deployment stops before it changes anything", async () => {

@@ -89,6 +89,16 @@ describe("the next nodes", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
+  test("are awaited if a new leader has not heard from them yet", async () => {
+    const host = new FakeHost().manager().node("w0", named("web-0", { State: "unknown" }));
+    host.engine.when(/^GET \/nodes\/w0/, () => {
+      if (host.engine.count(/^GET \/nodes\/w0/) > 2) host.engine.node("w0").Status.State = "ready";
+      return undefined;
+    });
+    expect((await roll(host)).code).toBe(0);
+    expect(host.engine.node("w0").Spec.Availability).toBe("drain");
+  });
+
   test("may be managers only while all other managers are reachable", async () => {
     const manager = { Role: "manager", Reachability: "reachable" } as const;
     const host = new FakeHost()

@@ -180,7 +180,7 @@ async function builds(world: World, outside: Outside): Promise<void> {
   await dockerfile("cat /run/secrets/token; exit 7");
   assert.match(
     await app.upFails(file(), args, { env }),
-    /was not changed, because the build failed[^]*exit code: 7/,
+    /a build has failed, so the stack was not changed[^]*exit code: 7/,
   );
   await dockerfile("echo other");
   assert.match(
