@@ -32,7 +32,7 @@ const follow =
   ({ reader }) =>
     reader.follow(`docs/${page}.md`, heading);
 
-export const STEPS: readonly Step[] = [
+const STEPS: readonly Step[] = [
   prepareForWorkers,
   follow("first-site"),
   follow("https"),

@@ -18,7 +18,7 @@ import type { World } from "../world";
 import { managers, workers } from "./configs";
 import { killedWhen, removeLost } from "./kills";
 
-/** Four times the half minute that the README gives. */
+/** Four times the half minute that the manual gives. */
 const LONGEST_OUTAGE_SECONDS = 120;
 /** An outage is over when this many requests in a row succeed, which takes them through every proxy to every task. */
 const STREAK = 50;
