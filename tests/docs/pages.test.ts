@@ -84,7 +84,8 @@ test.each(COMMANDS)(
 
 test.each([...PAGES.keys()].filter(page => /^(README|docs\/(?!architecture)|examples|template)/.test(page)))(
   "%s names no commit, no test's file, and no command that would fetch a package",
-  page => expect(pageAt(page).match(/`[\da-f]{7}`|\btests\/(?!PROMISES)\S*|npx digitalocean-swarm/g)).toBeNull(),
+  page =>
+    expect(pageAt(page).match(/`[\da-f]{7}`|\btests\/(?!PROMISES)\S*|npx digitalocean-swarm/g)).toBeNull(),
 );
 
 test("no block uses `$(pulumi ...)`: without a terminal Pulumi asks for no passphrase, and prints nothing", () => {
