@@ -114,8 +114,8 @@ async function noSocket(world: World): Promise<void> {
     );
   const shown = await world.onControl(`curl -sf --unix-socket ${socket} http://docker/v1.41/services`);
   assert.deepEqual(
-    (JSON.parse(shown) as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name),
-    ["shop_web"],
+    (JSON.parse(shown) as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name).sort(),
+    ["digitalocean-swarm-unavailable", "shop_web"],
   );
   // The second answer comes from the filter's cache.
   assert.match(
