@@ -205,7 +205,7 @@ class Journey {
   private async renameStack(): Promise<void> {
     const container = await containerOf(this.world, "_postgres");
     this.stacks = stacks({ store: { compose: COMPOSE } });
-    await this.refused(/volumes.rows: would begin empty.* set `stacks.store.name` to shop/);
+    await this.refused(/volumes.rows: would begin empty.* set `name` to shop/);
     this.stacks = stacks({ store: { compose: COMPOSE, name: "shop" } });
     await this.up();
     assert.deepEqual(await containerOf(this.world, "_postgres"), container);
