@@ -156,7 +156,10 @@ export function onEachDroplet(world: World, act: (hostname: string) => Promise<v
 async function load(world: World, hostname: string, archive: string): Promise<void> {
   const { socket, container } = await world.lab.container(hostname);
   const args = ["--host", `unix://${socket}`, "exec", "--interactive", container];
-  await execa("docker", [...args, "docker", "load", "--quiet"], {
+  // Installing the engine can take minutes, and waiting here costs much less CPU time than repeated attempts.
+  const script =
+    "timeout 10 sh -c 'until [ -S /run/docker.sock ]; do sleep 0.5; done' && docker load --quiet";
+  await execa("docker", [...args, "sh", "-c", script], {
     input: createReadStream(archive),
     timeout: BUILD_MS,
   });
