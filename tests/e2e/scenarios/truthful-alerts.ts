@@ -207,7 +207,8 @@ async function withDomain(receiver: Receiver, url: string, outside: Outside): Pr
   await stack.deploy(site({ ...slow, "x-ports": [`new.${DOMAIN}:80`] }));
   await receiver.alerts(/new.\S+ has no certificate/, () => authority("unpause").then(works));
 
-  await stack.execInAll("web", "head -c 5000000000 /dev/zero >/log; sync");
+  // fallocate takes the free blocks without writing them, and head takes any that are left.
+  await stack.execInAll("web", "fallocate -l 5000000000 /log; head -c 5000000000 /dev/zero >>/log; sync");
   await reboot();
   for (const problem of [/One thing is wrong:\s+the disk .* so Docker cannot run/, /% full\./]) {
     let printed = "";
