@@ -106,7 +106,7 @@ async function specs(world: World): Promise<unknown> {
   const names = Object.keys(PLAIN).map(key => `shop_${key}`);
   const lines = await world.onControl(`docker service inspect --format '{{json .Spec}}' ${names.join(" ")}`);
   return JSON.parse(`[${lines.split("\n").join()}]`, (key, value: unknown) => {
-    if (key === "digitalocean-swarm.lifecycle") return undefined;
+    if (["digitalocean-swarm.lifecycle", "digitalocean-swarm.pre-start"].includes(key)) return undefined;
     if (key === "Constraints") return (value as string[]).filter(text => !text.includes(".data."));
     return key === "Secrets" ? (value as object[]).map(secret => JSON.stringify(secret)).sort() : value;
   });
