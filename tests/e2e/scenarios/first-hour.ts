@@ -113,10 +113,10 @@ async function noSocket(world: World): Promise<void> {
       `curl -s -o /dev/null -w '%{http_code}' -X ${method} --unix-socket ${socket} http://docker/v1.41/${at}`,
     );
   const shown = await world.onControl(`curl -sf --unix-socket ${socket} http://docker/v1.41/services`);
-  assert.deepEqual(
-    (JSON.parse(shown) as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name).sort(),
-    ["digitalocean-swarm-unavailable", "shop_web"],
-  );
+  assert.deepEqual((JSON.parse(shown) as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name).sort(), [
+    "digitalocean-swarm-unavailable",
+    "shop_web",
+  ]);
   // The second answer comes from the filter's cache.
   assert.match(
     await world.onControl(`curl -sfi --unix-socket ${socket} http://docker/version http://docker/version`),
