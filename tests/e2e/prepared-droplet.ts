@@ -119,7 +119,7 @@ export async function engineOf(world: World, name: string): Promise<{ version: s
 /** Removes droplets that a scenario made. */
 export async function removeDroplets(world: World, names: readonly string[]): Promise<void> {
   for (const name of names) await world.lab.deleteDroplet(name);
-  await world.eventually(60, "the droplets to be gone", async () => {
+  await world.eventually(300, "the droplets to be gone", async () => {
     const left = (await world.lab.droplets()).filter(({ hostname }) => names.includes(hostname));
     assert.deepEqual(left, []);
   });
