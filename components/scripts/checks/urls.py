@@ -17,7 +17,6 @@ from model.ports import PortRoute, port_routes
 from model.service import Lifecycle, Service
 from model.swarm import Swarm
 from model.traefik import Route, routes_of
-from shared.service_labels import INGRESS_LABEL
 
 # How many requests a URL gets, and how many once it has failed, as only some of its tasks may be broken.
 REQUESTS, MORE_REQUESTS = 4, 12
@@ -38,13 +37,9 @@ def served_routes(swarm: Swarm) -> list[Route]:
     return [route for service in serving(swarm) for route in routes_of(service.spec)]
 
 
-def ingress_in(swarm: Swarm) -> Optional[Service]:
-    return next((service for service in swarm.services.values() if service.spec.label(INGRESS_LABEL)), None)
-
-
 def served_ports(swarm: Swarm) -> list[PortRoute]:
     servers = (service for service in serving(swarm) if service.lifecycle is not Lifecycle.ONE_OFF)
-    return [] if ingress_in(swarm) else [route for service in servers for route in port_routes(service.spec)]
+    return [] if swarm.ingress else [route for service in servers for route in port_routes(service.spec)]
 
 
 @dataclass
@@ -64,7 +59,7 @@ class UrlCheck:
         ]
         self.http_ports &= {route.key for route in ports}
         checks = [self.of_port(host_of(swarm, own), own) for own in ports if own.service not in starting]
-        if ingress := ingress_in(swarm):
+        if ingress := swarm.ingress:
             local, node = Proxy(ingress.spec), swarm.data_node(ingress)
             # A droplet may not reach its own reserved IP.
             proxy = Proxy(ingress.spec, node.address if local.is_direct and node else local.address)

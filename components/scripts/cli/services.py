@@ -1,4 +1,7 @@
-"""Lists the services with their tasks and nodes, so that the CLI can resolve a name. Checks nothing."""
+"""Lists the services with their tasks and nodes, so that the CLI can resolve a name. Checks nothing.
+
+`logs` and `exec` wait for it, so it avoids client/inspect.py, which loads the whole model.
+"""
 
 import json
 from collections.abc import Iterator

@@ -24,7 +24,6 @@ from deploy.apply.stages import Stages
 from deploy.model.facts import Facts
 from deploy.plan.networks import unused_networks
 from deploy.plan.operations import Plan
-from deploy.plan.routes import ingress_of
 from deploy.verify.routes import RouteCheck
 from model.health import is_failing
 from model.service import Lifecycle
@@ -90,7 +89,7 @@ class Deployment:
 
     def prepare(self) -> list[str]:
         changes = interrupted(self.plan, self.monitor.services)
-        if ingress_of(self.swarm):
+        if self.swarm.ingress:
             update_unavailable_routes(self.client.who)
         specs = [new.spec for old, new in changes if old.template.image != new.spec.template.image]
         # An image without a digest is in no registry.
@@ -215,7 +214,7 @@ class Deployment:
             return not any(task.has_process and monitor.swarm.is_up(task.node_id) for task in monitor.orphans)
 
         wait_until(who, self.stages.seconds, "the tasks of removed services to stop", have_stopped)
-        if ingress_of(self.swarm):
+        if self.swarm.ingress:
             update_unavailable_routes(who)
         self.client.remove_unused_contents()
         remove_unused_job_configs(self.client, monitor.services)

@@ -38,7 +38,6 @@ from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Plan
 from deploy.plan.outages import outage_warnings
 from deploy.plan.planner import plan_deployment
-from deploy.plan.routes import ingress_of
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
 from model.backups import OFF, mode_of, not_backed_up
@@ -74,8 +73,8 @@ def main() -> None:
         with deploying(console.who, swarm, request.name, plan.services, seconds):
             services = Deployment(client, lock, swarm, facts, plan).run()
         record_deployment(console.who, request.name)
-        if (ingress := ingress_of(swarm)) and any(service["urls"] for service in services):
-            print(json.dumps(routes_output(Proxy(ingress).address, plan.routes)))
+        if swarm.ingress and any(service["urls"] for service in services):
+            print(json.dumps(routes_output(Proxy(swarm.ingress.spec).address, plan.routes)))
         if ports := [
             route.as_json
             for own in plan.services.values()

@@ -12,6 +12,7 @@ from model.constraints import matches
 from model.labels import ALL_VOLUMES, HELD, LASTING_LABEL, MEMORY, RETIRING_LABEL, mark_in, name_in
 from model.mounts import is_path
 from model.service import Service, Task
+from shared.service_labels import INGRESS_LABEL
 
 ContentKind = Literal["configs", "secrets"]
 
@@ -132,6 +133,11 @@ class Swarm:
     created_at: str = ""
     # The Unix time of the inspection.
     now: float = 0
+
+    @property
+    def ingress(self) -> Optional[Service]:
+        """The ingress's Traefik service, or None if the swarm has no ingress."""
+        return next((found for found in self.services.values() if found.spec.label(INGRESS_LABEL)), None)
 
     def services_of(self, stack: str) -> Mapping[str, Service]:
         return {name: service for name, service in self.services.items() if service.spec.stack == stack}

@@ -20,7 +20,7 @@ from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
 from deploy.plan.placement import Placement, place
 from deploy.plan.pre_start import has_pending_steps, plan_steps
 from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
-from deploy.plan.routes import ingress_of, label_warnings, route_refusals, withdrawn_definitions
+from deploy.plan.routes import label_warnings, route_refusals, withdrawn_definitions
 from deploy.plan.sites import Sites
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
@@ -51,7 +51,7 @@ def plan_deployment(
     # former name.
     others = [found for found in existing if found.stack not in (request.name, *request.removed_stacks)]
     isolated = isolate(request, swarm, written, others)
-    published = publish(swarm, isolated, existing) if ingress_of(swarm) else isolated
+    published = publish(swarm, isolated, existing) if swarm.ingress else isolated
     drafts = draft_services(request, swarm, published, facts)
     exposures = [exposure_of(swarm, draft.spec, draft.answers) for draft in drafts]
     running = [found for found in existing if found.stack == request.name]

@@ -13,24 +13,19 @@ from model.traefik import is_enabled, objects_of, option, router_of, urls_of
 from shared.service_labels import INGRESS_LABEL
 
 
-def ingress_of(swarm: Swarm) -> Optional[ServiceSpec]:
-    """Returns the spec of the ingress's Traefik service, or None if the swarm has no ingress."""
-    return next((found.spec for found in swarm.services.values() if found.spec.label(INGRESS_LABEL)), None)
-
-
 def route_refusals(
     request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[Exposure]
 ) -> Iterator[str]:
     """Yields the reasons to refuse the stack's URLs and routers. specs: the specs as the compose file defines
     them. others: the services of the other stacks that remain deployed."""
-    ingress = ingress_of(swarm)
-    if ingress is None:
+    if swarm.ingress is None:
         if any(map(urls_of, specs.values())):
             yield (
                 "x-ports: the swarm has no ingress; add `ingress` to the cluster's configuration, or a"
                 " SwarmIngress"
             )
         return
+    ingress = swarm.ingress.spec
     if ingress.stack != request.name and any(spec.label(INGRESS_LABEL) for spec in specs.values()):
         yield f"the swarm has an ingress already, {ingress.stack}; keep that name"
     owners = {url: other.service for other in others for url in other.urls}
@@ -108,10 +103,9 @@ def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[N
             yield Notice(
                 f"{at}: Traefik ignores these labels. Move them to the service that has the `x-ports`"
             )
-    ingress = ingress_of(swarm)
     is_ingress = any(spec.label(INGRESS_LABEL) for spec in specs.values())
     checked = [found.spec for found in swarm.services.values()] if is_ingress else specs.values()
-    for spec in checked if ingress else ():
+    for spec in checked if swarm.ingress else ():
         if is_enabled(spec) and any(label.lower().endswith(".ipstrategy.depth") for label in spec.labels):
             yield Notice(
                 f"{spec.name} has a middleware with `ipStrategy.depth`, which finds no address. Remove that"

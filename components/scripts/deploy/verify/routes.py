@@ -12,7 +12,6 @@ from deploy.apply.report import log_of
 from deploy.console import Console
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
-from deploy.plan.routes import ingress_of
 from deploy.plan.traefik_labels import route_id
 from model.exposure import key_of
 from model.service import Lifecycle
@@ -44,7 +43,7 @@ class RouteCheck:
         self.swarm = swarm
         self.routes = plan.routes
         specs = [service.spec for service in plan.services.values()]
-        running = ingress_of(swarm)
+        running = swarm.ingress.spec if swarm.ingress else None
         planned = next((spec for spec in specs if spec.label(INGRESS_LABEL)), running)
         self.proxy: Optional[Proxy] = None
         # When the check of the routes began.
