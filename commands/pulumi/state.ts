@@ -1,4 +1,5 @@
 /** Reads the state of a stack with `pulumi stack export`. */
+import { revealSecrets } from "../../components/last-state/secrets";
 import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
 
 /** A resource in the state, with the fields that are used here. */
@@ -18,8 +19,6 @@ export interface StateResource {
 
 export const DROPLET = "digitalocean:index/droplet:Droplet";
 const STACK = "pulumi:pulumi:Stack";
-/** The key that marks Pulumi's special values. */
-const SIGNATURE = "4dabf18193072939515e22adb298388d";
 const TAG = "digitalocean:index/tag:Tag";
 
 /** Reads all resources of a stack. Their secrets stay encrypted. */
@@ -44,17 +43,10 @@ export async function readStack(source: Source): Promise<Stack> {
 }
 
 export function resourcesOf(state: string): readonly StateResource[] {
-  const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealed) as {
+  const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
     deployment?: { resources?: readonly StateResource[] };
   };
   return deployment?.resources ?? [];
-}
-
-/** In an export with secrets, a secret is an object whose `plaintext` is the value as JSON. */
-function revealed(_key: string, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || !(SIGNATURE in value && "plaintext" in value))
-    return value;
-  return JSON.parse(String(value.plaintext), revealed);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** `logs`: prints the logs of services, and of the last runs of jobs. */
+import { JOB_LABEL } from "../../components/stack/compose/translate/lifecycle";
 import { report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { stackOf } from "../inspect/facts";
@@ -8,8 +9,6 @@ import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
 import type { Ssh } from "../remote/ssh";
-
-const JOB_LABEL = "digitalocean-swarm.job";
 
 /** The options of `docker service logs`. */
 interface LogOptions {

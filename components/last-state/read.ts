@@ -10,6 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import { hasEngine, oncePerRun } from "../common/run";
+import { revealSecrets } from "./secrets";
 
 const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
@@ -176,7 +177,7 @@ async function exported(stack: string, withSecrets: boolean): Promise<Exported[]
     stack,
   ];
   const { stdout } = await promisify(execFile)("pulumi", args, { maxBuffer: Infinity, timeout: EXPORT_MS });
-  const { deployment } = JSON.parse(stdout, withSecrets ? revealSecrets : undefined) as {
+  const { deployment } = JSON.parse(stdout, revealSecrets) as {
     deployment?: { resources?: Exported[] };
   };
   return deployment?.resources ?? [];
@@ -187,11 +188,4 @@ export function byUrn(resources: readonly Exported[]): OutputsByUrn {
   return Object.fromEntries(
     resources.filter(resource => !resource.delete).map(resource => [resource.urn, resource]),
   );
-}
-
-/** A `JSON.parse` reviver that replaces each secret in an exported state with its plaintext value. */
-function revealSecrets(_key: string, value: unknown): unknown {
-  return pulumi.runtime.isRpcSecret(value)
-    ? JSON.parse((value as { plaintext: string }).plaintext, revealSecrets)
-    : value;
 }

@@ -4,9 +4,8 @@ import { HIDDEN } from "../load/variables";
 import { boolean, either, keys, list, named, oneOf, string } from "../shapes";
 import { own, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
-import { LIFECYCLE_LABEL } from "./lifecycle";
+import { JOB_LABEL, LIFECYCLE_LABEL } from "./lifecycle";
 
-const JOB_LABEL = "digitalocean-swarm.job";
 const FOR_SERVICES = [
   "deploy",
   "restart",

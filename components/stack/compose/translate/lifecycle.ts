@@ -7,6 +7,8 @@ import type { TranslationContext } from "./context";
 
 const LIFECYCLES = ["server", "one-off"] as const;
 export const LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle";
+/** Marks a one-off as a job, and holds its triggers. */
+export const JOB_LABEL = "digitalocean-swarm.job";
 
 /** A server must keep running. A one-off is complete once it has exited with status 0. */
 export type Lifecycle = (typeof LIFECYCLES)[number];
