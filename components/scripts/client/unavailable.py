@@ -3,10 +3,14 @@
 Traefik drops the routes of such a service, unless it routes to the service's virtual IP. So one service of
 that kind has a copy of each router, which has a lower priority and rejects all requests. It never has a task,
 `list_objects` hides it, and it is removed with the ingress. Deployments and the leader's timer update it.
+
+A copy must never take requests that a running service has been serving. So it gets the priority just below
+its router only once that router is in use, and loses it before a deployment changes or removes the router.
 """
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Optional
 
 from model.spec import NO_IMAGE, ServiceSpec
 from model.traefik import (
@@ -28,19 +32,38 @@ from shared.progress import retry
 from shared.service_labels import INGRESS_LABEL, OWNER_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
 
 NAME = "digitalocean-swarm-unavailable"
-# Any other router may take the requests of a service that is scaled to 0, for example a maintenance page.
+# Any other router, such as a maintenance page, may take the requests of a service that is new or scaled to 0.
 LOWEST_PRIORITY = -1_000_000
 CONFLICT = 409
 
 
 def update_unavailable_routes(who: str) -> None:
+    update(who, {})
+
+
+def before_route_change(who: str, name: str, spec: Optional[ServiceSpec]) -> None:
+    """Call this just before a service gets another spec, or with None before it is removed."""
+    update(who, {name: spec})
+
+
+def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
     def labelled(key: str) -> list[Json]:
-        return ask("GET", "/services", filters=json.dumps({"label": [key]})) or []
+        return ask("GET", "/services", filters=json.dumps({"label": [key]}), status="true") or []
 
     def attempt() -> None:
-        proxies, listed = labelled(INGRESS_LABEL), labelled("traefik.enable")
-        own = next((entry for entry in listed if entry["Spec"]["Name"] == NAME), None)
-        routers = routers_for([ServiceSpec(entry["Spec"]) for entry in listed if entry is not own])
+        listed = {entry["Spec"]["Name"]: entry for entry in labelled("traefik.enable")}
+        own = listed.pop(NAME, None)
+        if upcoming and not (own and upcoming.keys() & listed.keys()):
+            return
+        specs = (upcoming.get(name, ServiceSpec(listed[name]["Spec"])) for name in sorted(listed))
+        running = {name for name, entry in listed.items() if entry["ServiceStatus"].get("RunningTasks")}
+        current = objects_of(ServiceSpec(own["Spec"])) if own else {}
+        routers = [
+            copy
+            for spec in filter(None, specs)
+            for copy in copies_of(spec, spec.name in running - upcoming.keys(), current.values())
+        ]
+        proxies = labelled(INGRESS_LABEL)
         if not proxies or not (own or routers):
             return
         spec = service_with(routers, ServiceSpec(proxies[0]["Spec"]))
@@ -58,24 +81,29 @@ def update_unavailable_routes(who: str) -> None:
         retry(who, attempt)
 
 
-def routers_for(specs: Sequence[ServiceSpec]) -> list[Mapping[str, str]]:
-    return [
-        {
+def copies_of(
+    spec: ServiceSpec, is_running: bool, current: Collection[Mapping[str, str]]
+) -> Iterator[Mapping[str, str]]:
+    """Yields a copy of each router of a service. current: the copies that exist."""
+    if not is_enabled(spec) or spec.label(INGRESS_LABEL):
+        return
+    for name, options in objects_of(spec).items():
+        rule = option(options, "rule")
+        if name.kind != HTTP_ROUTER or not rule or CHECK_HEADER in rule:
+            continue
+        copy = {
             **{
                 key: value for key, value in options.items() if key.lower().startswith(("entrypoints", "tls"))
             },
             # Without the parentheses, earlier versions of this package would see another stack's rule.
             "rule": f"({rule})",
             # Traefik takes a priority of 0 for the default.
-            "priority": str((priority_of(options) - 1 or -1) if spec.replicas else LOWEST_PRIORITY),
+            "priority": str(priority_of(options) - 1 or -1),
             "middlewares": f"{NAME}-id,{NAME}",
             "service": NAME,
         }
-        for spec in sorted(specs, key=lambda spec: spec.name)
-        if is_enabled(spec) and not spec.label(INGRESS_LABEL)
-        for name, options in objects_of(spec).items()
-        if name.kind == HTTP_ROUTER and (rule := option(options, "rule")) and CHECK_HEADER not in rule
-    ]
+        is_in_use = spec.replicas and (is_running or copy in current)
+        yield copy if is_in_use else {**copy, "priority": str(LOWEST_PRIORITY)}
 
 
 def service_with(routers: Sequence[Mapping[str, str]], proxy: ServiceSpec) -> ServiceSpec:

@@ -1,6 +1,7 @@
 /** Deployments behind an ingress. Each case has its own stacks and host names, so the cases can run side by side. */
 import * as assert from "node:assert/strict";
 
+import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { DirectStack } from "../direct-stack";
 import { failuresDuring, type Site } from "../https";
 import { DOMAIN, fileOf, server, visit } from "./app";
@@ -39,6 +40,34 @@ export const casesOf: Cases = at => ({
     assert.match(
       await stack.fails(web("login", wrongPort)),
       /nothing listens on the port in services.web.x-ports/,
+    );
+  },
+
+  async unavailable(stack) {
+    const { world } = stack;
+    const [site, host] = [at("parts"), `parts.${DOMAIN}`];
+    const command = ["sh", "-c", "until [ -e /go ]; do sleep 1; done; exec nc -ll -p 8000 -e sh /server.sh"];
+    await stack.deploy(web("parts"));
+    const whileStarting = async () => {
+      await stack.container("api");
+      await world.onControl(`python3 -ES ~/${PLACE}/every-minute.py manager-0`);
+      // When this deployment ends, the proxy has also read what the timer wrote.
+      await new DirectStack(world, "unavailable-other").deploy(web("other"));
+      const page = await visit(site, "/api");
+      await stack.exec("api", "touch /go");
+      return page;
+    };
+    const file = fileOf({ web: server([host]), api: server([`${host}/api`], { command }) });
+    const [page] = await Promise.all([whileStarting(), stack.deploy(file)]);
+    assert.match(page, /^200 unavailable_web/);
+    assert.match(await visit(site, "/api"), /^200 unavailable_api/);
+
+    const { hostname, id } = await stack.container("api");
+    await world.lab.exec(hostname, ["docker", "kill", id]);
+    await world.eventually(60, "the 503", async () => assert.match(await visit(site, "/api"), /^503/));
+    await stack.deploy(web("parts"));
+    await world.eventually(60, "web to serve the path again", async () =>
+      assert.match(await visit(site, "/api"), /^200 unavailable_web/),
     );
   },
 
@@ -89,9 +118,12 @@ export const casesWithTraffic: Cases = at => ({
 
   async rename(stack) {
     await stack.deploy(web("rename"));
-    const failures = await failuresDuring(at("rename"), "another name and port for a service", () =>
-      stack.deploy(fileOf({ app: server([`rename.${DOMAIN}`], {}, 9000) })),
-    );
+    const app = (more: object) => fileOf({ app: server([`rename.${DOMAIN}`], more, 9000) });
+    const failures = await failuresDuring(at("rename"), "another name and port for a service", async () => {
+      await stack.deploy(app({}));
+      // The next release returns the router to its default priority.
+      await stack.deploy(app({ working_dir: "/tmp" }));
+    });
     assert.deepEqual(failures, []);
     assert.match(await visit(at("rename")), /^200 rename_app/);
   },

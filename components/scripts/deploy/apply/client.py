@@ -5,7 +5,8 @@ from functools import partial
 from typing import Optional
 
 from client.inspect import list_of_stack
-from client.update import update_service
+from client.unavailable import before_route_change
+from client.update import restore_service, update_service
 from deploy.console import Console
 from deploy.model.logins import auth_header
 from deploy.model.request import CONTENT_KINDS, Request
@@ -47,13 +48,19 @@ class StackClient:
             if service.action is Action.CREATE:
                 self.call("POST", "/services/create", spec.body, login)
             else:
+                before_route_change(self.who, spec.name, spec)
                 update_service(self.who, spec.name, with_force_count, login)
         except EngineError as error:
             raise EngineError(error.status, f"Docker refused the stack: {spec.name}: {error}") from error
 
+    def restore(self, spec: ServiceSpec) -> None:
+        before_route_change(self.who, spec.name, spec)
+        restore_service(self.who, spec)
+
     def remove(self, name: str) -> None:
         if name.startswith(f"{self.request.name}_"):
             self.console.say(f"removes {name}")
+        before_route_change(self.who, name, None)
         self.call("DELETE", f"/services/{name}")
 
     def create_contents(

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
-from client.update import restore_service, update_service
+from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure, FailureDetector
 from deploy.apply.handover import release_for
@@ -127,7 +127,7 @@ class Rollback:
             client.remove(name)
         monitor = Monitor(client.who, client.request.name)
         for spec in changed.values():
-            restore_service(client.who, spec)
+            client.restore(spec)
         monitor.watch(self.as_plan(spec, services[name].spec) for name, spec in restored.items())
         for name in sorted((self.kept & self.predecessors.keys()) - self.protected - self.fallback.keys()):
             self.go_forward(monitor, services[name].spec, final)
@@ -163,7 +163,7 @@ class Rollback:
         others = {name: own for name, own in final.items() if name != old.name}
         release_for(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
         if old.name == spec.name:
-            restore_service(self.client.who, spec)
+            self.client.restore(spec)
         else:
             if old.name in monitor.services:
                 self.client.remove(old.name)
