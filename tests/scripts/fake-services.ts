@@ -271,7 +271,8 @@ export class FakeServices {
     for (const task of this.toRun(service.ID)) stop(task, "failed");
   }
 
-  private start({ ID: ServiceID, Spec, JobStatus }: Service, Slot: number, node?: string): void {
+  private start(service: Service, Slot: number, node?: string): void {
+    const { ID: ServiceID, Spec, JobStatus } = service;
     const ID = `task-${String(this.made++).padStart(4, "0")}`;
     const fate = this.rejecting.has(node ?? "") ? "rejected" : this.fateOf(Spec.TaskTemplate);
     const NodeID = fate === "no room" ? undefined : node;
@@ -287,6 +288,7 @@ export class FakeServices {
             State: fate === "unhealthy" || (fate === "ends" && hasCheck(Spec)) ? "starting" : "running",
             ContainerStatus: { ContainerID: ID },
           };
+    if (Status.State === "rejected") pauseUpdate(service);
     if (Status.ContainerStatus) this.events.push(`${ServiceID} starts`);
     const CreatedAt = `${new Date().toISOString().slice(0, 19)}.${ID.slice(-4)}Z`;
     const DesiredState = Status.State === "rejected" ? "shutdown" : "running";
@@ -304,7 +306,7 @@ export class FakeServices {
     });
   }
 
-  /** Lets a task meet its fate. As in a swarm, any early end pauses the update that has made the task. */
+  /** Lets a task meet its fate. */
   private advance(task: Task): void {
     const [service, fate] = [this.all.get(task.ServiceID), this.fateOf(task.Spec)];
     // A container that exits with 0 before it is healthy is listed as running for a moment, without a process.
@@ -315,8 +317,7 @@ export class FakeServices {
     stop(task, fate === "ends" ? "complete" : "failed");
     if (fate === "fails") task.Status.Err = "task: non-zero exit (3)";
     this.events.push(`${service.ID} ${fate}`);
-    if (service.UpdateStatus && service.Spec.UpdateConfig?.FailureAction !== "continue")
-      service.UpdateStatus.State = "paused";
+    pauseUpdate(service);
     this.schedule();
   }
 }
@@ -334,6 +335,11 @@ function restarts({ Spec, JobStatus }: Service, { Status: { State }, age }: Task
   if (["failed", "complete"].includes(State) && age < 4) return false;
   const condition = JobStatus ? "on-failure" : (Spec.TaskTemplate.RestartPolicy?.Condition ?? "any");
   return State === "shutdown" || condition === "any" || (condition === "on-failure" && State !== "complete");
+}
+
+/** As in a swarm, any early end of a task pauses the update that has made it. */
+function pauseUpdate({ UpdateStatus, Spec }: Service): void {
+  if (UpdateStatus && Spec.UpdateConfig?.FailureAction !== "continue") UpdateStatus.State = "paused";
 }
 
 function stop(task: Task, State: string): void {

@@ -256,6 +256,24 @@ describe("whose failure it is", () => {
       ).toMatchObject({ code: 1 });
   });
 
+  test.each([
+    ["an update", { command: "runs" }, "2", 0, /resumes the update of shop_api/],
+    ["a rollback", { command: "fails" }, "1", 1, /resumes the update of shop_api[^]*stack was rolled back/],
+  ])("%s goes on after the engine has cancelled a task", async (_, more, version, code, said) => {
+    const files = [{ services: { api: service(1) } }, { services: { api: service(2, more) } }] as const;
+    const outcome = await second(...files, {}, ({ engine: { specs } }) => {
+      const { fateOf } = specs;
+      specs.rejection = "Canceled: context canceled";
+      specs.fateOf = spec =>
+        spec.ContainerSpec.Env?.[0] === `V=${version}` &&
+        specs.tasks.every(({ Status }) => Status.State !== "rejected")
+          ? "rejected"
+          : fateOf(spec);
+    });
+    expect(outcome.stderr).toMatch(said);
+    expect([outcome.code, outcome.versionOf("api")]).toEqual([code, version]);
+  });
+
   test("a rollback that fails says so", async () => {
     const file = (V: number) => ({ services: { api: service(V) } });
     const { stderr } = await second(file(1), file(2), {}, ({ engine: { specs } }) => {

@@ -44,7 +44,7 @@ def restart(name: str) -> None:
     reply({"progress": f"restarting {name} ({order}), and waiting up to {seconds} s until it is healthy"})
     detector = FailureDetector(monitor, seconds)
     while not monitor.health(name).is_final:
-        if failures := detector.failures([name]):
+        if failures := detector.check_and_resume(lambda line: reply({"progress": line}), [name]):
             cause = cause_of(monitor, failures[0], seconds)
             reply({"error": f"{cause}. {keep_old_tasks(monitor, old)}"})
             return

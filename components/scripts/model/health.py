@@ -77,9 +77,11 @@ def follows_failure(swarm: Swarm, service: Service, task: Task) -> bool:
 
 
 def is_failure(swarm: Swarm, service: Service, task: Task) -> bool:
-    """Returns whether a task has exited although it should not have, and not because its node restarted or
-    got other labels."""
-    if task.is_evicted or not (task.has_failed or (task.has_exited and service.spec.has_clients)):
+    """Returns whether a task has exited although it should not have, and not because its node restarted,
+    got other labels or cancelled it."""
+    if task.is_evicted or task.is_cancelled:
+        return False
+    if not (task.has_failed or (task.has_exited and service.spec.has_clients)):
         return False
     if task.has_failed and not AS_IN_A_REBOOT.search(task.error):
         return True

@@ -129,6 +129,12 @@ class Task:
         return self.error == "assigned node no longer meets constraints"
 
     @property
+    def is_cancelled(self) -> bool:
+        """Whether the engine has failed the task by mistake. It cancels the creation of a container when the
+        task's desired state changes, as in each stop-first update, and Docker 29 does not always retry."""
+        return self.has_failed and self.error.endswith("context canceled")
+
+    @property
     def has_exited(self) -> bool:
         """Whether the task has failed or completed, as opposed to being shut down by the swarm."""
         return self.has_failed or self.state is State.COMPLETE
@@ -279,7 +285,9 @@ class Service:
         """Returns the task that `task` has replaced, if that task had the same settings and has exited by
         itself."""
         same = [other for other in self.tasks if other.replica == task.replica]
-        earlier = (last for last in same[: same.index(task)][-1:] if not last.is_evicted)
+        earlier = (
+            last for last in same[: same.index(task)][-1:] if not (last.is_evicted or last.is_cancelled)
+        )
         return next((last for last in earlier if last.has_exited and last.template == task.template), None)
 
     @property

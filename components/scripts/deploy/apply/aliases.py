@@ -67,7 +67,7 @@ def update(
         return [] if is_done else [f"{name} still has a task with the alias."]
     detector = FailureDetector(monitor, patience)
     while not (poll() and monitor.health(name).is_final):
-        if failures := detector.failures([name]):
+        if failures := detector.check_and_resume(client.console.say, [name]):
             return explain(client.console, monitor, failures, seconds)
     return []
 

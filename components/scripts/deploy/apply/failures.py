@@ -2,11 +2,12 @@
 caused the failure."""
 
 import time
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Optional
 
+from client.update import update_service
 from deploy.apply.monitor import Health, Monitor
 from deploy.plan.operations import Role
 from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
@@ -70,7 +71,19 @@ class FailureDetector:
     def is_late(self) -> bool:
         return time.monotonic() >= self.deadline
 
-    def failures(self, pending: Sequence[str], early: Collection[str] = ()) -> list[Failure]:
+    def check_and_resume(
+        self, say: Callable[[str], None], pending: Sequence[str], early: Collection[str] = ()
+    ) -> list[Failure]:
+        """Returns the services that have failed permanently. If there are none, resumes the updates that the
+        swarm has paused."""
+        failures = self.failures(pending, early)
+        for name in [] if failures else pending:
+            if self.may_resume(name, pending, early):
+                say(f"resumes the update of {name}, whose task exited because of another service or Docker")
+                update_service(self.monitor.who, name, lambda _: self.monitor.watched[name].spec)
+        return failures
+
+    def failures(self, pending: Sequence[str], early: Collection[str]) -> list[Failure]:
         """Returns the permanent failures. pending: the services that are not healthy yet. early: the pending
         services that may need a service from a later stage of the deployment."""
         removed = [name for name in pending if self.monitor.health(name) is Health.REMOVED]
@@ -203,7 +216,7 @@ class FailureDetector:
 
     def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:
         """Returns whether to resume an update that the swarm has paused or rolled back after a task exited.
-        That is the case if another service caused the exit, for example by restarting, and has recovered."""
+        That is the case if Docker cancelled the task, or another service caused the exit and recovered."""
         service, watched = self.monitor.services[name], self.monitor.watched[name]
         is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED
         if not is_rolled_back and not service.update.is_paused:

@@ -120,6 +120,8 @@ class Monitor:
 
     def observe_service(self, service: Service, watched: Watched) -> None:
         exits = (task for task in service.tasks if task.has_exited and task.id not in self.earlier_exits)
+        # A cancelled task matters only if the swarm does not replace it.
+        exits = (task for task in exits if not task.is_cancelled or task in service.stopped_replicas)
         watched.exits.update({task.id: task for task in exits})
         if watched.lifecycle is Lifecycle.UNDECIDED:
             running = (task for task in service.tasks if task.is_running and service.is_current(task))

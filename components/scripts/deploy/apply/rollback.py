@@ -17,7 +17,6 @@ from deploy.apply.failures import Failure, FailureDetector
 from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
-from deploy.apply.stages import check_and_resume
 from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_dependencies
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
@@ -197,7 +196,7 @@ class Rollback:
         awaited = sorted(monitor.watched.keys() - self.were_failing)
         while pending := [name for name in awaited if not monitor.health(name).is_final]:
             self.before_poll()
-            if failures := check_and_resume(self.client, detector, pending):
+            if failures := detector.check_and_resume(self.client.console.say, pending):
                 return failures
             monitor.pause_and_poll()
         return []

@@ -1,6 +1,6 @@
 """Sends the services of a plan to the swarm, each as soon as the services that it depends on are ready."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 
 from client.inspect import poll_stack
 from client.update import update_service
@@ -54,7 +54,7 @@ class Stages:
             if not pending and not one_offs:
                 return []
             early = set(pending) - blocking if self.waiting else set()
-            failures = check_and_resume(self.client, self.detector, pending, early)
+            failures = self.detector.check_and_resume(self.client.console.say, pending, early)
             if self.detector.is_late:
                 failures += [Failure(name, Reason.STILL_RUNNING) for name in one_offs if name not in pending]
             if failures:
@@ -233,18 +233,3 @@ class Stages:
             update_service(
                 self.client.who, name, lambda spec: spec.with_labels({LIFECYCLE_LABEL: lifecycle.value})
             )
-
-
-def check_and_resume(
-    client: StackClient, detector: FailureDetector, pending: Sequence[str], early: Collection[str] = ()
-) -> list[Failure]:
-    """Returns the services that have failed permanently. If there are none, resumes the updates that the
-    swarm has paused."""
-    failures = detector.failures(pending, early)
-    for name in [] if failures else pending:
-        if detector.may_resume(name, pending, early):
-            client.console.say(
-                f"resumes the update of {name}, whose task exited while another service started"
-            )
-            update_service(client.who, name, lambda _: detector.monitor.watched[name].spec)
-    return failures
