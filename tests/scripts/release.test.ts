@@ -274,6 +274,22 @@ describe("whose failure it is", () => {
     expect([outcome.code, outcome.versionOf("api")]).toEqual([code, version]);
   });
 
+  test.each([
+    ["node.labels.digitalocean-swarm.data.volume.rows==here", 0, /deploys shop_api/],
+    ["node.labels.disk==ssd", 1, /another command has changed the service/],
+  ])("another command adds the constraint %s during a deployment", async (constraint, code, said) => {
+    const host = swarmWith();
+    const { specs, nodes } = host.engine;
+    for (const { Spec } of nodes.values())
+      Spec.Labels = { ...Spec.Labels, disk: "ssd", "digitalocean-swarm.data.volume.rows": "here" };
+    host.engine.when(/^GET .tasks/, () => {
+      const template = specs.all.get("shop_api")?.Spec.TaskTemplate;
+      if (template) template.Placement.Constraints = [constraint];
+    });
+    const outcome = await deploy(host, { services: { api: service(1) } });
+    expect([outcome.code, outcome.stderr]).toEqual([code, expect.stringMatching(said)]);
+  });
+
   test("a rollback that fails says so", async () => {
     const file = (V: number) => ({ services: { api: service(V) } });
     const { stderr } = await second(file(1), file(2), {}, ({ engine: { specs } }) => {

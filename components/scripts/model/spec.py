@@ -381,6 +381,15 @@ class ServiceSpec:
         added = [NO_NODE, records.pin_to_node(self.pinned_to)]
         return [text for text in self.unpinned_constraints if text not in added]
 
+    def adds_pins_to(self, other: "ServiceSpec") -> bool:
+        """Returns whether this spec is `other` with more pins."""
+
+        def unpinned(spec: ServiceSpec) -> ServiceSpec:
+            return spec.with_constraints(spec.own_constraints).with_labels({records.PINNED_LABEL: ""})
+
+        has_more = set(self.template.constraints) > set(other.template.constraints)
+        return has_more and self.replicas == other.replicas and unpinned(self) == unpinned(other)
+
     def changed(self, **fields: object) -> "ServiceSpec":
         return ServiceSpec({**self.body, **fields})
 

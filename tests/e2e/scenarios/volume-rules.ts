@@ -9,6 +9,7 @@ import type { Scenario } from "../scenario";
 import {
   addOrder,
   deriveImage,
+  healthcheck,
   mounting,
   onNode,
   orders,
@@ -66,7 +67,7 @@ export const VOLUME_RULES: readonly Scenario[] = [
   }),
   onThreeNodes("volume rules: a service keeps its data, and a volume has one owner", async world => {
     provideBusybox(world);
-    await onAllNodes(world, "mkdir -p /srv/db /srv/old /srv/new /srv/both");
+    await onAllNodes(world, "mkdir -p /srv/db /srv/old /srv/new /srv/both /srv/busy");
     await sideBySide(world, {
       "volume-to-path": copiesVolumeToPath,
       "renamed-volume": keepsRenamedVolume,
@@ -342,7 +343,15 @@ async function copiesVolumeToPath(stack: DirectStack): Promise<void> {
   const file = (labels: object) => ({ services: { db: mounting("/srv/db:/data", { deploy: { labels } }) } });
   const log = await stack.refuses(file({}), /has data in volume-to-path_rows at \/data/);
   const input = await exported(world, advised(log, /digitalocean-swarm (volumes export .*?) >/));
-  await command(world, advised(log, /then (volumes import .*?) </), 0, { input });
+  // The import also pins the service of another stack, whose deployment must go on.
+  const busy = new DirectStack(world, "busy");
+  const db = mounting("/srv/busy:/data", { healthcheck: healthcheck("test -e /tmp/ready") });
+  const importMeanwhile = async () => {
+    await busy.container("db");
+    await command(world, advised(log, /then (volumes import .*?) </), 0, { input });
+    await busy.exec("db", "touch /tmp/ready");
+  };
+  await Promise.all([importMeanwhile(), busy.deploy({ services: { db } })]);
   await stack.deploy(file(advisedLabel(log)));
   assert.equal(await stack.exec("db", READ), "orders");
 }

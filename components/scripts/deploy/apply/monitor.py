@@ -119,6 +119,9 @@ class Monitor:
                 self.observe_service(self.services[name], watched)
 
     def observe_service(self, service: Service, watched: Watched) -> None:
+        # An import, a restore or a drain pins the services of all stacks, also during their deployments.
+        if service.spec.adds_pins_to(watched.spec):
+            watched.spec = service.spec
         exits = (task for task in service.tasks if task.has_exited and task.id not in self.earlier_exits)
         # A cancelled task matters only if the swarm does not replace it.
         exits = (task for task in exits if not task.is_cancelled or task in service.stopped_replicas)

@@ -192,6 +192,8 @@ def reason_of_service(monitor: Monitor, name: str) -> str:
     service = monitor.services[name]
     if monitor.stopping(service.tasks):
         return "an old task has not stopped"
+    if service.update is UpdateState.NONE and service.spec != monitor.watched[name].spec:
+        return "another command has changed the service meanwhile; try again"
     return "it lacks tasks" if service.update is UpdateState.NONE else f"its update is {service.update.value}"
 
 
