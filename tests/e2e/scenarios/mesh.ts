@@ -39,7 +39,6 @@ const server = (port: number, replicas: number, version = 1) => ({
   healthcheck: { test: "wget -q -O /dev/null http://127.0.0.1/", ...UNTIL_HEALTHY },
   deploy: { replicas },
 });
-const WEB = { web: server(8080, 2) };
 const plain = (ports: unknown[], more: object = {}) => ({
   ...server(0, 1),
   healthcheck: undefined,
@@ -48,7 +47,7 @@ const plain = (ports: unknown[], more: object = {}) => ({
 });
 /** The services that the cluster begins with. Some are silent, each for another cause. */
 const SITE = {
-  ...WEB,
+  web: server(8080, 2),
   single: server(8082, 1),
   closed: plain(["9090:80"]),
   stopped: plain(["8086:80"], { deploy: { replicas: 0 } }),
@@ -58,6 +57,8 @@ const SITE = {
   deaf: plain(["8084:8000"]),
   local: plain(["8085:80"], { command: "httpd -f -p 127.0.0.1:80" }),
 };
+/** The second version of the site, without the silent services. */
+const UPDATED_SITE = { web: server(8080, 2, 2), single: server(8082, 1, 2) };
 
 /** Returns the configuration of the cluster, with the stack `site`. */
 const withSite = (services: object, more: object = {}, inbound: object[] = []) => ({
@@ -169,7 +170,7 @@ async function answers(world: World): Promise<void> {
 }
 
 async function deployments(world: World): Promise<void> {
-  const second = withSite({ web: server(8080, 2, 2), single: server(8082, 1, 2) });
+  const second = withSite(UPDATED_SITE);
   await withCluster(world);
   const urls = { ...onEachNode(world, 8082, "one replica, "), ...onEachNode(world, 8080, "two replicas, ") };
   assert.deepEqual(await failingDuring(world, "a deployment", urls, () => world.up(second)), []);
@@ -210,7 +211,9 @@ while True:
 async function application(world: World): Promise<void> {
   // The job that removes the stack's volumes runs this image.
   provideBusybox(world);
-  await withCluster(world, WEB);
+  await withCluster(world, UPDATED_SITE);
+  // An earlier scenario may have left the stack `hello` on port 80, which the shop needs.
+  await world.ensure(withSite(UPDATED_SITE));
   const pool = world.nodes.filter(({ name }) => name.startsWith("worker"));
   await Promise.all([loadImage(world, "postgres", "17", pool), loadImage(world, "shop", "1")]);
   const app = new AppStack(world);
