@@ -35,7 +35,7 @@ export interface HostView {
   readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
   /** The problems of its disks and backups. */
   readonly problems: readonly Finding[];
-  /** The IDs of the exited containers in which the kernel has killed a process for lack of memory. */
+  /** The IDs of the containers in which the kernel has killed a process for lack of memory. */
   readonly outOfMemory: readonly string[];
   /** The total and the available memory. */
   readonly memory: Share;

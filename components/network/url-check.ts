@@ -31,6 +31,8 @@ export interface Route {
   readonly ids: readonly string[];
   /** Whether the service's label allows a 5xx status at this URL. */
   readonly allows5xx?: boolean;
+  /** Whether the deployment has found it failing, and has accepted that, as it was already failing before. */
+  readonly mayFail?: boolean;
 }
 
 /** A published port of a cluster without an ingress. */
@@ -263,7 +265,7 @@ function statusProblems(
   }
   if (statusCode < 500 || allows5xx) return [];
   const label = `digitalocean-swarm.allow-5xx: "${name}"`;
-  const todo = `\`digitalocean-swarm logs ${service}\` may show why. If this status is intended, add \`${label}\` to the service's \`deploy.labels\``;
+  const todo = `\`digitalocean-swarm logs ${service}\` may show why, and \`digitalocean-swarm restart ${service}\` replaces its tasks. If this status is intended, add \`${label}\` to the service's \`deploy.labels\``;
   return [{ kind: "status", what: `${url} responds with ${statusCode}`, todo }];
 }
 

@@ -1,5 +1,5 @@
 """Runs on every manager each minute. The leader starts the jobs that are due, updates the routes that respond
-with 503, and reports to `alerts.url`."""
+with 503, records which services listen, and reports to `alerts.url`."""
 
 import json
 import sys
@@ -9,7 +9,7 @@ from alerts import URL_FILE
 from shared.engine import EngineError, ask
 from shared.progress import fail
 from shared.reserve import keep_reserve
-from shared.service_labels import INGRESS_LABEL, JOB_LABEL, RUN_LABEL
+from shared.service_labels import INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
 
 
 def has_service(label: str) -> bool:
@@ -34,6 +34,10 @@ def main(node: str) -> None:
             from client.unavailable import update_unavailable_routes
 
             update_unavailable_routes(node)
+        if has_service(OWNER_LABEL):
+            from client.listening import record_all
+
+            record_all(node)
     finally:
         if URL_FILE.exists():
             from alerts.heartbeat import report

@@ -5,6 +5,7 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { oncePerRun } from "../common/run";
+import { httpRanges } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
 import { SilenceWatch } from "../ssh/silence";
 import { relayWarnings } from "../swarm/commands/result";
@@ -22,6 +23,8 @@ import type { Plan } from "./plan";
  * This is the upper limit of that extension, in seconds. See scripts/deploy/plan/order.py.
  */
 const MAX_EXTRA_SECONDS = 3600;
+/** What counts as open if the cluster is in another program. */
+const ALL_PORTS = { toAll: ["1-65535/tcp"], toSome: [] };
 
 /**
  * Returns a short HMAC of a value. It changes with the value, but reveals nothing to anyone who lacks the SSH private key.
@@ -72,6 +75,9 @@ export function deploy(
         release,
         plain,
         built,
+        // Without an ingress, these are the stack's URLs.
+        address: connection.host,
+        http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
         setting_prefix: context.settingPrefix,
       }),
     );

@@ -46,16 +46,21 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   // because an ingress in another project may have changed its address since an earlier run.
   const fresh = deployed.isNew && recorded.address ? recorded.address : undefined;
   const address = own && recorded.routes.length > 0 ? await known(own.address) : fresh;
-  const deadline = Date.now() + (deployed.isNew ? RETRY_TIMEOUT_MS : 0);
+  const deadline = Date.now() + RETRY_TIMEOUT_MS;
+  const required = new Set(
+    recorded.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
+  );
   const all = await Promise.all(
-    recorded.routes.map(route => waitForResponse(route, address, deadline, parent)),
+    recorded.routes.map(route =>
+      waitForResponse(route, address, required.has(route.url) ? deadline : 0, parent),
+    ),
   );
   if (!own && all.length === 0) all.push(...(await checkPorts(context, deployed)));
   const errors: string[] = [];
   for (const { url, service, problems } of all) {
     if (problems.length === 0) void pulumi.log.info(`${service} serves ${url}`, parent);
     for (const { kind, what, todo } of problems)
-      if (kind === "answer" && deployed.isNew) errors.push(`${what}. ${todo}`);
+      if (kind === "answer" && required.has(url)) errors.push(`${what}. ${todo}`);
       else void pulumi.log.warn(`${what}. ${todo}`, parent);
   }
   if (errors.length > 0)

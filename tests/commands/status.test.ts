@@ -1,7 +1,7 @@
 import { diagnose } from "../../commands/verbs/status/diagnose";
 import { reportOn, textOf } from "../../commands/verbs/status/report";
 import { topologyOf } from "../../commands/verbs/topology/model";
-import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
+import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const withNode = (name: string, changes: Parameters<typeof engineNode>[1]) => ({
@@ -132,6 +132,23 @@ test.each([
     "api",
     /^api keeps failing. It ran out of memory on web-1$/,
     /service ps/,
+  ],
+  [
+    "a running task that has lost a process",
+    found(
+      {
+        services: [service("api")],
+        tasks: [
+          task("api", "running", {
+            Status: { State: "running", ContainerStatus: { ContainerID: "c0ffee" } },
+          }),
+        ],
+      },
+      { "web-1": { ...HOST, outOfMemory: ["c0ffee"] } },
+    ),
+    "api",
+    /^the service api runs, but one of its processes ran out of memory on web-1/,
+    /restart api/,
   ],
   [
     "a control endpoint that leads nowhere",

@@ -11,11 +11,12 @@ export const FOREVER = "exec sleep 100000";
 export const mounting = (volumes: string | readonly string[], more: object = {}) =>
   sleeper({ volumes: [volumes].flat(), ...more });
 
-/** Returns a service that runs a shell script, with the volume `data` at /data. */
-export const script = (text: string, more: object = {}) => ({
-  ...mounting("data:/data", more),
-  command: ["sh", "-c", text.replaceAll("$", "$$$$")],
-});
+/** Returns a service that runs a shell script. */
+export const shell = (text: string, more: object = {}) =>
+  sleeper({ ...more, command: ["sh", "-c", text.replaceAll("$", "$$$$")] });
+
+/** Returns such a service with the volume `data` at /data. */
+export const script = (text: string, more: object = {}) => shell(text, { volumes: ["data:/data"], ...more });
 
 /** Returns the part of a service that ties it to a node. */
 export const onNode = (node: string, deploy: object = {}) => ({

@@ -2,13 +2,15 @@
 
 from dataclasses import replace
 
+import pytest
 from cluster import Cluster, actions, request, service
 from hypothesis import given
 from hypothesis import strategies as st
 
 from checks.services import Rule, violations
-from deploy.plan.operations import Action, Role
+from deploy.plan.operations import Action
 from deploy.plan.order import components
+from deploy.plan.pre_start import step_record
 from model.service import Lifecycle, Service, State, Task
 
 policies = st.sampled_from(
@@ -110,14 +112,21 @@ def test_pre_start_runs_once_before_the_first_task_of_each_version(edits):
         is_prepared = is_prepared or replicas > 0
 
 
-@given(st.booleans(), st.booleans(), st.sampled_from(["postgres://u:p@db/x", "db:5432", "db"]))
-def test_a_database_has_data_and_others_depend_on_it(has_data, is_awaited, value):
-    file = {"db": service(*(["rows"] if has_data else [])), "app": service("files", environment={"V": value})}
-    plan = Cluster().plan(
-        request(file, release={"app": {"depends_on": {"db": "service_started"} if is_awaited else {}}})
+@pytest.mark.parametrize("mounts", [[], ["code"]])
+def test_pre_start_runs_again_after_a_failed_deployment_has_run_that_of_another_version(mounts):
+    def file(image):
+        return request({"app": service(*mounts, image=image, pre_start=[{"command": "m"}])})
+
+    cluster = Cluster()
+    same, other = (
+        frozenset([step_record(plan.services["shop_app-pre-start-1"].spec, "shop_app")])
+        for plan in (cluster.deploy(file("app:1")), cluster.plan(file("app:2")))
     )
-    assert (plan.services["shop_db"].role is Role.DATABASE) == (has_data and (is_awaited or value != "db"))
-    assert plan.services["shop_app"].role is not Role.DATABASE
+    assert actions(cluster.plan(file("app:1"), begun_steps=same)) == {"app": Action.KEEP}
+    assert actions(cluster.plan(file("app:1"), begun_steps=other)) == {
+        "app-pre-start-1": Action.CREATE,
+        "app": Action.RESTART if mounts else Action.KEEP,
+    }
 
 
 @given(st.integers(0, 300), st.integers(1, 3), st.booleans())

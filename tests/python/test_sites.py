@@ -16,37 +16,54 @@ SHARED = {"DB_HOST": "db", "QUEUE_HOST": "own"}
 
 
 def chain(**services):
-    """Returns a request in which each service depends on the next."""
+    """Returns a request in which each service depends on the next. The image `built` is built."""
     keys = list(services)
     release = {key: {"depends_on": {other: "service_started"}} for key, other in zip(keys, keys[1:])}
-    return request(services, release=release)
+    return request(services, release=release, built=["built", "built:2"])
 
 
-def at(folder):
-    return {**service(), "volumes": [{"type": "volume", "source": "own", "target": folder}]}
+def built(*mounts, **keys):
+    return service(*mounts, image="built", **keys)
+
+
+def at(volume, **keys):
+    return {**service(**keys), "volumes": [{"type": "volume", "source": volume, "target": "/data"}]}
 
 
 @pytest.mark.parametrize(
     ("asked", "role"),
     [
-        (chain(nginx=FRONT, own=service("uploads")), Role.APPLICATION),
-        (chain(front=FRONT, own=service("uploads"), db=service("rows")), Role.APPLICATION),
-        (chain(front=FRONT, own=service("uploads", environment={"URL": "postgres://far"})), Role.APPLICATION),
-        (chain(front=FRONT, own=service("files")), Role.DATABASE),
-        (chain(nginx=FRONT, own=at("/var/lib/postgresql/data")), Role.DATABASE),
-        (chain(nginx=FRONT, own=service("files", image="quay.io/minio/minio:1")), Role.DATABASE),
-        (chain(front=FRONT, own=at("/mnt/rows"), db=service("rows")), Role.DATABASE),
-        (chain(db=service("rows"), front=FRONT, own=service("files", environment=SHARED)), Role.DATABASE),
+        (chain(own=service("uploads", deploy=ROUTED), db=service("rows")), Role.APPLICATION),
+        (chain(front=service("code:ro", deploy=ROUTED), own=service("code")), Role.APPLICATION),
+        (chain(front=FRONT, own=built("uploads"), db=service("rows")), Role.APPLICATION),
+        (chain(front=FRONT, own=built("files")), Role.DATABASE),
+        (chain(own=service("files")), Role.DATABASE),
+        (chain(front=FRONT, own=service("files", deploy=ROUTED)), Role.DATABASE),
+        (chain(front=service("dumps", deploy=ROUTED), own=service("dumps", "rows")), Role.DATABASE),
+        (chain(nginx=FRONT, own=service("files"), db=service("rows")), Role.DATABASE),
+        (chain(nginx=FRONT, own=service("files", environment={"URL": "postgres://far"})), Role.DATABASE),
+        (chain(front=FRONT, own=at("replica", image="built"), db=at("primary")), Role.DATABASE),
+        (chain(db=service("rows"), front=FRONT, own=built("files", environment=SHARED)), Role.DATABASE),
     ],
 )
-def test_a_service_with_data_is_a_backend_only_on_evidence(asked, role):
+def test_a_service_with_data_is_an_application_only_on_evidence(asked, role):
     assert Cluster().plan(asked).services["shop_own"].role is role
 
 
-def checked(cluster, asked, has_health_check=False):
+@pytest.mark.parametrize("name", ["nginx", "proxy", "postgres", "db", "redis"])
+def test_names_decide_nothing(name):
+    def roles(key):
+        asked = chain(**{key: service(deploy=ROUTED, image=key)}, own=service("files"))
+        alone = chain(**{key: service("files", deploy=ROUTED, image=key)})
+        return [plan.role for file in (asked, alone) for plan in Cluster().plan(file).services.values()]
+
+    assert roles(name) == roles("x")
+
+
+def checked(cluster, asked, has_health_check=False, **facts):
     for node in cluster.nodes:
         cluster.change(node, engine_version="29.0.0")
-    plan = cluster.plan(asked)
+    plan = cluster.plan(asked, **facts)
     images = {
         own.spec.template.image: ImageConfig(has_health_check=has_health_check)
         for own in plan.services.values()
@@ -54,14 +71,13 @@ def checked(cluster, asked, has_health_check=False):
     return with_health_checks(plan, cluster.swarm, images)
 
 
-def warnings_of(key, **changes):
+def warnings_of(key, listens=False, **changes):
     cluster = Cluster()
-    services = {"worker": service(), "nginx": FRONT, "web": service("uploads"), "db": service("rows")}
+    services = {"worker": service(), "nginx": FRONT, "web": built("uploads"), "db": service("rows")}
     cluster.deploy(chain(**services))
-    services[key] = {**services[key], "image": "app:2", **changes}
-    return " ".join(
-        notice.text for notice in outage_warnings(checked(cluster, chain(**services)), cluster.swarm)
-    )
+    services[key] = {**services[key], "image": "built:2" if key == "web" else "app:2", **changes}
+    plan = checked(cluster, chain(**services), listening={f"shop_{key}": listens})
+    return " ".join(notice.text for notice in outage_warnings(plan, cluster.swarm))
 
 
 def test_an_outage_is_announced_with_the_safe_edits():
@@ -74,6 +90,7 @@ def test_an_outage_is_announced_with_the_safe_edits():
         assert word in warnings_of("web")
     assert "interrupts" in warnings_of("db")
     assert "start-first" not in warnings_of("db")
+    assert "interrupts the requests to shop_worker" in warnings_of("worker", listens=True)
 
 
 @pytest.mark.parametrize(
@@ -101,7 +118,7 @@ def test_the_health_check_of_an_image_counts_from_the_next_change_on():
 
 def test_a_new_database_is_first_checked_after_its_interval():
     plan = checked(Cluster(), chain(web=FRONT, db=service("rows", healthcheck=CHECK)))
-    assert [round(own.spec.template.first_check_seconds) for own in plan.services.values()] == [1, 0]
+    assert [round(own.spec.template.first_check_seconds) for own in plan.services.values()] == [1, 30]
 
 
 @pytest.mark.parametrize(

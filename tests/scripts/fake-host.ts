@@ -220,6 +220,7 @@ export class FakeHost {
         GOSSIP_PORT: await gossip(),
         LOG: this.path("log"),
         ROUTES: this.path("routes"),
+        PROC: this.path("proc"),
         ...env,
       },
     });

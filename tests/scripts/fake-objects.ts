@@ -19,6 +19,9 @@ export class FakeObjects {
   /** The IDs of the images that containers use. */
   public inUse: string[] = [];
 
+  /** Returns the PID of a container on this host. By default, those of tasks are on other nodes. */
+  public pidOf: (container: string) => number | undefined = () => undefined;
+
   public constructor(private readonly changed: (what: string) => void) {}
 
   /** Returns whether a path is about these objects. */
@@ -30,8 +33,7 @@ export class FakeObjects {
     const [, kind = "", ...rest] = decodeURIComponent(path).split("/");
     const name = rest.join("/");
     if (kind === "distribution") return this.lookUp(name.replace(/\/json$/, ""));
-    // The containers of tasks are on other nodes.
-    if (kind === "containers" && name !== "json") throw refuse("No such container", 404);
+    if (kind === "containers" && name !== "json") return this.inspectContainer(rest[0] ?? "");
     if (kind === "containers") return this.inUse.map(ImageID => ({ ImageID }));
     if (kind === "images" && name.endsWith("/json")) return this.inspectImage(name.replace(/[:@/].*/, ""));
     if (method === "GET") return kind === "images" ? this.images : Object.values(this[kind as Kind]);
@@ -42,8 +44,15 @@ export class FakeObjects {
     }
     const Spec = JSON.parse(body) as { Name: string };
     const network = { IPAM: { Config: [{ Subnet: "10.0.1.0/24" }] }, ...Spec, Id: Spec.Name, Scope: "swarm" };
-    this[kind as Kind][Spec.Name] = kind === "networks" ? network : { ID: Spec.Name, Spec };
+    this[kind as Kind][Spec.Name] =
+      kind === "networks" ? network : { ID: Spec.Name, Version: { Index: 1 }, Spec };
     return { ID: Spec.Name };
+  }
+
+  private inspectContainer(id: string): object {
+    const Pid = this.pidOf(id);
+    if (Pid === undefined) throw refuse("No such container", 404);
+    return { State: { Pid }, Config: {}, NetworkSettings: { Networks: {} } };
   }
 
   private inspectImage(repository: string): object {

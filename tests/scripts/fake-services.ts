@@ -80,6 +80,8 @@ export class FakeServices {
   public shortage = "insufficient resources";
   /** Whether tasks ignore the request to stop. */
   public hangs = false;
+  /** At which look a task meets its fate. */
+  public lifetime = 2;
   /** The error of a rejected task. */
   public rejection = "No such image";
 
@@ -312,7 +314,8 @@ export class FakeServices {
     // A container that exits with 0 before it is healthy is listed as running for a moment, without a process.
     if (fate === "ends" && task.Status.State === "starting")
       task.Status = { State: "running", ContainerStatus: { ContainerID: task.ID, PID: 0 } };
-    if (++task.age < 2 || !service || !["starting", "running"].includes(task.Status.State)) return;
+    if (++task.age < this.lifetime || !service || !["starting", "running"].includes(task.Status.State))
+      return;
     if (fate !== "ends" && fate !== "fails") return;
     stop(task, fate === "ends" ? "complete" : "failed");
     if (fate === "fails") task.Status.Err = "task: non-zero exit (3)";

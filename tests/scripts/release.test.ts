@@ -313,6 +313,57 @@ describe("whose failure it is", () => {
   });
 });
 
+describe("compared with the release before", () => {
+  /** A task listens on the address that is its command, in the notation of /proc/net/tcp. */
+  const listening = (host: FakeHost) => {
+    const { objects, specs } = host.engine;
+    host.engine.nodeId = specs.tasks[0]?.NodeID ?? "";
+    objects.pidOf = id => {
+      const pid = specs.tasks.findIndex(({ ID }) => ID === id) + 1;
+      const address = specs.tasks[pid - 1]?.Spec.ContainerSpec.Args?.[0] ?? "";
+      const socket = address.includes(":") ? `0: ${address} 00000000:0000 0A\n` : "";
+      host.write(`proc/${pid}/net/tcp`, `heading\n${socket}`);
+      return pid;
+    };
+  };
+  const OPTED_OUT = { labels: { "digitalocean-swarm.listens": "False" } };
+
+  test.each<[string, object, number, RegExp]>([
+    ["on another port", { command: "00000000:0051" }, 0, /^(?![^]*could be checked)[^]*interrupts/],
+    ["only on the loopback", { command: "0100007F:0050" }, 1, /does not listen on any port[^]*rolled back/],
+    ["on no port", { command: "runs" }, 1, /listens: "false"/],
+    ["on no port, with a health check", { command: "runs", ...HEALTHY }, 0, /deploys shop_x/],
+    ["on no port, on purpose", { command: "runs", deploy: OPTED_OUT }, 0, /could be checked for shop_x\./],
+  ])("a server that listened now listens %s", async (_, more, code, said) => {
+    const files = [{ x: service(1, { command: "00000000:0050" }) }, { x: service(2, more) }] as const;
+    const outcome = await second({ services: files[0] }, { services: files[1] }, {}, listening);
+    expect([outcome.code, outcome.stderr]).toEqual([code, expect.stringMatching(said)]);
+  });
+
+  test("a crash that was seen counts, although the replacement runs for more than 5 s", async () => {
+    const file = (V: number, x: string, y: string) => ({
+      services: {
+        x: service(V, { command: x }),
+        y: service(V, { deploy: { update_config: { monitor: y } } }),
+      },
+    });
+    const outcome = await second(file(1, "runs", "5s"), file(2, "fails", "12s"), {}, ({ engine }) => {
+      engine.specs.lifetime = 11;
+    });
+    expect([outcome.code, outcome.versionOf("x")]).toEqual([1, "1"]);
+  });
+
+  test("a revert runs the `pre_start` that a failed release has overwritten", async () => {
+    const file = (V: number, command: string) => ({
+      services: { x: service(V, { command, pre_start: [{ command: "true" }] }) },
+    });
+    const { host, stderr } = await second(file(1, "runs"), file(2, "fails"));
+    expect(stderr).toContain("runs the `pre_start` of shop_x again");
+    expect((await deploy(host, file(1, "runs"))).stderr).toContain("plan: run shop_x-pre-start-1");
+    expect((await deploy(host, file(1, "runs"))).stderr).toContain("plan: no task changes");
+  });
+});
+
 test.each<[string, object, string | undefined]>([
   ["a port in the mesh and a health check", {}, "start-first"],
   ["a route", { ports: [], deploy: { labels: { "traefik.http.routers.a.rule": "a" } } }, "start-first"],

@@ -37,7 +37,7 @@ listeners() {
 }
 
 out_of_memory() {
-  timeout 25 docker ps --quiet --filter status=exited --filter label=com.docker.swarm.task.id |
+  timeout 25 docker ps --quiet --all --filter label=com.docker.swarm.task.id |
     xargs -r timeout 25 docker inspect --format '{{if .State.OOMKilled}}{{.Id}}{{end}}'
 }
 

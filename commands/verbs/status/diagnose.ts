@@ -10,7 +10,7 @@ import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
 import { ofAnonymous } from "./data";
 import { ofDamagedState, ofFullDisks, ofUnreachable } from "./outages";
-import { ofChecks, ofMissingStacks } from "./services";
+import { ofChecks, ofKilledProcesses, ofMissingStacks } from "./services";
 
 /**
  * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
@@ -56,6 +56,7 @@ export function diagnose(
           ...mixedUp(cluster, swarm),
           ...foreign(cluster, swarm),
           ...ofChecks(swarm, inspection),
+          ...ofKilledProcesses(swarm, inspection),
           ...ofAnonymous(cluster, inspection),
           ...ofMissingStacks(cluster, swarm),
         ]

@@ -9,6 +9,8 @@ import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, componentOf } from "../../pulumi/current-cluster";
 import type { Stack } from "../../pulumi/state";
 
+const MORE_MEMORY = "Raise its memory limit or the node's `size`, or look for a leak";
+
 /** Returns the problems that the manager has found, except unavailable nodes. Adds what only the hosts know about exits. */
 export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Finding[] {
   return violations
@@ -22,9 +24,26 @@ export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Fin
       return {
         about,
         what: `${what}. It ran out of memory on ${node}`,
-        todo: `Raise its memory limit or the node's \`size\`, or look for a leak. ${todo}`,
+        todo: `${MORE_MEMORY}. ${todo}`,
       };
     });
+}
+
+/** Finds the running tasks that have lost a process, such as a worker of gunicorn, for lack of memory. */
+export function ofKilledProcesses({ services, tasks }: SwarmView, { hosts }: ClusterView): Finding[] {
+  return [...hosts].flatMap(([node, host]) => {
+    const containers = "view" in host ? host.view.outOfMemory : [];
+    const affected = tasks
+      .filter(({ Status }) => Status.State === "running")
+      .filter(({ Status }) => containers.includes(Status.ContainerStatus?.ContainerID ?? ""));
+    return services
+      .filter(({ ID }) => affected.some(({ ServiceID }) => ServiceID === ID))
+      .map(({ Spec: { Name } }) => ({
+        about: Name,
+        what: `the service ${Name} runs, but one of its processes ran out of memory on ${node} and was killed`,
+        todo: `${MORE_MEMORY}. \`digitalocean-swarm restart ${Name}\` replaces its tasks, which ends this finding`,
+      }));
+  });
 }
 
 /** Returns the cluster with the Docker stacks that Pulumi's state has on it. */

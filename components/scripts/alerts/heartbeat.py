@@ -13,6 +13,7 @@ from alerts.stacks import missing_stacks, stack_records, starting_services
 from checks.backups import BackupState, volume_backups
 from checks.hosts import host_problems
 from checks.swarm import check_swarm
+from checks.tasks import task_problems
 from checks.urls import UrlCheck, serving
 from client.inspect import inspect_networks, inspect_quorum
 from client.parse import parse_time
@@ -43,13 +44,10 @@ def report(node: str) -> None:
         failing_urls(state.value),
         {*settings.get("http_ports", [])},
     )
+    of_swarm = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
     found = [
         *missing_stacks(swarm, records),
-        *(
-            own
-            for own in check_swarm(swarm, inspect_quorum(swarm.nodes), backups)
-            if own.about not in starting
-        ),
+        *(problem for problem in of_swarm if problem.about not in starting),
         *host_problems(swarm),
         *urls.run(swarm, starting),
     ]

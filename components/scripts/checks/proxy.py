@@ -7,7 +7,7 @@ import ssl
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import cache
 from typing import Optional
@@ -18,6 +18,9 @@ from shared.service_labels import INGRESS_LABEL
 
 REQUEST_SECONDS = 20
 AT_A_TIME = 8
+# The statuses with which a login or a redirect of the proxy may respond in place of the service.
+MIDDLEWARE_STATUSES = (301, 302, 303, 307, 308, 401, 403)
+NOT_IMPLEMENTED = 501
 
 
 class Problem(Enum):
@@ -79,6 +82,20 @@ class Proxy:
         except (OSError, http.client.HTTPException):
             return Problem.NO_ANSWER
         return self.problem_in(route, responses)
+
+    def status_of(self, route: Route) -> int:
+        """Returns the status with which a URL's service responds, or 0 if it does not."""
+        try:
+            response = self.request("GET", route, {})
+            problem = self.problem_in(replace(route, token=""), [response])
+            if problem in (Problem.NO_ROUTE, Problem.OTHER_SERVICE):
+                return 0
+            if route.token and response.status in MIDDLEWARE_STATUSES:
+                status = self.request("HEAD", route, {CHECK_HEADER: route.token}).status
+                return response.status if status == NOT_IMPLEMENTED else status
+        except (OSError, http.client.HTTPException):
+            return 0
+        return response.status
 
     @staticmethod
     def problem_in(route: Route, responses: Sequence[Response]) -> Optional[Problem]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Optional
 
 from checks.proxy import REQUEST_SECONDS, Problem, Proxy, addresses_of, unverified_tls
-from checks.violation import Rule, Violation
+from checks.violation import Rule, Violation, logs_or_restart
 from client.parse import parse_time
 from model.health import task_counts
 from model.ports import PortRoute, port_routes
@@ -54,9 +54,7 @@ class UrlCheck:
     checked: list[str] = field(default_factory=list)
 
     def run(self, swarm: Swarm, starting: Collection[str]) -> list[Violation]:
-        ports = [
-            own for own in served_ports(swarm) if any(low <= own.port <= high for low, high in self.ranges)
-        ]
+        ports = [route for route in served_ports(swarm) if route.is_in(self.ranges)]
         self.http_ports &= {route.key for route in ports}
         checks = [self.of_port(host_of(swarm, own), own) for own in ports if own.service not in starting]
         if ingress := swarm.ingress:
@@ -80,7 +78,8 @@ class UrlCheck:
 
         def attempt() -> Optional[Violation]:
             is_http = route.key in self.http_ports
-            status = status_at(host, route.port, self.address, REQUEST_SECONDS if is_http else SHORT_SECONDS)
+            seconds = REQUEST_SECONDS if is_http else SHORT_SECONDS
+            status = port_status(host, route, self.address, seconds)
             if status:
                 self.http_ports.add(route.key)
             return status_failure(url, route.service, status, route.allows_5xx) if status or is_http else None
@@ -110,7 +109,19 @@ def host_of(swarm: Swarm, route: PortRoute) -> str:
     return (swarm.data_node(swarm.services[route.service]) or swarm.nodes[0]).address
 
 
-def status_at(host: str, port: int, address: str, seconds: int) -> int:
+def port_status(host: str, route: PortRoute, address: str, seconds: int) -> int:
+    """Requests a published port of `host`, as a visitor of `address` would."""
+    name = address if route.port in (80, 443) else f"{address}:{route.port}"
+    return status_at(host, route.port, seconds, {"Host": name})
+
+
+def task_status(address: str, port: int, route: Route) -> int:
+    """Requests a route from one container, as the proxy would."""
+    headers = {"Host": route.host, "X-Forwarded-Proto": "https"}
+    return status_at(address, port, SHORT_SECONDS, headers, route.path)
+
+
+def status_at(host: str, port: int, seconds: int, headers: Mapping[str, str], path: str = "/") -> int:
     """Returns 0 if there is no HTTP response."""
     connection = (
         http.client.HTTPSConnection(host, port, timeout=seconds, context=unverified_tls())
@@ -119,16 +130,14 @@ def status_at(host: str, port: int, address: str, seconds: int) -> int:
     )
     try:
         with closing(connection):
-            connection.request(
-                "GET", "/", headers={"Host": address if port in (80, 443) else f"{address}:{port}"}
-            )
+            connection.request("GET", path, headers=headers)
             return connection.getresponse().status
     except (OSError, http.client.HTTPException):
         return 0
 
 
 def failure(url: str, what: str, service: str) -> Violation:
-    return Violation(Rule.URL, url, f"{url} {what}", f"`digitalocean-swarm logs {service}` may show why")
+    return Violation(Rule.URL, url, f"{url} {what}", logs_or_restart(service))
 
 
 def status_failure(url: str, service: str, status: int, allows_5xx: bool) -> Optional[Violation]:

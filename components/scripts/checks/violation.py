@@ -14,6 +14,10 @@ class Rule(Enum):
     # A service has fewer running tasks than desired.
     RUNNING = "running"
     CRASH_LOOP = "crash-loop"
+    # A server that has listened on a port no longer does.
+    LISTENING = "listening"
+    # Only some tasks of a service respond with a server error.
+    REPLICA = "replica"
     # A service of a stack was removed by hand.
     REMOVED = "removed"
     STACK = "stack"
@@ -54,6 +58,13 @@ class Violation:
     # The IDs of the containers that have failed. Only their nodes know whether they ran out of memory.
     containers: Sequence[str] = ()
     node_id: str = ""
+
+
+def logs_or_restart(service: str) -> str:
+    return (
+        f"`digitalocean-swarm logs {service}` may show why, and `digitalocean-swarm restart {service}`"
+        " replaces its tasks"
+    )
 
 
 def redeploy_setting(stack: str) -> str:

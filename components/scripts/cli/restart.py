@@ -10,6 +10,7 @@ from contextlib import suppress
 
 from cli.dialog import COMMAND, Refusal, reply
 from client.inspect import inspect_swarm
+from client.listening import record_listening
 from client.update import restore_service, update_service
 from deploy.apply.failures import Failure, FailureDetector, Reason
 from deploy.apply.locks import try_lock
@@ -36,8 +37,9 @@ def restart(name: str) -> None:
         raise Refusal(f"{name} was not restarted: {obstacle}")
     monitor = Monitor(COMMAND, service.spec.stack)
     old = monitor.services[name]
+    has_listened = record_listening(COMMAND, [old]).get(name)
     spec = update_service(COMMAND, service.id, ServiceSpec.forced)
-    plan = ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True)
+    plan = ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True, has_listened=has_listened)
     monitor.watch([plan])
     seconds = HEALTHY_SECONDS + int(extra_seconds(swarm, {name: plan}, []))
     order = "start-first" if spec.starts_first else "stop-first"

@@ -6,6 +6,7 @@ from alerts import URLS_CONFIG
 from alerts.stacks import has_alerts, missing_stacks, stack_records
 from checks.backups import volume_backups
 from checks.swarm import check_swarm
+from checks.tasks import task_problems
 from checks.urls import served_ports, served_routes
 from cli.dialog import COMMAND, reply
 from cli.jobs import describe_jobs
@@ -50,7 +51,7 @@ def status() -> None:
                     "containers": found.containers,
                     "nodeId": found.node_id,
                 }
-                for found in (*check_swarm(swarm, quorum, backups), *stacks)
+                for found in (*check_swarm(swarm, quorum, backups), *task_problems(swarm), *stacks)
             ],
         }
     )

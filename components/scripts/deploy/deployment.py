@@ -5,8 +5,10 @@ from dataclasses import replace
 from typing import NoReturn
 
 from checks.services import violations
+from checks.tasks import silent_servers
 from checks.violation import Rule, Violation
 from client.inspect import inspect_networks, list_objects
+from client.listening import record_listening
 from client.unavailable import update_unavailable_routes
 from data.inventory import take_inventory
 from deploy.apply import report
@@ -14,17 +16,20 @@ from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure
 from deploy.apply.interruptions import interrupted, pull_images
 from deploy.apply.jobs import remove_unused_job_configs
-from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
+from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
 from deploy.apply.records import forget_unused_records, pin_running_services
 from deploy.apply.rollback import Rollback, running_one_offs
-from deploy.apply.slow_stops import slow_stops
+from deploy.apply.slow_stops import report_slow_stops
 from deploy.apply.stages import Stages
-from deploy.model.facts import Facts
+from deploy.inspect.urls import Urls
+from deploy.model.facts import Facts, ImageConfig
 from deploy.plan.networks import unused_networks
 from deploy.plan.operations import Plan
+from deploy.verify.hidden_files import HiddenFiles
 from deploy.verify.routes import RouteCheck
+from deploy.verify.statuses import StatusCheck
 from model.health import is_failing
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -37,7 +42,13 @@ class Deployment:
     """One deployment of a stack. `swarm` and `facts` are the inputs from which the plan was made."""
 
     def __init__(
-        self, client: StackClient, lock: DeploymentLock, swarm: Swarm, facts: Facts, plan: Plan
+        self,
+        client: StackClient,
+        lock: DeploymentLock,
+        swarm: Swarm,
+        facts: Facts,
+        plan: Plan,
+        images: Mapping[str, ImageConfig],
     ) -> None:
         self.client = client
         self.console = client.console
@@ -46,6 +57,8 @@ class Deployment:
         self.swarm = swarm
         self.facts = facts
         self.plan = plan
+        self.images = images
+        self.failures: Sequence[Failure] = []
         self.monitor = Monitor(client.who, self.request.name)
         running = {
             name: service.spec for name, service in self.monitor.services.items() if not service.spec.is_step
@@ -54,35 +67,52 @@ class Deployment:
         self.fallback = running if lock.inherited is None else lock.inherited
         self.stages = Stages(client, self.monitor, plan, self.hand_over_if_asked)
         self.route_check = RouteCheck(self.console, self.request, swarm, plan)
+        urls = Urls(self.request, swarm, self.route_check.proxy)
+        self.status_check = StatusCheck(self.console, urls, plan, is_takeover=lock.inherited is not None)
 
     def run(self) -> Sequence[Mapping[str, object]]:
         """Runs the deployment, and returns the services once all are healthy. If the deployment fails, the
         script exits with an error."""
-        failures: Sequence[Failure] = []
         try:
-            errors = self.prepare()
-            failures = [] if errors else self.apply()
             errors = (
-                errors
-                or report.explain(self.console, self.monitor, failures, self.request.seconds)
-                or self.route_check.errors(self.monitor, self.hand_over_if_asked)
-                or self.verify(self.pin_new_tasks())
+                self.prepare()
+                or self.apply()
+                or self.route_check.errors(self.monitor, self.status_check, self.hand_over_if_asked)
+                or self.status_check.errors(self.monitor, self.hand_over_if_asked)
+                # A task may have crashed while the URLs were awaited.
+                or self.await_services()
             )
+            self.stages.label_one_offs()
+            errors = errors or self.verify(self.pin_new_tasks())
         except EngineError as error:
             errors = [str(error)]
         for line in report.half_initialized(self.monitor, self.plan):
             self.console.warn(line)
         if errors:
-            self.give_up(failures, errors)
-        UNPROVEN.replace([])
-        UNFINISHED.replace([])
-        FAILED_ONE_OFFS.replace([])
-        for line in (*report.undecided(self.monitor), *slow_stops(self.monitor)):
-            self.console.say(f"note: {line}")
+            self.give_up(errors)
+
+        for journal in (UNPROVEN, UNFINISHED, FAILED_ONE_OFFS, BEGUN_STEPS):
+            journal.replace([])
+        self.report_limits()
         self.stages.label_servers()
         self.clean_up(self.plan.removals, kept=())
+        record_listening(self.client.who, self.monitor.services.values())
+        if errors := self.status_check.remaining_errors(self.monitor, self.hand_over_if_asked):
+            self.console.fail("\n".join(["the stack was deployed, but does not work.", *errors]))
         self.route_check.await_certificates()
         return report.output_of(self.console, self.monitor.services)
+
+    def report_limits(self) -> None:
+        """Says what a successful deployment has not checked, has interrupted, or has not made live."""
+        with_urls = {url.service for url in self.status_check.responding}
+        if self.route_check.proxy:
+            with_urls |= {
+                route.service for route in self.plan.routes if route not in self.route_check.excused
+            }
+        for line in (*report.undecided(self.monitor), *report.unchecked(self.monitor, with_urls)):
+            self.console.say(f"note: {line}")
+        report_slow_stops(self.console, self.monitor)
+        HiddenFiles(self.console, self.monitor, self.fallback, self.images).report()
 
     def hand_over_if_asked(self) -> None:
         self.lock.hand_over_if_asked(self.fallback)
@@ -96,14 +126,16 @@ class Deployment:
         specs = [spec for spec in specs if "@" in spec.template.image]
         return pull_images(self.client, self.monitor, specs, self.hand_over_if_asked)
 
-    def apply(self) -> Sequence[Failure]:
+    def apply(self) -> list[str]:
         self.client.remove_networks(self.plan.networks_to_remove)
         for network in self.plan.networks_to_create:
             self.client.create_network(network)
         self.client.create_contents(self.plan.contents, self.swarm.external_contents)
-        failures = self.stages.run()
-        self.stages.label_one_offs()
-        return failures
+        return self.await_services()
+
+    def await_services(self) -> list[str]:
+        self.failures = self.stages.run()
+        return report.explain(self.console, self.monitor, self.failures, self.request.seconds)
 
     def pin_new_tasks(self) -> Swarm:
         """Pins the services whose node the plan has left to the scheduler. Returns the swarm as it will be
@@ -123,7 +155,8 @@ class Deployment:
         and prints warnings for other problems."""
         errors = []
         explained = {warning.service for warning in self.plan.warnings}
-        found = violations(swarm, list(swarm.services_of(self.request.name).values()))
+        services = list(swarm.services_of(self.request.name).values())
+        found = [*violations(swarm, services), *silent_servers(swarm, services)]
         failing = self.still_failing(swarm, found)
         for name in failing:
             self.console.warn(f"{name} is unchanged, and was already failing: see 'docker service ps {name}'")
@@ -136,9 +169,16 @@ class Deployment:
             ):
                 # There has already been a warning, from the plan or above.
                 continue
+            elif violation.rule is Rule.CRASH_LOOP and self.has_recovered(name):
+                continue
             elif name not in explained or violation.rule not in (Rule.CO_LOCATION, Rule.ONE_COPY):
                 self.console.warn(f"{violation.what}. {violation.todo}")
         return errors
+
+    def has_recovered(self, name: str) -> bool:
+        """Returns whether a service has exited during the deployment, and has then outlived those tasks."""
+        has_exited = name in self.monitor.watched and bool(self.monitor.watched[name].exits)
+        return has_exited and self.monitor.health(name).is_final
 
     def still_failing(self, swarm: Swarm, found: Sequence[Violation]) -> list[str]:
         """Returns the services that were failing before the deployment, and have not recovered. Counting
@@ -161,7 +201,7 @@ class Deployment:
             return is_server and not swarm.active_tasks(swarm.services[service.name])
         return violation.rule is Rule.CO_LOCATION and violation.volume in service.spec.pins
 
-    def give_up(self, failures: Sequence[Failure], errors: Sequence[str]) -> NoReturn:
+    def give_up(self, errors: Sequence[str]) -> NoReturn:
         take_inventory(self.client.who, self.request.name).save()
         self.monitor.poll()
         running = running_one_offs(self.client, self.monitor, self.plan)
@@ -170,26 +210,30 @@ class Deployment:
         planned = self.plan.services.values()
         FAILED_ONE_OFFS.add(service.name for service in planned if service.lifecycle is Lifecycle.ONE_OFF)
         lines = [*errors, *map(report.left_running, sorted(running))]
-        lines += (
-            self.roll_back(failures, protected) if self.request.rollback else ["Nothing was rolled back."]
-        )
+        lines += self.roll_back(protected) if self.request.rollback else ["Nothing was rolled back."]
         self.clean_up([], kept=protected | UNFINISHED.read())
+        if self.request.rollback:
+            lines += self.status_check.after_rollback(self.hand_over_if_asked)
+        lines += report.repeated_steps(BEGUN_STEPS.read(), self.monitor.services)
         inventory = take_inventory(self.client.who, self.request.name)
         forget_unused_records(inventory, self.plan.records, self.monitor.mounted)
         lines += report.running_now(self.monitor.services)
         text = "\n".join([*lines, *(report.cause(errors) if len(lines) > report.VISIBLE_LINES else [])])
         self.console.fail(f"the deployment failed.\n{text}")
 
-    def roll_back(self, failures: Sequence[Failure], protected: frozenset[str]) -> Sequence[str]:
+    def roll_back(self, protected: frozenset[str]) -> Sequence[str]:
         before = self.swarm.services_of(self.request.name)
         failing = {
             name for name, service in before.items() if is_failing(self.swarm, service, service.lifecycle)
         }
+        fronts = [route.service for route in self.route_check.failed]
+        culprits = self.status_check.failing_applications(self.monitor, fronts)
+        culprits |= {failure.service for failure in self.failures}
         outcome = Rollback(
             self.client,
             self.plan,
             self.monitor,
-            failures,
+            culprits,
             self.fallback,
             were_failing=failing - self.facts.unproven,
             protected=protected,

@@ -12,14 +12,14 @@ from dataclasses import replace
 from alerts.stacks import deploying, expect_stack, has_alerts
 from backups.history import record_deletions
 from checks.proxy import Proxy
-from client.inspect import list_of_stack
-from client.parse import parse_services
+from client.inspect import poll_stack
+from client.listening import record_listening
 from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.jobs import job_refusals, with_logins
-from deploy.apply.journal import FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
+from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.records import pin_running_services, save_records
 from deploy.apply.recovery import find_templated, track_mounts
@@ -71,10 +71,12 @@ def main() -> None:
         # The services may take that long, and then their URLs.
         seconds = 2 * request.seconds + plan.extra_seconds
         with deploying(console.who, swarm, request.name, plan.services, seconds):
-            services = Deployment(client, lock, swarm, facts, plan).run()
+            deployment = Deployment(client, lock, swarm, facts, plan, images)
+            services = deployment.run()
         record_deployment(console.who, request.name)
         if swarm.ingress and any(service["urls"] for service in services):
-            print(json.dumps(routes_output(Proxy(swarm.ingress.spec).address, plan.routes)))
+            address = Proxy(swarm.ingress.spec).address
+            print(json.dumps(routes_output(address, plan.routes, deployment.route_check.excused)))
         if ports := [
             route.as_json
             for own in plan.services.values()
@@ -97,7 +99,8 @@ class Preparation:
         self.request = request = client.request
         self.before_recovery = track_mounts(client.who, request)
         self.swarm_lock = SwarmLock(client.console, 2 * request.seconds)
-        running = parse_services(list_of_stack(client.who, "services", request.name), [])
+        running = poll_stack(client.who, request.name)[0].services
+        self.listening = record_listening(client.who, running.values())
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
 
     def run(self) -> tuple[Swarm, Facts, Plan]:
@@ -129,6 +132,8 @@ class Preparation:
             *claims_of_others(),
             before_recovery=self.before_recovery,
             failed_one_offs=FAILED_ONE_OFFS.read(),
+            listening=self.listening,
+            begun_steps=BEGUN_STEPS.read(),
         )
         fallback = list((self.lock.inherited or {}).values())
         plan = plan_deployment(request, swarm, facts, fallback)
@@ -195,5 +200,5 @@ def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mappi
         if error := images[image].error:
             console.warn(f"could not check whether {image} has a VOLUME that is not mounted: {error}")
     for spec in specs:
-        for warning in image_volume_warnings(spec, images[spec.template.image].paths):
+        for warning in image_volume_warnings(spec, images[spec.template.image], swarm):
             console.warn(warning.text)

@@ -9,6 +9,8 @@ from model.swarm import Swarm
 
 # How long a new task has to keep running, as for Docker's own command.
 STEADY_SECONDS = 5
+# A task's failure is over once its replacement has run this many times as long.
+OUTLIVE_FACTOR = 2
 # A failure is certain if nodes have refused so many tasks of a replica, or if it has had no node for so long.
 MOST_REJECTIONS, NO_NODE_SECONDS = 3, 10
 # How long a task may pull its image, or wait for its health check, before it counts as missing.
@@ -107,7 +109,7 @@ def crash_loop(swarm: Swarm, service: Service) -> Sequence[Task]:
         ]
         if len(failures) > 1:
             longest = max(failure.state_since - failure.created_at for failure in failures[1:])
-            if swarm.now - failures[-1].state_since < 2 * longest:
+            if swarm.now - failures[-1].state_since < OUTLIVE_FACTOR * longest:
                 return failures
     return []
 

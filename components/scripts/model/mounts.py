@@ -6,7 +6,7 @@ import re
 from typing import Optional
 
 from shared.engine import Json
-from shared.service_labels import OWNER_LABEL
+from shared.service_labels import OWNER_LABEL, is_off
 
 # A label for a volume or a service, which says that its files may be lost, like those of a cache.
 DISPOSABLE_LABEL = "digitalocean-swarm.disposable"
@@ -86,8 +86,7 @@ def is_in_memory(mount: Json) -> bool:
 
 
 def is_disposable(labelled: Json) -> bool:
-    value = (labelled.get("Labels") or {}).get(DISPOSABLE_LABEL, "false")
-    return value.strip().lower() not in ("false", "no", "off", "0")
+    return not is_off((labelled.get("Labels") or {}).get(DISPOSABLE_LABEL, "false"))
 
 
 def names_of(mounts: list[Json]) -> set[str]:

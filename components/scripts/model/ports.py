@@ -1,6 +1,6 @@
 """The published ports of a service, which are its URLs if the swarm has no ingress."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from model.spec import ServiceSpec
@@ -16,6 +16,9 @@ class PortRoute:
     @property
     def key(self) -> str:
         return f"{self.service}:{self.port}"
+
+    def is_in(self, ranges: Sequence[Sequence[int]]) -> bool:
+        return any(low <= self.port <= high for low, high in ranges)
 
     def url(self, address: str) -> str:
         return f"http{'s' * (self.port == 443)}://{address}:{self.port}"

@@ -21,11 +21,13 @@ from shared.engine import Json
 from shared.service_labels import (
     IMAGE_CHECK_LABEL,
     JOB_LABEL,
+    LISTENS_LABEL,
     ROUTES_LABEL,
     RUN_LABEL,
     SCALE_LABEL,
     STACK_LABEL,
     STEP_LABEL,
+    is_off,
 )
 
 NANOSECONDS = 10**9
@@ -283,6 +285,12 @@ class ServiceSpec:
     def has_health_check(self) -> bool:
         """Unlike the property of the template, this includes the HEALTHCHECK of the image."""
         return self.template.has_health_check or IMAGE_CHECK_LABEL in self.labels
+
+    @property
+    def may_listen(self) -> bool:
+        """False if a label says that the service need not listen on a port."""
+        container_labels = self.template.container.get("Labels") or {}
+        return not is_off(self.label(LISTENS_LABEL) or container_labels.get(LISTENS_LABEL, ""))
 
     @property
     def host_ports(self) -> Sequence[str]:

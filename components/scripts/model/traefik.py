@@ -105,6 +105,21 @@ def router_of(url: str) -> Name:
     return Name(HTTP_ROUTER, url.replace("*", "").replace(".", "_").replace("/", "__"))
 
 
+def port_of(spec: ServiceSpec, url: str) -> int:
+    """Returns the container's port to which the proxy sends the requests for a URL, or 0 if it is unknown."""
+    objects, name = objects_of(spec), router_of(url)
+    router = objects.get(name.scoped_to(spec.name)) or objects.get(name, {})
+    service = objects.get(Name("http.services", option(router, "service")), {})
+    port = option(service, "loadbalancer.server.port")
+    return int(port) if port.isdecimal() else 0
+
+
+def token_in(spec: ServiceSpec) -> str:
+    """Returns the token for CHECK_HEADER that a deployed service's labels have, if any."""
+    found = re.search(rf"Header\(`{CHECK_HEADER}`, `(\w+)`\)", " ".join(spec.labels.values()))
+    return found[1] if found else ""
+
+
 def is_enabled(spec: ServiceSpec) -> bool:
     return option(spec.labels, "traefik.enable").lower() in ("true", "t", "1")
 

@@ -35,6 +35,8 @@ PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"
 STEP_LABEL = "digitalocean-swarm.step-of"
 # Set by users: the volumes and paths that the service may stop mounting, separated by commas.
 UNMOUNT_LABEL = "digitalocean-swarm.unmount"
+# Set by users to `false`: the service need not listen on a port, although it has done so.
+LISTENS_LABEL = "digitalocean-swarm.listens"
 
 # The aliases that the compose file gives the service on networks outside its stack, as `NETWORK=ALIAS`,
 # separated by spaces.
@@ -59,3 +61,8 @@ JOB_LABEL = "digitalocean-swarm.job"
 LOGIN_LABEL = "digitalocean-swarm.job-login"
 # On the service of a job's run, and on its container: the job's name.
 RUN_LABEL = "digitalocean-swarm.run-of"
+
+
+def is_off(value: str) -> bool:
+    """Returns whether a user has set a boolean label to false."""
+    return value.strip().lower() in ("false", "no", "off", "0")

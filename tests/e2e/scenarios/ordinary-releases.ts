@@ -3,7 +3,11 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../account-api";
 import { sleeper } from "../app-stack";
-import { deployDirectly, type DirectStack, sideBySide } from "../direct-stack";
+import { limit } from "../compared/app";
+import * as images from "../compared/images";
+import * as tasks from "../compared/tasks";
+import * as urls from "../compared/urls";
+import { deployDirectly, DirectStack, sideBySide } from "../direct-stack";
 import { provideProxy, PROXY } from "../https";
 import { awaiting } from "../images/images";
 import { DOMAIN, upload } from "../ingress/app";
@@ -14,7 +18,7 @@ import { provideVirtualIps } from "../virtual-ips";
 import type { World } from "../world";
 import { managers } from "./configs";
 
-/** The gate runs the same cases on the tutorial's cluster. */
+/** The gate runs the cases of `ordinaryReleases` on the tutorial's cluster. */
 export const ORDINARY_RELEASES = ofItsOwnCluster(
   "release: ordinary applications release safely",
   async world => {
@@ -29,6 +33,7 @@ export const ORDINARY_RELEASES = ofItsOwnCluster(
         ingress: { domain: DOMAIN, loadBalancer: false, letsEncrypt: outside.letsEncrypt },
       });
       await ordinaryReleases(world, outside);
+      await comparedReleases(world, outside);
     });
     await world.destroy();
     await ask(world, "DELETE", `domains/${DOMAIN}`);
@@ -50,7 +55,33 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     "quick-init": quickInit,
     "failed-init": failureDuringInit,
     signals: ignoredSignal,
+    error: urls.serverError,
+    silent: tasks.silentBackend,
   };
+  await runAndRemove(world, cases);
+}
+
+/** Runs further cases on the same cluster, in which a release is compared with the one before it. */
+export async function comparedReleases(world: World, outside: Outside): Promise<void> {
+  await runAndRemove(world, {
+    stopped: urls.stoppedBackend,
+    code: urls.codeInVolume,
+    allowed: urls.allowedError,
+    login: urls.errorBehindLogin,
+    checked: tasks.checkedBackend,
+    address: tasks.wrongAddress,
+    crash: tasks.lateCrash,
+    waiting: tasks.slowDependency,
+    busy: tasks.busyWorker,
+    digest: stack => images.sameDigest(stack, outside),
+    hidden: stack => images.hiddenFiles(stack, outside),
+    pulled: stack => images.pulledImages(stack, outside),
+    "long-init": images.longInit,
+  });
+  await tasks.laterFailures(new DirectStack(world, "later"), await outside.visitorEnvironment());
+}
+
+async function runAndRemove(world: World, cases: Parameters<typeof sideBySide>[1]): Promise<void> {
   await sideBySide(world, cases).finally(() =>
     world.onControl(
       `docker service ls --format '{{.Name}}' | grep -E '^(${Object.keys(cases).join("|")})_' | xargs -r docker service rm`,
@@ -58,8 +89,7 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
   );
 }
 
-/** Returns a time in which a few tasks start, also on a busy machine. The cases wait for all of it. */
-const startSeconds = ({ world }: DirectStack) => 30 + 15 * world.labs;
+const startSeconds = (stack: DirectStack) => limit(stack).seconds;
 
 /** Returns a release whose backend runs, but never listens. */
 const mistyped = (stack: DirectStack) => ({ databaseHost: "database", timeoutSeconds: startSeconds(stack) });
@@ -85,7 +115,7 @@ async function brokenThenGood(gallery: Gallery): Promise<void> {
 async function lateBackend(gallery: Gallery): Promise<void> {
   await gallery.stack.deploy(...gallery.release(1));
   const log = await gallery.stack.deploy(...gallery.release(2, { migrationSeconds: 80 }));
-  assert.match(log, /waits for .*late_web to serve/);
+  assert.match(log, /waits for late_web .*does not listen/);
   // The backend must already listen when the deployment ends.
   await gallery.stack.exec(
     "web",

@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { newPassword, sleeper } from "../app-stack";
+import { errorAtPort } from "../compared/urls";
 import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../direct-stack";
 import { must } from "../faults/fault";
 import type { Scenario } from "../scenario";
@@ -20,6 +21,7 @@ export const RELEASE_FAILURES: Scenario = onThreeNodes(
       certain: endsAtCertainFailure,
       "failed-job": stopsFailedJob,
       "early-proxy": letsProxyWait,
+      "port-error": errorAtPort,
     }),
 );
 

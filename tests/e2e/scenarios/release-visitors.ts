@@ -3,6 +3,8 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../account-api";
 import { AppStack, sleeper } from "../app-stack";
+import { backendOnWorker, lateCrash } from "../compared/tasks";
+import { serverError } from "../compared/urls";
 import { type DirectStack, sideBySide } from "../direct-stack";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../https";
 import { awaiting } from "../images/images";
@@ -11,12 +13,9 @@ import { say } from "../make-world";
 import { removeDroplets } from "../prepared-droplet";
 import { onRegistry, privateRegistry } from "../registry";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
-import { FOREVER, onNode } from "../workloads";
+import { FOREVER, onNode, shell } from "../workloads";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
-
-const shell = (text: string, more: object = {}) =>
-  sleeper({ command: ["sh", "-c", text.replaceAll("$", "$$$$")], ...more });
 
 /** The registry's images of an application. /version has the number of the build. */
 class Images {
@@ -65,6 +64,11 @@ export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
       tags: stack => tags(stack, images),
       room,
     });
+    await sideBySide(world, {
+      error: stack => serverError(stack, onNode("worker-0")),
+      silent: backendOnWorker,
+      crash: stack => lateCrash(stack, onNode("worker-0")),
+    });
     await sideBySide(world, { site: stack => outages(stack, images) });
     await removeDroplets(world, ["registry"]);
     await world.destroy();
@@ -88,7 +92,7 @@ async function guesses(stack: DirectStack): Promise<void> {
   const file = (command: string) => ({ services: { seed: shell("sleep 1000"), worker: shell(command) } });
   assert.match(await stack.deploy(file("echo usage")), /note: if guesses_seed exits, it runs again.*one-off/);
   for (const command of ["exec sleep 99999", FOREVER])
-    assert.doesNotMatch(await stack.deploy(file(command)), /note:/);
+    assert.doesNotMatch(await stack.deploy(file(command)), /note: if/);
 }
 
 async function upgradedData(

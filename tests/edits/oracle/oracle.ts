@@ -55,7 +55,9 @@ export class Oracle {
       checkReasons(attempt, outcome.reasons);
     }
     if (outcome.status === "green") checkAccepted(attempt, after);
-    checkVisits(attempt.before, wanted, [before, ...(deployment.visits ?? [])]);
+    checkVisits(attempt.before, wanted, [before, ...(deployment.visits ?? [])], workload =>
+      this.runs.followsOtherStep(workload),
+    );
     this.markers.allowWarned(
       wanted.filter(workload => workload.stack === stack),
       outcome.warnings,

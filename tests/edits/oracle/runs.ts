@@ -9,6 +9,8 @@ export class Runs {
   private readonly prepared = new Map<string, Set<string>>();
   /** The services that have changed since they last had tasks. */
   private readonly changedWhileStopped = new Set<string>();
+  /** For each service, the versions of failed deployments since the last green one, and whether their step has run. */
+  private readonly failed = new Map<string, Map<string, boolean>>();
 
   /** The one-offs that a rollback has removed, so that the next deployment runs them again. */
   private readonly removed = new Set<string>();
@@ -35,6 +37,11 @@ export class Runs {
     }
   }
 
+  /** Returns whether a failed deployment may have run the step of another version, which no rollback undoes. */
+  public followsOtherStep({ id, version, preStart }: Workload): boolean {
+    return preStart && [...(this.failed.get(id)?.keys() ?? [])].some(other => other !== version);
+  }
+
   private checkSteps(
     workload: Workload,
     reports: readonly Report[],
@@ -47,6 +54,16 @@ export class Runs {
     let mayRun = !previous || !hasSameContainers(previous, workload) || !prepared.has(version);
     // A version that changed while it had no tasks may run its step when it gets some.
     mayRun ||= previous?.replicas === 0 && this.changedWhileStopped.has(id);
+    mayRun ||= this.followsOtherStep(workload);
+
+    const failed = this.failed.get(id) ?? new Map<string, boolean>();
+    const isOverwritten = [...failed].some(([other, ran]) => ran && other !== version);
+    const hasRun = reports.some(report => report.role === "step" && report.version === version);
+    if (isGreen && preStart && replicas > 0 && !hasRun && isOverwritten)
+      throw new Violation("pre_start is not repeated", `the step of another version of ${id} ran last`, id);
+    if (isGreen) this.failed.delete(id);
+    else if (preStart) this.failed.set(id, failed.set(version, hasRun || (failed.get(version) ?? false)));
+
     for (const { role, task } of reports.filter(report => report.version === version)) {
       if (role === "step" && !mayRun)
         throw new Violation(

@@ -9,7 +9,7 @@ from typing import Optional
 
 from client.update import update_service
 from deploy.apply.monitor import Health, Monitor
-from deploy.plan.operations import Role
+from deploy.plan.operations import Role, ServicePlan
 from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.swarm import Availability, Node
@@ -32,6 +32,7 @@ class Reason(Enum):
     CRASH_LOOP = auto()
     NOT_RESTARTED = auto()
     NO_NODE = auto()
+    WRONG_ADDRESS = auto()
     TIMEOUT = auto()
     # The deployment has timed out while a one-off is still running.
     STILL_RUNNING = auto()
@@ -97,6 +98,8 @@ class FailureDetector:
             # while other pending services hold it up. So a service in `early` is reported as timed out only
             # if every pending service is in `early`.
             is_late = self.is_late and (name not in early or len(early) == len(pending))
+            # The replacement of a crashed task gets its time once, because its own exit would end the wait.
+            is_late = is_late and not self.monitor.outliving_seconds(name)
             reason = self.reason(name) or (self.timeout(name) if is_late else None)
             if reason:
                 failures.append(Failure(name, reason))
@@ -124,8 +127,7 @@ class FailureDetector:
         if name not in self.monitor.sites or watched.spec.starts_first:
             return False
         # nginx exits while the name of its backend does not resolve, and the site is down anyway.
-        backends = (self.monitor.watched[other] for other in watched.plan.behind & starting)
-        if any(own.plan.role is Role.APPLICATION and not own.spec.starts_first for own in backends):
+        if any(self.is_stopped_backend(other, watched.plan) for other in starting):
             return False
         times = [task.state_since for task in watched.exits.values()]
         if watched.plan.has_changing_dependency:
@@ -135,6 +137,13 @@ class FailureDetector:
         return watched.plan.action.changes_tasks and (
             is_rolled_back or max(times) - min(times) >= OUTAGE_SECONDS
         )
+
+    def is_stopped_backend(self, name: str, front: ServicePlan) -> bool:
+        backend = self.monitor.watched[name]
+        # A built image has its configuration, which may name any server.
+        may_be_named = front.is_built and not front.behind and backend.plan.has_listened is not False
+        is_behind = name in front.behind or may_be_named
+        return is_behind and backend.plan.role is not Role.DATABASE and not backend.spec.starts_first
 
     def is_another_restarting(self, name: str, pending: Collection[str]) -> bool:
         seconds = (
@@ -190,6 +199,8 @@ class FailureDetector:
             return Reason.CRASH_LOOP
         if self.is_given_up(service, exits):
             return Reason.NOT_RESTARTED
+        if (problem := self.monitor.port_problem(name)) and problem.is_permanent:
+            return Reason.WRONG_ADDRESS
         return Reason.NO_NODE if any(map(self.is_stuck, service.replicas)) else None
 
     def counts(self, task: Task) -> bool:

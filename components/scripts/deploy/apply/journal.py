@@ -1,5 +1,5 @@
-"""Stores lists of service names in the stack's folder on the manager, for the next deployment to read. The
-class `Facts` explains each list."""
+"""Stores lists of names in the stack's folder on the manager, for the next deployment to read. The class
+`Facts` explains those without a comment."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -8,7 +8,7 @@ from pathlib import Path
 
 @dataclass(frozen=True)
 class NameList:
-    """A file with the names of services."""
+    """A file with names, none of which contains a space."""
 
     path: Path
 
@@ -29,3 +29,8 @@ class NameList:
 UNPROVEN = NameList(Path("unproven"))
 UNFINISHED = NameList(Path("unfinished"))
 FAILED_ONE_OFFS = NameList(Path("failed-one-offs"))
+BEGUN_STEPS = NameList(Path("begun-steps"))
+# The URLs that worked before a deployment, until a deployment or its rollback ends with them working.
+WORKING_URLS = NameList(Path("working-urls"))
+# `SERVICE:HASH:PATH` for some files of an image that a volume hides.
+HIDDEN_FILES = NameList(Path("hidden-files"))

@@ -6,10 +6,12 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
+from client.containers import container_of
 from client.inspect import poll_stack
+from deploy.apply.ports import PortMonitor, PortProblem
 from deploy.inspect.health import runs_init_scripts
-from deploy.plan.operations import Action, ServicePlan
-from model.health import STEADY_SECONDS, is_failing
+from deploy.plan.operations import Action, Role, ServicePlan
+from model.health import OUTLIVE_FACTOR, RECOVERY_SECONDS, STEADY_SECONDS, is_failing
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import ServiceSpec
 
@@ -25,7 +27,8 @@ class Health(Enum):
     # Some replicas of the service's new version are not running yet.
     STARTING = auto()
     # All replicas are running, so dependent services may start. But the replicas have not run long enough to
-    # count as healthy, or old tasks are still stopping. A one-off stays in this state until it exits.
+    # count as healthy, do not listen yet, or old tasks are still stopping. A one-off stays in this state
+    # until it exits.
     STARTED = auto()
     HEALTHY = auto()
     # All replicas have exited with status 0, which is expected of this service.
@@ -72,6 +75,11 @@ class Monitor:
         self.watched: dict[str, Watched] = {}
         # The time at which each task was first seen running, keyed by task ID.
         self.running_since: dict[str, float] = {}
+        # For how many seconds each task that has exited was seen running, keyed by task ID.
+        self.lifetimes: dict[str, float] = {}
+        self.ports = PortMonitor()
+        # The IDs of the stopping tasks that are known to ignore their stop signal.
+        self.ignoring_signal: set[str] = set()
         # The times at which each task was first and last seen stopping, keyed by task ID.
         self.seen_stopping: dict[str, tuple[float, float]] = {}
         # Pairs of a node ID and a volume or path that a container has mounted on that node.
@@ -107,11 +115,15 @@ class Monitor:
     def observe(self) -> None:
         now = time.monotonic()
         for task in self.stopping(self.tasks()):
+            if task.id not in self.seen_stopping and ignores_stop_signal(task):
+                self.ignoring_signal.add(task.id)
             first, _ = self.seen_stopping.get(task.id, (now, now))
             self.seen_stopping[task.id] = (first, now)
         for task in self.tasks():
             if task.state is State.RUNNING:
                 self.running_since.setdefault(task.id, now)
+            if task.has_exited and task.id in self.running_since:
+                self.lifetimes.setdefault(task.id, now - self.running_since[task.id])
             if task.has_container:
                 self.mounted |= {(task.node_id, mount.name or mount.source) for mount in task.template.mounts}
         for name, watched in self.watched.items():
@@ -130,7 +142,8 @@ class Monitor:
             running = (task for task in service.tasks if task.is_running and service.is_current(task))
             if any(task.template.has_health_check for task in running):
                 watched.lifecycle = Lifecycle.SERVER
-        if watched.plan.role.keeps_state and watched.healthy_since is None:
+        self.ports.observe(service, watched.plan)
+        if watched.plan.role is Role.DATABASE and watched.healthy_since is None:
             watched.is_initializing = any(
                 runs_init_scripts(task) for task in service.tasks if task.is_running
             )
@@ -146,7 +159,8 @@ class Monitor:
             spec = new.spec if new else plan.spec
             is_same = old is not None and old.spec.template.container == spec.template.container
             delay = BEGIN_SECONDS if plan.action.changes_tasks and is_same and not plan.is_forced else 0
-            self.watched[plan.name] = Watched(plan, spec, plan.lifecycle, time.monotonic() + delay)
+            lifecycle = Lifecycle.SERVER if plan.must_listen else plan.lifecycle
+            self.watched[plan.name] = Watched(plan, spec, lifecycle, time.monotonic() + delay)
             if new and plan.action is Action.ADOPT:
                 self.earlier_exits -= {task.id for task in new.stopped_replicas}
         self.observe()
@@ -163,7 +177,7 @@ class Monitor:
             watched and (watched.is_initializing or self.has_old_tasks(service, watched))
         ):
             return Health.STARTING
-        if self.stopping(service.tasks):
+        if self.stopping(service.tasks) or self.port_problem(name):
             return Health.STARTED
         if service.has_completed:
             return Health.COMPLETED
@@ -171,6 +185,10 @@ class Monitor:
             return Health.STARTED
         steady = sum(self.is_steady(service, task, lifecycle) for task in service.replicas)
         return Health.HEALTHY if service.update.is_over and steady >= service.wanted else Health.STARTED
+
+    def port_problem(self, name: str) -> Optional[PortProblem]:
+        has_changed = name in self.watched and self.watched[name].plan.has_changed
+        return self.ports.problem_of(name) if has_changed else None
 
     def has_old_tasks(self, service: Service, watched: Watched) -> bool:
         """Returns whether the swarm may still replace some of the service's tasks, although they appear to be
@@ -189,8 +207,27 @@ class Monitor:
         `update_config.monitor`, but at least for the 5 seconds that the docker CLI waits to verify a task."""
         if not service.is_serving(task, lifecycle):
             return False
-        seconds = max(STEADY_SECONDS, service.spec.monitor_seconds)
+        seconds = max(STEADY_SECONDS, service.spec.monitor_seconds, self.seconds_to_outlive(service, task))
         return task.state is State.COMPLETE or time.monotonic() - self.running_since[task.id] >= seconds
+
+    def seconds_to_outlive(self, service: Service, task: Task) -> float:
+        """Returns how long a task must run to show that it does not crash like the one that it replaces.
+        That one may only have waited for a dependency, which the replacement's survival then shows."""
+        watched, last = self.watched.get(service.name), service.exit_before(task)
+        if not (watched and last and (last.has_failed or service.spec.has_clients)):
+            return 0
+        if last.id in watched.exits and self.running_since.get(last.id) != SINCE_BEFORE:
+            return OUTLIVE_FACTOR * self.lifetimes.get(last.id, 0)
+        # It was started before this deployment.
+        lifetime = last.state_since - last.created_at
+        return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS) if watched.plan.is_unproven else 0
+
+    def outliving_seconds(self, name: str) -> float:
+        """Returns how long the running replacement of a crashed task must run, unless it has done so."""
+        service, lifecycle = self.services[name], self.watched[name].lifecycle
+        young = (task for task in service.replicas if task.is_running)
+        young = (task for task in young if not self.is_steady(service, task, lifecycle))
+        return max((self.seconds_to_outlive(service, task) for task in young), default=0)
 
     def stopping(self, tasks: Iterable[Task]) -> Sequence[Task]:
         return [
@@ -210,3 +247,8 @@ class Monitor:
         may_exit = service.may_exit and watched.lifecycle is not Lifecycle.SERVER
         exits = (task for task in watched.exits.values() if service.is_current(task, watched.spec))
         return [task for task in exits if task.has_failed or not may_exit]
+
+
+def ignores_stop_signal(task: Task) -> bool:
+    container = container_of(task)
+    return container is not None and container.ignores_stop_signal()

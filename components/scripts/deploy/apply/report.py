@@ -2,20 +2,26 @@
 
 import re
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
+import time
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Optional
 
+from checks.tasks import IF_ON_PURPOSE
+from client.containers import ports_of
 from client.logs import MESSAGE, excerpt, log_tail
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
+from deploy.apply.ports import describe, how_to_bind
 from deploy.console import Console
 from deploy.inspect.health import health_check_of, pull_error
-from deploy.plan.operations import Action, Plan
+from deploy.plan.operations import Action, Plan, Role
+from deploy.plan.pre_start import has_run_other_steps
+from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import Restart
 from model.traefik import Route, urls_of
-from shared.service_labels import LIFECYCLE_LABEL
+from shared.service_labels import LIFECYCLE_LABEL, PRE_START_LABEL
 
 LOG_LINES, LONGEST_LINE = 10, 500
 QUOTE = "  | "
@@ -33,6 +39,7 @@ REASONS = {
     Reason.CRASH_LOOP: f"has exited {MOST_EXITS} times",
     Reason.NOT_RESTARTED: "has failed, and is not started again",
     Reason.NO_NODE: "finds no node",
+    Reason.WRONG_ADDRESS: "cannot serve its URL",
     Reason.TIMEOUT: "is not healthy after {seconds} s ({limit})",
     Reason.STILL_RUNNING: "has not finished after {seconds} s ({limit}).",
     Reason.REMOVED: "was removed by somebody else during the deployment.",
@@ -65,7 +72,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         lines.append(
             f"{line}: {reason_of_task(monitor, name, task) if task else reason_of_service(monitor, name)}"
         )
-        if task and task.is_unhealthy:
+        if task and task.is_unhealthy and failure.reason is not Reason.WRONG_ADDRESS:
             lines += describe_health_check(console, monitor, task)
         if task and task.lacks_its_image:
             lines.append(f"  {explain_pull(console, monitor, task)}")
@@ -81,6 +88,9 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
                 "  If it only needs longer to start, raise the health check's `start_period`, or run its"
                 " migration in `pre_start`."
             )
+        if (problem := monitor.port_problem(name)) and problem.task == task:
+            if_slow = f"If it needs longer to start, raise `{limit}`. {IF_ON_PURPOSE}."
+            lines.append(f"  {how_to_bind(problem.socket) if problem.socket else if_slow}")
     return lines
 
 
@@ -93,6 +103,14 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
     """Returns a remark for the progress message, or nothing."""
     if name in monitor.watched and monitor.watched[name].is_initializing:
         return f" ({INITIALIZING})"
+    problem = monitor.port_problem(name)
+    if problem and (problem.socket or time.monotonic() - problem.since > SLOW_SECONDS):
+        return f" ({describe(problem)})"
+    if (
+        name in monitor.watched.keys() & monitor.services.keys()
+        and (seconds := monitor.outliving_seconds(name)) > STEADY_SECONDS
+    ):
+        return f" (a task has exited, so its replacement must run for {seconds:.0f} s)"
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
         if task.state in STATES and monitor.swarm.now - task.state_since > SLOW_SECONDS:
             return f" ({STATES[task.state]})"
@@ -103,12 +121,14 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
     """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
     new = {record.name for record in plan.records if record.is_new}
     for name, watched in sorted(monitor.watched.items()):
-        if watched.plan.role.keeps_state and any(task.has_container for task in watched.exits.values()):
+        task = next((task for task in watched.exits.values() if task.has_container), None)
+        if task and watched.plan.role is Role.DATABASE:
+            why = "its health check failed" if task.is_unhealthy else task.error or "status 0"
             for volume in sorted(watched.spec.data & new):
                 yield (
-                    f"{name} has exited during its first start, so {volume} may be half initialized. If so,"
-                    f" and you need nothing in it, deploy without {name}, and run `digitalocean-swarm volumes"
-                    f" remove {shlex.quote(volume)}`"
+                    f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
+                    f" If so, and you need nothing in it, fix that cause, deploy without {name}, and run"
+                    f" `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
                 )
 
 
@@ -146,6 +166,27 @@ def undecided(monitor: Monitor) -> Iterator[str]:
             )
 
 
+def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
+    """Names the changed services of which nothing is known but that they run. with_urls: the services whose
+    URLs have responded."""
+    names = []
+    for name, watched in sorted(monitor.watched.items()):
+        tasks = monitor.services[name].live_tasks if name in monitor.services else []
+        is_server = bool(tasks) and watched.lifecycle is not Lifecycle.ONE_OFF
+        if not (is_server and watched.plan.has_changed) or watched.spec.has_health_check or name in with_urls:
+            continue
+        observed = [ports for ports in map(ports_of, tasks) if ports is not None]
+        if not observed:
+            node = monitor.swarm.node(tasks[0].node_id)
+            names.append(
+                f"{name} (its ports on {node.name or node.hostname if node else 'its node'} cannot be seen)"
+            )
+        elif not all(observed):
+            names.append(name)
+    if names:
+        yield f'only "running" could be checked for {", ".join(names)}. A `healthcheck` would check more'
+
+
 def quoted(console: Console, lines: Sequence[str]) -> list[str]:
     """Formats log lines for an error. Secrets are masked before a line is truncated, so that no partial
     secret remains."""
@@ -174,6 +215,9 @@ def most_relevant_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
     unsteady = [task for task in service.replicas if not monitor.is_steady(service, task, lifecycle)]
     if failure.reason is Reason.NO_NODE:
         return next(task for task in unsteady if task.has_no_node)
+    problem = monitor.port_problem(service.name)
+    if problem and failure.reason in (Reason.WRONG_ADDRESS, Reason.TIMEOUT):
+        return problem.task
     tasks = [task for task in unsteady if task.state is not State.RUNNING]
     tasks += monitor.unexpected_exits(service.name)
     initializing = service.live_tasks if monitor.watched[service.name].is_initializing else []
@@ -185,6 +229,8 @@ def reason_of_task(monitor: Monitor, name: str, task: Task) -> str:
         return SERVER_EXITS
     if monitor.watched[name].is_initializing and task.is_running:
         return INITIALIZING
+    if (problem := monitor.port_problem(name)) and problem.task == task:
+        return describe(problem)
     return task.error or STATES.get(task.state, f"a task is {task.state.value}")
 
 
@@ -203,6 +249,15 @@ def left_running(name: str) -> str:
         f" it and uses its result. To stop it instead, run 'docker service rm {name}' on a manager. If it"
         " is meant to keep running, give it `restart: always`."
     )
+
+
+def repeated_steps(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
+    for name, service in sorted(services.items()):
+        if service.spec.label(PRE_START_LABEL) and has_run_other_steps(begun, service.spec):
+            yield (
+                f"The next `pulumi up` runs the `pre_start` of {name} again, also after a revert. That"
+                " restores the files that it copies."
+            )
 
 
 def running_now(services: Mapping[str, Service]) -> Iterator[str]:
@@ -234,7 +289,8 @@ def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping
     ]
 
 
-def routes_output(address: str, routes: Sequence[Route]) -> Mapping[str, object]:
+def routes_output(address: str, routes: Sequence[Route], excused: Collection[Route]) -> Mapping[str, object]:
     """Returns the ingress's address and the stack's routes. components/stack/urls.ts uses them to test the
-    URLs from the machine that runs Pulumi."""
-    return {"routes": [route.as_json for route in routes], "address": address}
+    URLs from the machine that runs Pulumi. excused: the routes whose failure is only a warning."""
+    listed = [{**route.as_json, **({"mayFail": True} if route in excused else {})} for route in routes]
+    return {"routes": listed, "address": address}

@@ -2,7 +2,8 @@
 
 - A one-off is never run again. If it has failed it is removed, so that the swarm does not retry it.
 - A one-off that is still running is left alone, and so are the services that it depends on.
-- A database whose new image has started is not downgraded, unless it is the service that failed.
+- A database, or any pulled image with data, is not downgraded once its new image has started, unless it has
+  failed itself or serves a failing URL.
 - A new database is not stopped unless it has exited, because it may be initializing its volume.
 - A service with data gets its new version back if the old one no longer starts.
 """
@@ -47,13 +48,19 @@ def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mappi
     return found
 
 
+def may_be_database(service: ServicePlan) -> bool:
+    """Even an application upgrades its files, and nothing shows what a pulled image does with its data."""
+    return service.role is Role.DATABASE or not service.is_built
+
+
 @dataclass
 class Rollback:
     client: StackClient
     plan: Plan
-    # The monitor of the failed deployment, and the failures that it detected.
+    # The monitor of the failed deployment.
     failed: Monitor
-    failures: Sequence[Failure]
+    # The services that have failed it, or that serve a URL that has.
+    culprits: Collection[str]
     # The last healthy spec of each service, which the rollback restores.
     fallback: Mapping[str, ServiceSpec]
     # The services that were already failing before the deployment. The rollback does not wait for them.
@@ -75,9 +82,7 @@ class Rollback:
             name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
         }
         sound = {name for name in self.predecessors if not self.has_failed_itself(name)}
-        databases = {
-            name for name in sound if self.plan.services[name].role is Role.DATABASE
-        } - self.protected
+        databases = {name for name in sound if may_be_database(self.plan.services[name])} - self.protected
         new_databases = set(filter(self.is_new_database, services)) - self.protected
         self.kept = {*self.protected, *databases, *new_databases}
         renamed = {old.name for name, old in self.predecessors.items() if name in self.kept} - self.kept
@@ -187,7 +192,9 @@ class Rollback:
         )
         is_server = Service("", spec).lifecycle is Lifecycle.SERVER
         lifecycle = Lifecycle.SERVER if is_server else Lifecycle.UNDECIDED
-        return ServicePlan(spec, Action.KEEP if is_same else Action.RESTART, lifecycle)
+        planned = self.plan.services.get(spec.name)
+        action = Action.KEEP if is_same else Action.RESTART
+        return ServicePlan(spec, action, lifecycle, has_listened=planned.has_listened if planned else None)
 
     def until_healthy(self, monitor: Monitor, seconds: float) -> list[Failure]:
         # There is no earlier version to return to, so nothing is gained by giving up on a site early.
@@ -243,7 +250,7 @@ class Rollback:
     def is_new_database(self, name: str) -> bool:
         """Returns whether a database runs on data of its own, and is in the way of no restored service."""
         plan, spec = self.plan.services.get(name), self.failed.services[name].spec
-        if name in self.fallback or not (plan and plan.role.keeps_state and spec.data):
+        if name in self.fallback or not (plan and plan.role is Role.DATABASE):
             return False
         has_exited = name in self.failed.watched and self.failed.unexpected_exits(name)
         ports = {port.name for port in spec.ports}
@@ -254,8 +261,7 @@ class Rollback:
         return self.failed.is_active(name) and not has_exited and not is_successor
 
     def has_failed_itself(self, name: str) -> bool:
-        is_named = any(failure.service == name for failure in self.failures)
         is_down = self.failed.health(name) is Health.STARTING
-        return is_named or (
+        return name in self.culprits or (
             is_down and name in self.failed.watched and bool(self.failed.unexpected_exits(name))
         )

@@ -7,15 +7,16 @@ from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure, FailureDetector, Reason
 from deploy.apply.handover import release_for
-from deploy.apply.journal import UNPROVEN
+from deploy.apply.journal import BEGUN_STEPS, UNPROVEN
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import remark_if_slow
-from deploy.plan.operations import Action, Condition, Plan, ServicePlan
+from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
+from deploy.plan.pre_start import step_record
 from model.health import NO_NODE_SECONDS
 from model.service import Lifecycle, State
 from model.spec import Scale
 from shared.progress import wait_until
-from shared.service_labels import LIFECYCLE_LABEL
+from shared.service_labels import LIFECYCLE_LABEL, STEP_LABEL
 
 
 class Stages:
@@ -81,7 +82,9 @@ class Stages:
 
         def is_kept(name: str) -> bool:
             # A database may still run the init scripts of an earlier deployment, which the monitor must see.
-            return name in stage and stage[name].action is Action.KEEP and not stage[name].role.keeps_state
+            return (
+                name in stage and stage[name].action is Action.KEEP and stage[name].role is not Role.DATABASE
+            )
 
         def is_due(service: ServicePlan) -> bool:
             return not self.is_held(service) and all(
@@ -138,6 +141,10 @@ class Stages:
     def deploy(self, stage: Sequence[ServicePlan]) -> None:
         changing = [service for service in stage if service.action.changes_tasks]
         UNPROVEN.add(service.name for service in changing)
+        steps = (service.spec for service in changing if service.spec.is_step)
+        BEGUN_STEPS.add(
+            step_record(spec, self.client.request.scoped(spec.label(STEP_LABEL))) for spec in steps
+        )
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
         if changing:
@@ -223,7 +230,7 @@ class Stages:
         when no rollback can follow, because the update overwrites the single previous spec that the swarm
         stores."""
         for name, watched in self.monitor.watched.items():
-            if watched.lifecycle is Lifecycle.SERVER:
+            if watched.lifecycle is Lifecycle.SERVER and not watched.plan.must_listen:
                 self.label(name, Lifecycle.SERVER)
 
     def label(self, name: str, lifecycle: Lifecycle) -> None:

@@ -4,10 +4,11 @@ import re
 import shlex
 import subprocess
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Optional
 
+from client.containers import container_of
 from model.service import Task
+from model.sockets import open_ports
 from shared.engine import EngineError, Json, ask
 
 
@@ -42,17 +43,16 @@ def command_of(config: Json) -> str:
 def runs_init_scripts(task: Task) -> bool:
     """Returns whether a database on this node still runs the scripts in /docker-entrypoint-initdb.d. The
     official images meanwhile have a temporary server, which passes a health check but accepts no client."""
+    container = container_of(task)
     try:
-        process = Path(f"/proc/{ask('GET', f'/containers/{task.container_id}/json')['State'].get('Pid')}")
-        if not any((process / "root/docker-entrypoint-initdb.d").iterdir()):
+        if not container or not any((container.process / "root/docker-entrypoint-initdb.d").iterdir()):
             return False
-        rows = [line.split() for table in process.glob("net/tcp*") for line in table.read_text().splitlines()]
-        # The state 0A is LISTEN, and an address of zeros stands for all addresses.
-        listens = any(row[3] == "0A" and re.match("0+:", row[1]) for row in rows)
-        return not listens and b"entrypoint" in (process / "cmdline").read_bytes()
-    except (EngineError, OSError):
-        # The task is on another node, has exited, or has no such folder.
+        is_entrypoint = b"entrypoint" in (container.process / "cmdline").read_bytes()
+    except OSError:
+        # The task has exited, or has no such folder.
         return False
+    sockets = container.sockets()
+    return is_entrypoint and sockets is not None and not open_ports(sockets)
 
 
 def pull_error(task: Task) -> str:

@@ -44,9 +44,12 @@ def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
             config = read_image_config(image, credentials_for(image, registries))
         except (RegistryError, EngineError) as remote:
             return ImageConfig(error=str(remote))
-    check = (config or {}).get("Healthcheck") or {}
+    config = config or {}
+    check = config.get("Healthcheck") or {}
     return ImageConfig(
-        sorted((config or {}).get("Volumes") or {}),
+        sorted(config.get("Volumes") or {}),
         has_health_check=(check.get("Test") or ["NONE"]) != ["NONE"],
         durations={key: value for key, value in check.items() if isinstance(value, int)},
+        environment=config.get("Env") or [],
+        working_dir=config.get("WorkingDir") or "",
     )

@@ -16,13 +16,16 @@ class Lookup:
 
 @dataclass(frozen=True)
 class ImageConfig:
-    """The paths of an image's VOLUME instructions and its HEALTHCHECK, or why they are not known."""
+    """What a deployment needs to know of an image, or why it is not known."""
 
+    # The paths of its VOLUME instructions.
     paths: Sequence[str] = ()
     error: str = ""
     has_health_check: bool = False
     # The health check's durations in nanoseconds, such as `Interval`.
     durations: Mapping[str, int] = field(default_factory=dict)
+    environment: Sequence[str] = ()
+    working_dir: str = ""
 
 
 @dataclass(frozen=True)
@@ -60,3 +63,7 @@ class Facts:
     bucket_error: str = ""
     # The one-offs of failed deployments. A rollback may have removed them, and with them their label.
     failed_one_offs: frozenset[str] = frozenset()
+    # By name: whether a service listens on a port or has done so. Absent if that is unknown.
+    listening: Mapping[str, bool] = field(default_factory=dict)
+    # `SERVICE:VERSION` for the `pre_start` steps that have begun since the last successful deployment.
+    begun_steps: frozenset[str] = frozenset()

@@ -97,6 +97,9 @@ class Request:
     new_mounts: Sequence[str] = ()
     # The stacks that the same `pulumi up` removes, after it has deployed this stack.
     removed_stacks: Sequence[str] = ()
+    # Without an ingress: the address of the stack's URLs, and the ranges of the ports that have one.
+    address: str = ""
+    http_ranges: Sequence[Sequence[int]] = ()
     # The path of the stack's settings in the configuration, such as "stacks.shop.". Empty in a program.
     setting_prefix: str = ""
 

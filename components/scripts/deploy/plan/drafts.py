@@ -10,7 +10,7 @@ from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
-from deploy.plan.health_checks import with_image_check, without_early_check
+from deploy.plan.health_checks import with_image_check, with_written_timing
 from deploy.plan.operations import Notice, Role
 from deploy.plan.outages import with_order
 from deploy.plan.translate import translate
@@ -126,7 +126,7 @@ def is_same(
     if running.is_parked and lifecycle is Lifecycle.SERVER:
         return False
     templates = [spec.template.with_restart(Restart.ANY) for spec in (running, written)]
-    templates[0] = without_early_check(templates[0], templates[1])
+    templates[0] = with_written_timing(templates[0], templates[1])
     is_unchecked = running.label(VERSION_LABEL) and not any(own.has_health_check for own in templates)
     if lifecycle is Lifecycle.ONE_OFF or is_unchecked:
         templates = [template.with_container(Healthcheck=None) for template in templates]

@@ -1,11 +1,15 @@
-"""Counts the HEALTHCHECK of an image like one in the compose file, and lets new tasks pass their first health
-check sooner. By default Docker waits for a whole `interval`."""
+"""Counts the HEALTHCHECK of an image like one in the compose file, and adapts when Docker runs a check.
+
+- A new task passes its first check sooner. By default Docker waits for a whole `interval`.
+- A database is not killed while it initializes its volume. Its next task would skip the rest.
+"""
 
 from collections.abc import Mapping
 from dataclasses import replace
+from typing import Optional
 
 from deploy.model.facts import ImageConfig
-from deploy.plan.operations import Plan, ServicePlan
+from deploy.plan.operations import Plan, Role, ServicePlan
 from deploy.plan.outages import with_order
 from model.service import Lifecycle
 from model.spec import NANOSECONDS, ServiceSpec, TaskTemplate
@@ -13,8 +17,10 @@ from model.swarm import Swarm
 from shared.service_labels import IMAGE_CHECK_LABEL
 
 START_INTERVAL_VERSION = 25
-# The extra nanosecond tells this value from one that a compose file has set.
+# The extra nanosecond tells these values from those that a compose file has set.
 START_INTERVAL = NANOSECONDS + 1
+# It outlasts the deployment, which leaves a new database running. The first check that passes ends it.
+INITIALIZATION_PERIOD = 24 * 3600 * NANOSECONDS + 1
 DEFAULT_INTERVAL = 30 * NANOSECONDS
 
 
@@ -22,6 +28,7 @@ def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfi
     """Changes only the services that get a new version anyway."""
     has_start_interval = all(node.engine_version[:2] >= str(START_INTERVAL_VERSION) for node in swarm.nodes)
     awaited = {name for service in plan.services.values() for name in service.needs}
+    new_data = {record.name for record in plan.records if record.is_new}
 
     def changed(service: ServicePlan) -> ServicePlan:
         spec, running = service.spec, swarm.services.get(service.name)
@@ -32,11 +39,14 @@ def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfi
         if test == ["NONE"] or not (test or image.has_health_check):
             return service
         spec = spec if test else with_image_check(spec, service.lifecycle)
-        # On an empty volume, a database first runs a temporary server, which an early check would find.
-        has_its_data = running is not None and bool(spec.data) and spec.data <= running.spec.data
-        may_initialize = not has_its_data and (service.role.keeps_state or running is None)
-        if has_start_interval and not (may_initialize and service.name in awaited):
+        kept_data = (running.spec.data if running else frozenset()) - new_data
+        initializes = service.role is Role.DATABASE and not spec.data <= kept_data
+        # A new database first runs a temporary server, which an early check would find.
+        is_early = not ((initializes or running is None) and service.name in awaited)
+        if has_start_interval and is_early:
             spec = spec.with_template(with_early_check(spec.template, image))
+        if initializes:
+            spec = spec.with_template(with_time_to_initialize(spec.template, image, has_start_interval))
         return replace(service, spec=spec)
 
     new = {name: changed(service) for name, service in plan.services.items() if service.is_new_version}
@@ -47,21 +57,41 @@ def with_image_check(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
     return with_order(spec.with_labels({IMAGE_CHECK_LABEL: "true"}), lifecycle)
 
 
+def effective_check(template: TaskTemplate, image: ImageConfig) -> Mapping[str, int]:
+    """Returns the durations of a service's health check, with those of its image as defaults."""
+    written = template.container.get("Healthcheck") or {}
+    return {**image.durations, **{key: value for key, value in written.items() if value}}
+
+
+def with_durations(template: TaskTemplate, **durations: Optional[int]) -> TaskTemplate:
+    return template.with_container(Healthcheck={**(template.container.get("Healthcheck") or {}), **durations})
+
+
 def with_early_check(template: TaskTemplate, image: ImageConfig) -> TaskTemplate:
-    own = template.container.get("Healthcheck") or {}
-    check = {**image.durations, **{key: value for key, value in own.items() if value}}
+    check = effective_check(template, image)
     interval = check.get("Interval") or DEFAULT_INTERVAL
     if check.get("StartInterval") or interval <= START_INTERVAL:
         return template
     # Docker uses the start interval only in the start period, in which failures do not count.
-    early = {**own, "StartInterval": START_INTERVAL, "StartPeriod": check.get("StartPeriod") or interval}
-    return template.with_container(Healthcheck=early)
+    period = check.get("StartPeriod") or interval
+    return with_durations(template, StartInterval=START_INTERVAL, StartPeriod=period)
 
 
-def without_early_check(running: TaskTemplate, written: TaskTemplate) -> TaskTemplate:
-    check, own = (template.container.get("Healthcheck") or {} for template in (running, written))
-    if check.get("StartInterval") != START_INTERVAL:
+def with_time_to_initialize(
+    template: TaskTemplate, image: ImageConfig, has_start_interval: bool
+) -> TaskTemplate:
+    check = effective_check(template, image)
+    if has_start_interval and not check.get("StartPeriod") and not check.get("StartInterval"):
+        # Otherwise the start period would make Docker run the check every 5 seconds.
+        template = with_durations(template, StartInterval=check.get("Interval") or DEFAULT_INTERVAL)
+    return with_durations(template, StartPeriod=INITIALIZATION_PERIOD)
+
+
+def with_written_timing(running: TaskTemplate, written: TaskTemplate) -> TaskTemplate:
+    """Returns a running template without the durations that this module has set."""
+    check, wanted = (template.container.get("Healthcheck") or {} for template in (running, written))
+    if check.get("StartInterval") != START_INTERVAL and check.get("StartPeriod") != INITIALIZATION_PERIOD:
         return running
-    return running.with_container(
-        Healthcheck={**check, "StartInterval": 0, "StartPeriod": own.get("StartPeriod")}
+    return with_durations(
+        running, StartInterval=wanted.get("StartInterval"), StartPeriod=wanted.get("StartPeriod")
     )

@@ -5,10 +5,12 @@ import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Action, Notice, Plan
-from model.mounts import DISPOSABLE_LABEL, is_disposable
+from model.mounts import DISPOSABLE_LABEL, is_disposable, is_inside
 from model.service import Lifecycle
 from model.spec import ServiceSpec
+from model.swarm import Swarm
 
 
 def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
@@ -25,17 +27,21 @@ def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
     ]
 
 
-def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[Notice]:
-    """Yields a warning for each of `paths`, the image's VOLUME paths, that has no mount at exactly that
-    path."""
+def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -> Iterator[Notice]:
+    """Yields a warning for each VOLUME path of the image that may get data, and has no mount."""
     key = spec.name.removeprefix(f"{spec.stack}_")
-    covered = {posixpath.normpath(mount.target) for mount in spec.template.mounts}
-    for path in sorted({posixpath.normpath(path) for path in paths} - covered):
+    mounts = {posixpath.normpath(mount.target): mount for mount in spec.template.mounts}
+    for path in sorted({posixpath.normpath(path) for path in image.paths} - mounts.keys()):
+        below = {target: mount for target, mount in sorted(mounts.items()) if is_inside(target, path)}
+        if stays_empty(path, below, spec, image):
+            continue
+
         volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
-        below = [target for target in sorted(covered) if target.startswith(f"{path}/")]
+        # A program would not find the files of a mount that has moved.
+        empty = [target for target, mount in below.items() if mount.name and not swarm.has_data(mount.name)]
         instead = (
-            f". Some images, such as postgres:18, need the mount at {below[0]} moved to {path} instead"
-            if below
+            f". Some images, such as postgres:18, need the mount at {empty[0]} moved to {path} instead"
+            if empty
             else ""
         )
         yield Notice(
@@ -45,3 +51,15 @@ def image_volume_warnings(spec: ServiceSpec, paths: Iterable[str]) -> Iterator[N
             " data of earlier tasks. If that data does not matter, mount a tmpfs at the path, or give the"
             f" service the label {DISPOSABLE_LABEL}=true{instead}"
         )
+
+
+def stays_empty(path: str, mounts_below: Iterable[str], spec: ServiceSpec, image: ImageConfig) -> bool:
+    """Returns whether the settings of an official database image keep its data out of a VOLUME path."""
+    if path == "/data/configdb":
+        # https://www.mongodb.com/docs/manual/reference/program/mongod/#std-option-mongod.--configsvr
+        return "--configsvr" not in " ".join(spec.template.command)
+
+    # https://github.com/docker-library/docs/blob/master/postgres/README.md#pgdata
+    variables = dict(entry.partition("=")[::2] for entry in (*image.environment, *spec.template.environment))
+    data = posixpath.normpath(variables.get("PGDATA", ""))
+    return any(data == target or is_inside(data, target) for target in mounts_below)

@@ -40,18 +40,11 @@ class Condition(Enum):
 class Role(Enum):
     """What a service is to the others. sites.py decides."""
 
-    # It has data, and another service needs it. A rollback does not downgrade it.
+    # It has data, and nothing shows that it is an application. Two of its tasks must not run at once.
     DATABASE = auto()
-    # It looks like a database, but has no data or no known client.
-    STORE = auto()
     # Its volumes are likely to have only files such as uploads.
     APPLICATION = auto()
     OTHER = auto()
-
-    @property
-    def keeps_state(self) -> bool:
-        """Whether two of its tasks must not run at once."""
-        return self in (Role.DATABASE, Role.STORE)
 
 
 Needs = Mapping[str, Condition]
@@ -82,8 +75,13 @@ class ServicePlan:
     gets_login: bool = True
     # Whether the service is unchanged and was already failing. Such a service does not fail the deployment.
     was_failing: bool = False
+    # Whether an earlier deployment has changed the service, and has not confirmed it as healthy.
+    is_unproven: bool = False
+    # Whether the service has listened on a port. None if that is unknown.
+    has_listened: Optional[bool] = None
+    is_built: bool = False
     role: Role = Role.OTHER
-    # For a service that takes requests: the other servers of its site.
+    # For a service that takes requests: the other servers that are known to belong to its site.
     behind: frozenset[str] = frozenset()
     # The IDs of the service's tasks that are running on a node that does not have the service's volume.
     misplaced: frozenset[str] = frozenset()
@@ -91,6 +89,17 @@ class ServicePlan:
     @property
     def name(self) -> str:
         return self.spec.name
+
+    @property
+    def has_changed(self) -> bool:
+        """Whether its tasks differ from those of the last successful deployment."""
+        return self.action.changes_tasks or self.is_unproven
+
+    @property
+    def must_listen(self) -> bool:
+        """Whether its new tasks count as healthy only once they listen on a port."""
+        is_server = bool(self.has_listened) and self.lifecycle is not Lifecycle.ONE_OFF
+        return is_server and self.has_changed and self.spec.may_listen and not self.spec.has_health_check
 
 
 @dataclass(frozen=True)

@@ -47,14 +47,16 @@ def outage_warnings(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
     fronts = [
         service
         for service in plan.services.values()
-        if service.spec.takes_requests and service.spec.replicas and not service.role.keeps_state
-        if not service.spec.label(INGRESS_LABEL)
+        if service.spec.takes_requests and service.spec.replicas and not service.spec.label(INGRESS_LABEL)
+        if service.spec.is_routed or service.role is not Role.DATABASE
     ]
     for service in plan.services.values():
         sites = [front.spec for front in fronts if front is service or service.name in front.behind]
-        if service.role.keeps_state and service.spec.is_routed:
-            sites.append(service.spec)
-        if sites and (text := outage_of(service, sites[0], swarm)):
+        # Its clients may name it in their images, which are not searched.
+        has_clients = service.has_listened and not service.spec.label(INGRESS_LABEL)
+        if (sites or has_clients) and (
+            text := outage_of(service, sites[0] if sites else service.spec, swarm)
+        ):
             yield Notice(text)
 
 
@@ -69,16 +71,15 @@ def outage_of(service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
     is_rolling = 0 < spec.update_config.get("Parallelism", 1) < tasks
     if not (is_new or is_stopped) or (is_rolling and spec.has_health_check):
         return ""
+
     at = f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
     site = next((f"https://{url}" for url in urls_of(front)), f"the requests to {front.name}")
     what = f"{'each' if is_new else 'this'} release of {at} interrupts {site}"
     accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
-    if service.role.keeps_state or (spec.data and service.role is not Role.APPLICATION):
-        return (
-            ""
-            if is_new
-            else f"{what}, because it may be a database, whose old task must stop first. {accept}"
-        )
+    if service.role is Role.DATABASE:
+        why = "it may be a database, whose old task must stop first"
+        return "" if is_new else f"{what}, because {why}. {accept}"
+
     resources = [] if is_rolling else list(exclusive_resources(spec))
     reasons, edits = [reason for reason, _ in resources], []
     if not spec.has_health_check:

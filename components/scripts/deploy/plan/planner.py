@@ -14,11 +14,11 @@ from deploy.plan.continuity import continuity_refusals, continuity_warnings
 from deploy.plan.drafts import Draft, draft_services, settings_warnings, written_specs
 from deploy.plan.folders import folder_refusals, keep_volumes
 from deploy.plan.networks import plan_networks
-from deploy.plan.operations import Condition, Needs, Plan, ServicePlan, with_dependencies
+from deploy.plan.operations import Action, Condition, Needs, Plan, ServicePlan, with_dependencies
 from deploy.plan.order import extra_seconds, order_of
 from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
 from deploy.plan.placement import Placement, place
-from deploy.plan.pre_start import has_pending_steps, plan_steps
+from deploy.plan.pre_start import has_pending_steps, has_run_other_steps, plan_steps
 from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
 from deploy.plan.routes import label_warnings, route_refusals, withdrawn_definitions
 from deploy.plan.sites import Sites
@@ -144,9 +144,13 @@ def plan_services(
         service = plan_service(request, swarm, facts, draft, placement, needs[draft.name], sites)
         if file["services"][draft.key].get("pre_start"):
             service = replace(service, spec=service.spec.with_labels({PRE_START_LABEL: "true"}))
-        if has_pending_steps(file, draft) and service.spec.replicas == 0:
+        if has_pending_steps(file, facts, draft) and service.spec.replicas == 0:
             service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: "true"}))
-        elif has_pending_steps(file, draft):
+        elif has_pending_steps(file, facts, draft):
+            has_other_files = has_run_other_steps(facts.begun_steps, draft.spec) and service.spec.mounted
+            if has_other_files and not service.is_new_version:
+                # Its tasks may have loaded the files that the other version's steps wrote.
+                service = replace(service, action=Action.RESTART, is_forced=True, is_skipped=False)
             steps = plan_steps(request, swarm, file, facts.lookups, draft.key, service)
             services.update({step.name: step for step in steps})
             service = replace(service, needs={steps[-1].name: Condition.COMPLETED})

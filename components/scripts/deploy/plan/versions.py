@@ -26,6 +26,7 @@ from shared.service_labels import (
     IMAGE_LABEL,
     REDEPLOY_LABEL,
     STACK_LABEL,
+    VERSION_LABEL,
 )
 
 LONGEST_CONTENT_NAME = 64
@@ -82,7 +83,26 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
         for key, content in versions_of(request, kind, swarm.created_at):
             file[kind][key] = {"external": True, "name": content.name}
             contents.append(content)
+    if not is_redeployed(request, running):
+        for key, service in services.items():
+            services[key] = with_running_image(file, service, running.get(request.scoped(key)))
     return Resolved(file, contents, refusals, list(mixed_builds(request, file)), lookups)
+
+
+def with_running_image(
+    file: compose.File, service: compose.Service, running: Optional[Service]
+) -> compose.Service:
+    """Keeps the running reference if only the image's tag is new, so that the tasks keep running."""
+    if running is None:
+        return service
+    kept = service.copy()
+    kept["image"] = running.spec.label(DOCKER_IMAGE_LABEL)
+    is_same_image = "@" in kept["image"] and without_tag(kept["image"]) == without_tag(service["image"])
+    return kept if is_same_image and version_of(file, kept) == running.spec.label(VERSION_LABEL) else service
+
+
+def without_tag(image: str) -> str:
+    return re.sub(r":[\w.-]+@", "@", image)
 
 
 def is_from_registry_of(tag: str, service: Service) -> bool:

@@ -1,30 +1,29 @@
 """Verifies that the URLs of a stack reach its services, and that other stacks' URLs still work."""
 
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Optional
 
 from checks.proxy import Problem, Proxy, addresses_of
+from client.containers import local_node_id
 from client.inspect import poll_stack
 from deploy.apply.monitor import Monitor, Watched
-from deploy.apply.report import log_of
+from deploy.apply.ports import describe, how_to_bind
 from deploy.console import Console
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
 from deploy.plan.traefik_labels import route_id
+from deploy.verify.statuses import SLOW_SECONDS, StatusCheck
+from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
 from model.exposure import key_of
-from model.service import Lifecycle
 from model.swarm import Availability, Swarm
 from model.traefik import Route, is_enabled, routes_of
-from shared.engine import ask
-from shared.progress import WAIT_SECONDS, retry, wait_until
+from shared.progress import WAIT_SECONDS, wait_until
 from shared.service_labels import INGRESS_LABEL
 
 PAUSE_SECONDS = 0.3
 CERTIFICATE_SECONDS = 90
-# After this long, the progress says what the deployment waits for.
-SLOW_SECONDS = 3
 # The problems of a site that may still be starting.
 SYMPTOMS = {
     Problem.NOT_LISTENING: "nothing listens on its port",
@@ -41,7 +40,11 @@ class RouteCheck:
         self.console = console
         self.request = request
         self.swarm = swarm
+        self.plan = plan
         self.routes = plan.routes
+        # The routes that have failed the deployment, and those whose failure is only a warning.
+        self.failed: list[Route] = []
+        self.excused: list[Route] = []
         specs = [service.spec for service in plan.services.values()]
         running = swarm.ingress.spec if swarm.ingress else None
         planned = next((spec for spec in specs if spec.label(INGRESS_LABEL)), running)
@@ -56,8 +59,7 @@ class RouteCheck:
             self.neighbours = self.working_neighbours(Proxy(running))
 
     def has_local_proxy(self) -> bool:
-        info = retry(self.console.who, lambda: ask("GET", "/info"))
-        manager = self.swarm.node(info["Swarm"]["NodeID"])
+        manager = self.swarm.node(local_node_id())
         if manager and manager.availability is Availability.DRAIN:
             self.console.warn("the routes were not tried, as the first manager is drained and has no proxy")
             return False
@@ -72,53 +74,76 @@ class RouteCheck:
         broken = proxy.problems(routes)
         return [route for route in routes if route not in broken]
 
-    def errors(self, monitor: Monitor, before_poll: Callable[[], None]) -> list[str]:
+    def errors(self, monitor: Monitor, statuses: StatusCheck, before_poll: Callable[[], None]) -> list[str]:
         """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
         if self.proxy is None:
             return []
         start, pending, announced = time.monotonic(), list(self.routes), ""
         self.began = time.time()
         while problems := self.proxy.problems(pending):
-            seconds, pending = time.monotonic() - start, list(problems)
+            seconds = time.monotonic() - start
             monitor.poll()
-            if any(seconds >= self.patience(monitor, route, problems[route]) for route in pending):
+            excuses = {route: self.excuse(statuses, route, problem) for route, problem in problems.items()}
+            limits = {
+                route: self.patience(monitor, statuses, route, problem) for route, problem in problems.items()
+            }
+            overdue = [route for route in problems if seconds >= limits[route]]
+            if any(not excuses[route] for route in overdue):
                 self.console.say(f"waited {seconds:.0f} s for the proxy to reach the services")
-                errors = [self.explain(self.proxy, monitor, route, problems[route]) for route in pending]
-                return [*errors, *self.logs(monitor, problems)]
-            progress = self.progress(monitor, pending[0], problems[pending[0]])
-            if seconds > SLOW_SECONDS and progress != announced:
-                self.console.say(announced := progress)
+                unexcused = {route: problem for route, problem in problems.items() if not excuses[route]}
+                return self.fail(self.proxy, monitor, unexcused)
+
+            for route in overdue:
+                self.console.warn(
+                    f"https://{route.url} fails ({SYMPTOMS[problems[route]]}), but {excuses[route]}"
+                )
+            self.excused += overdue
+            pending = [route for route in problems if route not in overdue]
+            for route in pending[:1] if seconds > SLOW_SECONDS else []:
+                progress = self.progress(monitor, route, problems[route], limits[route])
+                if progress != announced:
+                    self.console.say(announced := progress)
             before_poll()
             time.sleep(PAUSE_SECONDS)
         return self.broken_neighbours(self.proxy)
 
-    def progress(self, monitor: Monitor, route: Route, problem: Problem) -> str:
-        names = ", ".join(own.spec.name for own in suspects(monitor, route, problem)) or route.service
+    def excuse(self, statuses: StatusCheck, route: Route, problem: Problem) -> str:
+        changed = {service.name for service in statuses.changes_behind(route.service)}
+        if problem not in SYMPTOMS or (problem is Problem.NOT_LISTENING and route.service in changed):
+            return ""
+        return statuses.excuse(f"https://{route.url}", route.service)
+
+    def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, Problem]) -> list[str]:
+        self.failed = list(problems)
+        errors = [self.explain(proxy, monitor, route, problem) for route, problem in problems.items()]
+        servers = [server for pair in problems.items() for server in self.suspects(monitor, *pair)]
+        return [*errors, *logs_of(self.console, monitor, servers, self.began)]
+
+    def progress(self, monitor: Monitor, route: Route, problem: Problem, seconds: float) -> str:
+        servers = self.suspects(monitor, route, problem)
+        names = ", ".join(server.spec.name for server in servers) or route.service
         symptom = SYMPTOMS.get(problem, "the proxy has no route yet")
-        seconds = self.patience(monitor, route, problem)
         return f"waits for {names} to serve https://{route.url}, for up to {seconds} s: {symptom}"
 
-    def patience(self, monitor: Monitor, route: Route, problem: Problem) -> float:
-        """Returns how many seconds to wait for a problem to clear. Without a health check, a program that is
-        still starting cannot be distinguished from a program that listens on the wrong port."""
+    def patience(self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: Problem) -> float:
+        """Returns how many seconds to wait for a problem to clear."""
+        port = monitor.ports.problem_of(route.service)
+        if problem is Problem.NOT_LISTENING and port and port.is_permanent:
+            return 0
+        if self.excuse(statuses, route, problem):
+            is_repair = self.suspects(monitor, route, problem) and not statuses.stopped_behind(route.service)
+            return min(self.request.seconds, WAIT_SECONDS) if is_repair else 0
         return self.request.seconds if self.may_be_starting(monitor, route, problem) else WAIT_SECONDS
 
     def may_be_starting(self, monitor: Monitor, route: Route, problem: Problem) -> bool:
-        changed = suspects(monitor, route, problem)
-        # Earlier exits have been excused, for example because the database was starting.
-        if any(task.state_since > self.began for own in changed for task in own.exits.values()):
-            return False
-        return problem in SYMPTOMS and any(not own.spec.has_health_check for own in changed)
+        return problem in SYMPTOMS and may_be_starting(self.suspects(monitor, route, problem), self.began)
 
-    def logs(self, monitor: Monitor, problems: Mapping[Route, Problem]) -> Iterator[str]:
-        found = {own.spec.name: own for pair in problems.items() for own in suspects(monitor, *pair)}
-        for name in sorted(found.keys() & monitor.services.keys()):
-            exits = [task for task in found[name].exits.values() if task.state_since > self.began]
-            for task in (exits or monitor.services[name].live_tasks)[-1:]:
-                log = log_of(self.console, task)
-                state = f", and has exited ({task.error or 'status 0'})" if exits else ""
-                yield f"{name} was updated{state}. Its log {'ends with:' if log else 'is empty.'}"
-                yield from log
+    def suspects(self, monitor: Monitor, route: Route, problem: Problem) -> list[Watched]:
+        """Returns the servers that this deployment has changed, and that can cause a route's problem."""
+        if problem in (Problem.BAD_GATEWAY, Problem.TIMEOUT):
+            return changed_servers(monitor, may_be_behind(self.plan, route.service))
+        is_involved = problem in SYMPTOMS or monitor.watched[route.service].exits
+        return changed_servers(monitor, [self.plan.services[route.service]]) if is_involved else []
 
     def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: Problem) -> str:
         at = f"services.{key_of(route.service, self.request.name)}"
@@ -135,6 +160,9 @@ class RouteCheck:
             Problem.BAD_GATEWAY: f"{at} runs, but responds that it does not reach its backend",
             Problem.TIMEOUT: f"the requests to {at} hang",
         }
+        port = monitor.ports.problem_of(route.service)
+        if problem is Problem.NOT_LISTENING and port and port.socket:
+            return f"https://{route.url} does not reach {at}: {describe(port)}. {how_to_bind(port.socket)}"
         is_slow = self.may_be_starting(monitor, route, problem)
         limit = self.request.setting("timeoutSeconds")
         advice = f". If the program needs longer to start, raise `{limit}`" if is_slow else ""
@@ -186,17 +214,3 @@ class RouteCheck:
             self.console.warn(
                 f"{host} has no certificate yet; 'docker service logs {proxy.spec.name}' says why"
             )
-
-
-def suspects(monitor: Monitor, route: Route, problem: Problem) -> list[Watched]:
-    """Returns the services of a site that this deployment has changed, and that can cause its problem."""
-    front = monitor.watched[route.service]
-    names = [route.service]
-    if problem in (Problem.BAD_GATEWAY, Problem.TIMEOUT):
-        # If the compose file does not say what the backend is, it may be any other service.
-        names += sorted(front.plan.behind or monitor.watched.keys() - {route.service})
-    site = (monitor.watched[name] for name in names)
-    changed = [
-        own for own in site if own.plan.action.changes_tasks and own.lifecycle is not Lifecycle.ONE_OFF
-    ]
-    return changed if problem in SYMPTOMS or front.exits else []

@@ -1,0 +1,77 @@
+"""Remembers which services listen on a port, so that one that no longer does is noticed.
+
+Deployments and the leader's timer write the record. It is a config of the swarm, because a label would need
+a second update of the service, which overwrites the spec that Docker's own rollback restores.
+"""
+
+from collections.abc import Collection, Mapping, Sequence
+
+from client.containers import local_node_id, ports_of
+from client.inspect import list_objects
+from client.parse import parse_services
+from client.state import State, find_config
+from model.service import Lifecycle, Service
+from shared.engine import EngineError
+from shared.progress import retry
+from shared.service_labels import OWNER_LABEL
+
+CONFIG = "digitalocean-swarm-listening"
+CONFLICT = 409
+
+# For the ID of each service that has listened: the IDs of its tasks that were seen listening.
+Record = Mapping[str, Sequence[str]]
+
+
+def read_record() -> Record:
+    return State(CONFIG, find_config(CONFIG)).value
+
+
+def may_listen(service: Service) -> bool:
+    spec = service.spec
+    return bool(spec.label(OWNER_LABEL)) and spec.may_listen and service.lifecycle is not Lifecycle.ONE_OFF
+
+
+def record_all(who: str) -> None:
+    """Observes all stacks, which catches servers that start listening only after their first deployment."""
+    tasks = list_objects(who, "tasks", node=[local_node_id()])
+    services = parse_services(list_objects(who, "services"), tasks).values()
+    record_listening(who, services, is_complete=True)
+
+
+def record_listening(who: str, services: Collection[Service], is_complete: bool = False) -> dict[str, bool]:
+    """Observes services, and returns by name whether each listens or has listened. Those of which that is
+    unknown are left out. is_complete: whether the swarm has no other services."""
+    observed = {service.id: observe(service) for service in services}
+
+    def attempt() -> Record:
+        state = State(CONFIG, find_config(CONFIG))
+        record = {key: tasks for key, tasks in state.value.items() if key in observed or not is_complete}
+        for service in services:
+            update(record, service, observed[service.id])
+        state.write(record)
+        return record
+
+    try:
+        record = retry(who, attempt)
+    except EngineError as error:
+        # Another deployment has just created the config.
+        if error.status != CONFLICT:
+            raise
+        record = retry(who, attempt)
+    known = (service for service in services if service.id in record or observed[service.id])
+    return {service.name: service.id in record for service in known}
+
+
+def observe(service: Service) -> Mapping[str, bool]:
+    """Returns whether each task on this node listens, by its ID."""
+    ports = {task.id: ports_of(task) for task in service.tasks if task.is_running and may_listen(service)}
+    return {key: bool(found) for key, found in ports.items() if found is not None}
+
+
+def update(record: dict[str, Sequence[str]], service: Service, observed: Mapping[str, bool]) -> None:
+    listening = {key for key, listens in observed.items() if listens}
+    if listening:
+        earlier = {task.id for task in service.live_tasks}.intersection(record.get(service.id, ()))
+        record[service.id] = sorted(listening | earlier)
+    elif not may_listen(service) or (observed and service.spec.has_health_check):
+        record.pop(service.id, None)

@@ -1,0 +1,86 @@
+"""Follows whether the new tasks of a deployment listen, and on the right address."""
+
+import time
+from dataclasses import dataclass, replace
+from typing import Optional
+
+from client.containers import container_of
+from deploy.plan.operations import ServicePlan
+from model.service import Service, Task
+from model.sockets import Socket, open_ports, wrongly_bound
+from model.traefik import INGRESS_NETWORK, port_of, urls_of
+
+# Some programs run a temporary server on another address while they set themselves up.
+WRONG_ADDRESS_SECONDS = 15
+
+
+@dataclass(frozen=True)
+class PortProblem:
+    task: Task
+    # The socket of a routed port that the proxy cannot reach. None if the task listens on no port.
+    socket: Optional[Socket]
+    since: float
+
+    @property
+    def is_permanent(self) -> bool:
+        return self.socket is not None and time.monotonic() - self.since >= WRONG_ADDRESS_SECONDS
+
+
+class PortMonitor:
+    def __init__(self) -> None:
+        # The IDs of the tasks that need no further observation.
+        self.ready: set[str] = set()
+        # By service name and task ID.
+        self.problems: dict[str, dict[str, PortProblem]] = {}
+
+    def problem_of(self, name: str) -> Optional[PortProblem]:
+        return min(self.problems.get(name, {}).values(), key=lambda problem: problem.since, default=None)
+
+    def observe(self, service: Service, plan: ServicePlan) -> None:
+        earlier = self.problems.pop(service.name, {})
+        if not plan.must_listen and not urls_of(plan.spec):
+            return
+
+        problems = self.problems[service.name] = {}
+        for task in service.live_tasks:
+            if task.has_process and task.id not in self.ready and service.is_current(task):
+                problem = self.problem_in(task, plan)
+                if problem:
+                    known = earlier.get(task.id, problem)
+                    problems[task.id] = (
+                        replace(problem, since=known.since) if known.socket == problem.socket else problem
+                    )
+
+    def problem_in(self, task: Task, plan: ServicePlan) -> Optional[PortProblem]:
+        container = container_of(task)
+        sockets = container.sockets() if container else None
+        if container is None or sockets is None:
+            return None
+
+        routed = {port_of(plan.spec, url) for url in urls_of(plan.spec)} - {0}
+        address = container.addresses.get(INGRESS_NETWORK)
+        socket = wrongly_bound(sockets, sorted(routed), address) if address else None
+        # Until its health check has passed, a server on the loopback address may be a temporary one.
+        if socket and (task.is_running or not socket.address.is_loopback):
+            return PortProblem(task, socket, time.monotonic())
+
+        ports = open_ports(sockets)
+        if ports and routed <= set(ports):
+            self.ready.add(task.id)
+        is_silent = plan.must_listen and not ports and not container.has_health_check
+        return PortProblem(task, None, time.monotonic()) if is_silent else None
+
+
+def describe(problem: PortProblem) -> str:
+    if problem.socket:
+        return f"it listens only on {problem.socket}, which the proxy cannot reach"
+    return "it runs, but does not listen on any port, although its earlier version did"
+
+
+def how_to_bind(socket: Socket) -> str:
+    if socket.address.is_loopback:
+        return "Let the program listen on 0.0.0.0. Many take the address from `HOST` or `HOSTNAME`."
+    return (
+        "Let the program listen on 0.0.0.0. If it takes the address from `HOSTNAME`, as Next.js does, add"
+        " `HOSTNAME: 0.0.0.0` to its `environment`."
+    )

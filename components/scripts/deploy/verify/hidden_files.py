@@ -1,0 +1,176 @@
+"""Warns if a volume hides the changed files of a new image. Docker fills a volume from an image only once."""
+
+import hashlib
+import posixpath
+import subprocess
+import tarfile
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import Optional
+from urllib.parse import quote, unquote
+
+from client.containers import container_of
+from deploy.apply.journal import HIDDEN_FILES
+from deploy.apply.monitor import Monitor
+from deploy.console import Console
+from deploy.model.facts import ImageConfig
+from deploy.plan.operations import Role, ServicePlan
+from model.exposure import key_of
+from model.mounts import is_inside
+from model.spec import Mount, ServiceSpec
+from shared.engine import EngineError, ask
+from shared.service_labels import PRE_START_LABEL
+
+COPY_SECONDS = 20
+# How many of the changed files are compared with the volume's.
+MOST_FILES = 5
+ADVICE = (
+    "Mount the volume only where the program writes. If another service needs the image's files, keep them"
+    " at another path in the image, and copy them in `pre_start`: see docs/data.md"
+)
+
+# The hash of each file's content, by its path in the container.
+Files = Mapping[str, str]
+
+
+class UnreadableError(Exception):
+    pass
+
+
+class HiddenFiles:
+    """before: the specs of the last successful deployment."""
+
+    def __init__(
+        self,
+        console: Console,
+        monitor: Monitor,
+        before: Mapping[str, ServiceSpec],
+        images: Mapping[str, ImageConfig],
+    ) -> None:
+        self.console = console
+        self.monitor = monitor
+        self.before = before
+        self.images = images
+        # The files that earlier deployments have found hidden stay so, although they do not change again.
+        self.earlier: dict[str, dict[str, str]] = {}
+        for name, digest, path in (entry.split(":") for entry in HIDDEN_FILES.read()):
+            self.earlier.setdefault(name, {})[unquote(path)] = digest
+
+    def report(self) -> None:
+        plans = [
+            watched.plan for name, watched in sorted(self.monitor.watched.items()) if name in self.before
+        ]
+        with ThreadPoolExecutor() as pool:
+            found = list(zip(plans, pool.map(self.check, plans)))
+        HIDDEN_FILES.replace(
+            f"{plan.name}:{digest}:{quote(path)}" for plan, files in found for path, digest in files.items()
+        )
+
+    def check(self, plan: ServicePlan) -> Files:
+        """Warns about one service, and returns its hidden files."""
+        old, earlier = self.before[plan.name], self.earlier.get(plan.name, {})
+        mounts = [
+            mount
+            for mount in plan.spec.template.mounts
+            if mount.kind == "volume" and mount.name in old.mounted and plan.spec.replicas
+        ]
+        is_new_image = old.template.image != plan.spec.template.image
+        if not mounts or not (is_new_image or earlier):
+            return {}
+
+        at = f"services.{key_of(plan.name, plan.spec.stack)}"
+        try:
+            hidden = self.hidden_files(plan, mounts, earlier)
+        except (UnreadableError, EngineError) as error:
+            if plan.is_built and not self.warn_of_working_dir(at, plan, mounts):
+                self.console.say(f"note: {at}: could not check whether a volume hides changed files: {error}")
+            return earlier
+        if hidden:
+            path = min(hidden)
+            self.console.warn(
+                f"{at}: the volume {volume_at(mounts, path)} hides changed files of its image, such as"
+                f" {path}, so their new version is not live. {ADVICE}"
+            )
+        elif is_new_image:
+            self.warn_of_working_dir(at, plan, mounts)
+        return hidden
+
+    def hidden_files(self, plan: ServicePlan, mounts: Sequence[Mount], earlier: Files) -> Files:
+        service = self.monitor.services.get(plan.name)
+        container = next(filter(None, map(container_of, service.live_tasks if service else [])), None)
+        if container is None:
+            raise UnreadableError("it does not run on the first manager")
+
+        old_image, new_image = self.before[plan.name].template.image, plan.spec.template.image
+        changed = {path: digest for path, digest in earlier.items() if volume_at(mounts, path)}
+        if old_image != new_image:
+            folders = [mount.target for mount in mounts]
+            new = files_of_image(new_image, folders)
+            old = files_of_image(old_image, folders) if new else {}
+            changed = {
+                path: digest for path, digest in new.items() if old.get(path) != digest or path in changed
+            }
+
+        # A `pre_start` step or the image's entrypoint may have copied them.
+        paths = sorted(changed, key=lambda path: (path not in earlier, path))[:MOST_FILES]
+        return {
+            path: changed[path] for path in paths if files_at(container.id, path).get(path) != changed[path]
+        }
+
+    def warn_of_working_dir(self, at: str, plan: ServicePlan, mounts: Sequence[Mount]) -> bool:
+        """An entrypoint such as that of WordPress fills an empty volume from another folder of the image."""
+        image = self.images.get(plan.spec.template.image, ImageConfig())
+        folder = plan.spec.template.container.get("Dir") or image.working_dir
+        volume = volume_at(mounts, folder) if folder else None
+        if not (volume and plan.is_built) or plan.role is Role.DATABASE or plan.spec.label(PRE_START_LABEL):
+            return False
+        self.console.warn(
+            f"{at} was rebuilt, but the volume {volume} covers its working directory {folder}. Unless its"
+            f" entrypoint updates the files there, their new version is not live. {ADVICE}"
+        )
+        return True
+
+
+def volume_at(mounts: Sequence[Mount], path: str) -> Optional[str]:
+    covering = [mount for mount in mounts if is_inside(f"{path}/", posixpath.normpath(mount.target))]
+    return max(covering, key=lambda mount: len(mount.target)).name if covering else None
+
+
+def files_of_image(image: str, folders: Sequence[str]) -> Files:
+    """Reads the files through a container that never starts."""
+    body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": {"NetworkMode": "none"}}
+    container = ask("POST", "/containers/create", body)["Id"]
+    try:
+        return {path: digest for folder in folders for path, digest in files_at(container, folder).items()}
+    finally:
+        ask("DELETE", f"/containers/{container}", v="true")
+
+
+def files_at(container: str, path: str) -> Files:
+    """Returns the file at a path, or those in the folder. Empty if the container has neither."""
+    path = posixpath.normpath(path)
+    command = ["timeout", str(COPY_SECONDS), "docker", "cp", f"{container}:{path}", "-"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+        try:
+            with tarfile.open(fileobj=process.stdout, mode="r|") as archive:
+                files = {
+                    posixpath.join(posixpath.dirname(path), entry.name): hash_of_entry(archive, entry)
+                    for entry in archive
+                    if entry.isfile()
+                }
+        except tarfile.TarError:
+            files = {}
+        error = process.communicate()[1].decode(errors="replace").strip()
+    if process.returncode and not any(
+        text in error for text in ("Could not find the file", "No such container:path")
+    ):
+        raise UnreadableError(error or f"reading {path} took more than {COPY_SECONDS} s")
+    return files
+
+
+def hash_of_entry(archive: tarfile.TarFile, entry: tarfile.TarInfo) -> str:
+    digest, file = hashlib.sha256(), archive.extractfile(entry)
+    for part in iter(partial(file.read, 2**20), b"") if file else ():
+        digest.update(part)
+    return digest.hexdigest()

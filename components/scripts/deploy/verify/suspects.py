@@ -1,0 +1,53 @@
+"""Finds the services of a deployment that may have caused a URL's failure."""
+
+from collections.abc import Iterator, Sequence
+
+from deploy.apply.monitor import Monitor, Watched
+from deploy.apply.report import log_of
+from deploy.console import Console
+from deploy.plan.operations import Plan, ServicePlan
+from model.service import Lifecycle
+
+
+def may_be_behind(plan: Plan, front: str) -> list[ServicePlan]:
+    """Returns the services that may take part in a response of `front`. Any configuration in an image may
+    name a service, so only one that listens on no port and shares no files is ruled out."""
+
+    def shares_files(service: ServicePlan) -> bool:
+        others = (other for other in plan.services.values() if other is not service)
+        return any(service.spec.mounted & other.spec.mounted for other in others if not other.spec.is_step)
+
+    named = {front, *plan.services[front].behind}
+    return [
+        service
+        for service in plan.services.values()
+        if service.name in named or service.has_listened is not False or shares_files(service)
+    ]
+
+
+def changed_servers(monitor: Monitor, services: Sequence[ServicePlan]) -> list[Watched]:
+    watched = (monitor.watched[service.name] for service in services)
+    return [
+        server
+        for server in watched
+        if server.plan.has_changed and server.spec.replicas and server.lifecycle is not Lifecycle.ONE_OFF
+    ]
+
+
+def may_be_starting(servers: Sequence[Watched], since: float) -> bool:
+    """Without a health check, a program that is still starting cannot be told from one that is broken.
+    since: the Unix time before which exits have been excused, for example as a database was starting."""
+    if any(task.state_since > since for server in servers for task in server.exits.values()):
+        return False
+    return any(not server.spec.has_health_check for server in servers)
+
+
+def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> Iterator[str]:
+    found = {server.spec.name: server for server in servers}
+    for name in sorted(found.keys() & monitor.services.keys()):
+        exits = [task for task in found[name].exits.values() if task.state_since > since]
+        for task in (exits or monitor.services[name].live_tasks)[-1:]:
+            log = log_of(console, task)
+            state = f", and has exited ({task.error or 'status 0'})" if exits else ""
+            yield f"{name} was updated{state}. Its log {'ends with:' if log else 'is empty.'}"
+            yield from log

@@ -1,0 +1,104 @@
+/** A URL that worked before a release must work after it. `place` is the part of a service that chooses its node. */
+import * as assert from "node:assert/strict";
+
+import { deployDirectly, type DirectStack } from "../direct-stack";
+import { shell } from "../workloads";
+import { assertStatus, forwardingTo, limit, routed, serving, servingFrom } from "./app";
+
+export async function serverError(stack: DirectStack, place: object = {}): Promise<void> {
+  const file = (script: string, more: object = {}) => ({
+    services: { a: shell(script, { ...routed(stack), ...place, ...more }) },
+  });
+  await stack.deploy(file(serving(200)));
+
+  const log = await stack.fails(file(serving(500)), limit(stack));
+  assert.match(log, /responds with 500, but it worked before[^]*allow-5xx[^]*The stack was rolled back/);
+  assert.doesNotMatch(log, /After the rollback/);
+  await assertStatus(stack, "a", 200);
+
+  const warmingUp = `(sleep 15; echo 200 >/status) & ${serving(500)}`;
+  await stack.deploy(file(warmingUp));
+  await assertStatus(stack, "a", 200);
+}
+
+export async function allowedError(stack: DirectStack): Promise<void> {
+  const file = (status: number, labels: object = {}) => ({
+    services: { a: shell(serving(status), { ...routed(stack), deploy: { labels } }) },
+  });
+  await stack.deploy(file(200));
+  await stack.deploy(file(500, { "digitalocean-swarm.allow-5xx": "true" }));
+  // The site is failing now, which blocks neither a failed repair nor a good one.
+  await stack.deploy(file(503));
+  await stack.deploy(file(200));
+}
+
+/** The proxy's login responds with 401 whatever the service does. */
+export async function errorBehindLogin(stack: DirectStack): Promise<void> {
+  const labels = {
+    [`traefik.http.routers.${stack.name}_example_org.middlewares`]: "login",
+    "traefik.http.middlewares.login.basicauth.users": "me:{SHA}fEqNCco3Yq9h5ZUglD3CZJT4lBs=",
+  };
+  const file = (status: number) => ({
+    services: { a: shell(serving(status), { ...routed(stack), deploy: { labels } }) },
+  });
+  await stack.deploy(file(200));
+  assert.match(await stack.fails(file(500), limit(stack)), /responds with 500, but it worked/);
+}
+
+export async function stoppedBackend(stack: DirectStack): Promise<void> {
+  const file = (replicas: number, V = 1) => ({
+    services: {
+      a: shell(forwardingTo("b"), routed(stack)),
+      b: shell(serving(200), { deploy: { replicas } }),
+      c: shell("exec sleep 100000", { environment: { V } }),
+    },
+  });
+  await stack.deploy(file(1));
+  assert.match(await stack.deploy(file(0)), /warning: https.* sets `replicas: 0` for \S+_b/);
+  assert.match(await stack.deploy(file(0, 2)), /warning: https.* was already failing/);
+  await stack.deploy(file(1, 2));
+
+  const { a } = file(1).services;
+  const { code, stderr } = await deployDirectly(stack.world, stack.name, { services: { a } }, limit(stack));
+  assert.match(
+    `${code} ${stderr}`,
+    /^1 [^]*deployed, but does not work[^]*502, after the removal of \S+_b, \S+_c/,
+  );
+  await stack.deploy(file(1));
+}
+
+/** The step copies the site into a volume, so a rollback alone does not bring the old one back. */
+export async function codeInVolume(stack: DirectStack): Promise<void> {
+  const file = (status: number) => ({
+    services: {
+      a: shell(servingFrom("/shared/status"), {
+        ...routed(stack),
+        volumes: ["code:/shared"],
+        pre_start: [{ command: `sh -c 'echo ${status} >/shared/status'` }],
+      }),
+    },
+    volumes: { code: null },
+  });
+  await stack.deploy(file(200));
+  assert.match(
+    await stack.fails(file(500), limit(stack)),
+    /was rolled back.\nAfter the rollback, https\S+ still responds with 500.\n.*runs the `pre_start` of \S+_a again/,
+  );
+
+  assert.match(await stack.deploy(file(200)), /plan: run \S+-pre-start-1/);
+  await assertStatus(stack, "a", 200);
+  assert.match(await stack.deploy(file(200)), /no task changes/);
+}
+
+/** Without an ingress, a published port is the URL. A kernel without IPVS has no routing mesh. */
+export async function errorAtPort(stack: DirectStack): Promise<void> {
+  const ports = [{ target: 8000, published: 8041, mode: "host" }];
+  const file = (status: number) => ({ services: { a: shell(serving(status), { ports }) } });
+  const args = { ...limit(stack), address: "192.0.2.1", http_ranges: [[8041, 8041]], rollback: false };
+  await stack.deploy(file(200), args);
+  assert.match(await stack.fails(file(500), args), /http:..192.0.2.1:8041 responds with 500, but it worked/);
+
+  const { code, stderr } = await deployDirectly(stack.world, stack.name, file(500), args);
+  assert.match(`${code} ${stderr}`, /^1 [^]*responds with 500, as it has since an earlier release/);
+  await stack.deploy(file(200), args);
+}
