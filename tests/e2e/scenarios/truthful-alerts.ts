@@ -16,6 +16,7 @@ import { ofItsOwnCluster } from "../scenario";
 import { Storage } from "../storage";
 import { lose } from "../swarm";
 import { stacks } from "../with-stacks";
+import { FOREVER, shell } from "../workloads";
 import type { World } from "../world";
 import { managers } from "./configs";
 
@@ -111,7 +112,7 @@ export const TRUTHFUL_ALERTS = [
 
 async function withoutDomain(receiver: Receiver, url: string, storage: Storage): Promise<void> {
   const { world, pings } = receiver;
-  const queue = sleeper({ command: "nc -ll -p 80 -e echo hello", ...published(8081) });
+  const queue = shell(`nc -ll -p 80 -e echo hello; ${FOREVER}`, published(8081));
   const cluster = {
     managers: managers(1),
     workers: {},
@@ -154,6 +155,8 @@ async function withoutDomain(receiver: Receiver, url: string, storage: Storage):
   await inContainer(world, "shop_web", "touch /broken");
   assert.match((await world.up(config())).log, /warning: http:\S+:8080 responds with 500/);
   await receiver.alerts(/8080 responds with 500/, () => inContainer(world, "shop_web", "rm /broken"));
+  await inContainer(world, "shop_queue", "killall nc");
+  await receiver.alerts(/shop_queue .* no longer listens/, () => command(world, "restart queue"));
   await world.onControl("docker stack rm shop");
   await receiver.alerts(/the stack shop is missing/, () => world.up(config({}, "again")));
 
