@@ -8,7 +8,15 @@ import { stacks, WITH_STACKS } from "../e2e/with-stacks";
 const ROOT = path.join(__dirname, "../..");
 
 /** The commits that count as released: their programs, configurations and stacks must keep working. */
-export const RELEASED = ["6a7ebbe", "05cfbd2", "730d06d", "fc6bd78", "d403bee4", "c2302c0a"] as const;
+export const RELEASED = [
+  "6a7ebbe",
+  "05cfbd2",
+  "730d06d",
+  "fc6bd78",
+  "d403bee4",
+  "c2302c0a",
+  "b64a5605",
+] as const;
 
 /** The folder that a stack is built from, relative to the program's folder. */
 export const BUILD_CONTEXT = "tests/upgrade/app";
