@@ -44,6 +44,15 @@ def at(volume, **keys):
         (chain(nginx=FRONT, own=service("files", environment={"URL": "postgres://far"})), Role.DATABASE),
         (chain(front=FRONT, own=at("replica", image="built"), db=at("primary")), Role.DATABASE),
         (chain(db=service("rows"), front=FRONT, own=built("files", environment=SHARED)), Role.DATABASE),
+        (
+            chain(db=service("rows"), front=FRONT, own=built("files", environment={"S3": "http://db"})),
+            Role.DATABASE,
+        ),
+        (chain(ui=service("files:ro", deploy=ROUTED), front=FRONT, own=service("files")), Role.DATABASE),
+        (
+            chain(front=service("public", deploy=ROUTED), own=service("public", "files"), db=service()),
+            Role.APPLICATION,
+        ),
     ],
 )
 def test_a_service_with_data_is_an_application_only_on_evidence(asked, role):

@@ -74,8 +74,8 @@ def broken_tasks(service: Service) -> list[Violation]:
     for route in (route for route in routes_of(service.spec) if not route.allows_5xx):
         with ThreadPoolExecutor(AT_A_TIME) as pool:
             broken = [task for task, failed in zip(local, pool.map(partial(fails, route), local)) if failed]
-        # If all tasks fail, the check of the URL says enough.
-        if 0 < len(broken) < len(running):
+        # If all fail, the check of the URL says enough, or they need a middleware of the proxy.
+        if 0 < len(broken) < len(local):
             tasks = " and ".join(name_of(service, task) for task in broken)
             what = f"https://{route.url} gets a server error from {tasks}, of {len(running)} tasks"
             return [Violation(Rule.REPLICA, service.name, what, logs_or_restart(service.name))]

@@ -4,13 +4,16 @@ Deployments and the leader's timer write the record. It is a config of the swarm
 a second update of the service, which overwrites the spec that Docker's own rollback restores.
 """
 
+import time
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 
 from client.containers import local_node_id, ports_of
 from client.inspect import list_objects
 from client.parse import parse_services
 from client.state import State, find_config
-from model.service import Lifecycle, Service
+from model.health import STARTING_SECONDS
+from model.service import Lifecycle, Service, Task
 from shared.engine import EngineError
 from shared.progress import retry
 from shared.service_labels import OWNER_LABEL
@@ -34,8 +37,19 @@ def may_listen(service: Service) -> bool:
 def record_all(who: str) -> None:
     """Observes all stacks, which catches servers that start listening only after their first deployment."""
     tasks = list_objects(who, "tasks", node=[local_node_id()])
-    services = parse_services(list_objects(who, "services"), tasks).values()
+    record = read_record()
+    # A port that an older task opens for the first time may belong to one of its jobs.
+    services = [
+        service
+        if service.id in record
+        else replace(service, tasks=[task for task in service.tasks if is_young(task)])
+        for service in parse_services(list_objects(who, "services"), tasks).values()
+    ]
     record_listening(who, services, is_complete=True)
+
+
+def is_young(task: Task) -> bool:
+    return time.time() - task.state_since < STARTING_SECONDS
 
 
 def record_listening(who: str, services: Collection[Service], is_complete: bool = False) -> dict[str, bool]:

@@ -65,6 +65,9 @@ class Deployment:
         }
         # The service specs that a rollback restores.
         self.fallback = running if lock.inherited is None else lock.inherited
+        self.were_silent = {
+            problem.about for problem in silent_servers(swarm, self.monitor.services.values())
+        }
         self.stages = Stages(client, self.monitor, plan, self.hand_over_if_asked)
         self.route_check = RouteCheck(self.console, self.request, swarm, plan)
         urls = Urls(self.request, swarm, self.route_check.proxy)
@@ -235,7 +238,7 @@ class Deployment:
             self.monitor,
             culprits,
             self.fallback,
-            were_failing=failing - self.facts.unproven,
+            were_failing=(failing | self.were_silent) - self.facts.unproven,
             protected=protected,
             before_poll=self.hand_over_if_asked,
         ).run()

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 
 import { deployDirectly, type DirectStack } from "../direct-stack";
-import { shell } from "../workloads";
+import { onNode, shell } from "../workloads";
 import { assertStatus, forwardingTo, limit, routed, serving, servingFrom } from "./app";
 
 export async function serverError(stack: DirectStack, place: object = {}): Promise<void> {
@@ -50,13 +50,21 @@ export async function stoppedBackend(stack: DirectStack): Promise<void> {
     services: {
       a: shell(forwardingTo("b"), routed(stack)),
       b: shell(serving(200), { deploy: { replicas } }),
-      c: shell("exec sleep 100000", { environment: { V } }),
+      c: shell(serving(200), { environment: { V } }),
     },
   });
   await stack.deploy(file(1));
   assert.match(await stack.deploy(file(0)), /warning: https.* sets `replicas: 0` for \S+_b/);
   assert.match(await stack.deploy(file(0, 2)), /warning: https.* was already failing/);
   await stack.deploy(file(1, 2));
+
+  // A stopped service that the site does not name excuses no broken one.
+  const broken = {
+    ...file(1, 2).services,
+    b: shell(serving(500)),
+    c: shell(serving(200), { deploy: { replicas: 0 } }),
+  };
+  assert.match(await stack.fails({ services: broken }, limit(stack)), /500, but it worked before/);
 
   const { a } = file(1).services;
   const { code, stderr } = await deployDirectly(stack.world, stack.name, { services: { a } }, limit(stack));
@@ -92,13 +100,16 @@ export async function codeInVolume(stack: DirectStack): Promise<void> {
 
 /** Without an ingress, a published port is the URL. A kernel without IPVS has no routing mesh. */
 export async function errorAtPort(stack: DirectStack): Promise<void> {
-  const ports = [{ target: 8000, published: 8041, mode: "host" }];
-  const file = (status: number) => ({ services: { a: shell(serving(status), { ports }) } });
-  const args = { ...limit(stack), address: "192.0.2.1", http_ranges: [[8041, 8041]], rollback: false };
+  const ports = [{ target: 8000, published: 80, mode: "host" }];
+  const file = (status: number) => ({
+    services: { a: shell(serving(status), { ports, ...onNode("worker-0") }) },
+  });
+  const args = { ...limit(stack), address: "192.0.2.1", http_ranges: [[80, 80]], rollback: false };
   await stack.deploy(file(200), args);
-  assert.match(await stack.fails(file(500), args), /http:..192.0.2.1:8041 responds with 500, but it worked/);
+  assert.match(await stack.fails(file(500), args), /http:..192.0.2.1:80 responds with 500, but it worked/);
 
   const { code, stderr } = await deployDirectly(stack.world, stack.name, file(500), args);
   assert.match(`${code} ${stderr}`, /^1 [^]*responds with 500, as it has since an earlier release/);
   await stack.deploy(file(200), args);
+  await stack.world.onControl(`docker service rm ${stack.name}_a`);
 }

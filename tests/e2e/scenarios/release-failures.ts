@@ -13,16 +13,18 @@ const version = (V: number, more: object = {}) => sleeper({ environment: { V }, 
 
 export const RELEASE_FAILURES: Scenario = onThreeNodes(
   "release: each kind of failure has its reason, and only the release's own failures roll it back",
-  world =>
-    sideBySide(world, {
+  async world => {
+    // It needs port 80, which the firewall opens and a later case takes.
+    await sideBySide(world, { "port-error": errorAtPort });
+    await sideBySide(world, {
       reasons: namesEachReason,
       bystander: ignoresEarlierFailure,
       "new-password": changesPasswordTogether,
       certain: endsAtCertainFailure,
       "failed-job": stopsFailedJob,
       "early-proxy": letsProxyWait,
-      "port-error": errorAtPort,
-    }),
+    });
+  },
 );
 
 async function namesEachReason(stack: DirectStack): Promise<void> {

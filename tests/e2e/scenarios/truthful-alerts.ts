@@ -152,6 +152,12 @@ async function withoutDomain(receiver: Receiver, url: string, storage: Storage):
   await world.eventually(120, "the site", async () => say(await command(world, "status")));
   assert.match(await receiver.staysQuiet(), /1 URL \(http:\S+:8080\) and 2 services .* oldest volume backup/);
 
+  const broken = config({ command: "sh -c 'touch /broken; exec httpd -f -h /site'" });
+  assert.match(await world.upFails(broken), /:8080 responds with 500, but it worked before[^]*rolled back/);
+  await world.up(config());
+  await receiver.minutes(4);
+  pings.length = 0;
+
   await inContainer(world, "shop_web", "touch /broken");
   assert.match((await world.up(config())).log, /warning: http:\S+:8080 responds with 500/);
   await receiver.alerts(/8080 responds with 500/, () => inContainer(world, "shop_web", "rm /broken"));

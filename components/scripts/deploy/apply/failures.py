@@ -9,7 +9,7 @@ from typing import Optional
 
 from client.update import update_service
 from deploy.apply.monitor import Health, Monitor
-from deploy.plan.operations import Role, ServicePlan
+from deploy.plan.operations import ServicePlan
 from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.swarm import Availability, Node
@@ -143,7 +143,7 @@ class FailureDetector:
         # A built image has its configuration, which may name any server.
         may_be_named = front.is_built and not front.behind and backend.plan.has_listened is not False
         is_behind = name in front.behind or may_be_named
-        return is_behind and backend.plan.role is not Role.DATABASE and not backend.spec.starts_first
+        return is_behind and not backend.spec.starts_first
 
     def is_another_restarting(self, name: str, pending: Collection[str]) -> bool:
         seconds = (

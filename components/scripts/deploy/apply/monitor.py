@@ -78,7 +78,7 @@ class Monitor:
         # For how many seconds each task that has exited was seen running, keyed by task ID.
         self.lifetimes: dict[str, float] = {}
         self.ports = PortMonitor()
-        # The IDs of the stopping tasks that are known to ignore their stop signal.
+        # The IDs of the old tasks that are known to ignore their stop signal.
         self.ignoring_signal: set[str] = set()
         # The times at which each task was first and last seen stopping, keyed by task ID.
         self.seen_stopping: dict[str, tuple[float, float]] = {}
@@ -115,8 +115,6 @@ class Monitor:
     def observe(self) -> None:
         now = time.monotonic()
         for task in self.stopping(self.tasks()):
-            if task.id not in self.seen_stopping and ignores_stop_signal(task):
-                self.ignoring_signal.add(task.id)
             first, _ = self.seen_stopping.get(task.id, (now, now))
             self.seen_stopping[task.id] = (first, now)
         for task in self.tasks():
@@ -149,6 +147,14 @@ class Monitor:
             )
         if watched.healthy_since is None and self.health(service.name).is_final:
             watched.healthy_since = time.monotonic()
+
+    def observe_signal_handlers(self, names: Iterable[str]) -> None:
+        """Call this before the services' tasks are stopped, because a handler may remove itself."""
+        for name in self.services.keys() & set(names):
+            containers = {task.id: container_of(task) for task in self.services[name].live_tasks}
+            self.ignoring_signal |= {
+                key for key, container in containers.items() if container and container.ignores_stop_signal()
+            }
 
     def watch(self, plans: Iterable[ServicePlan]) -> None:
         """Starts monitoring the services that were created or updated since the last poll."""
@@ -247,8 +253,3 @@ class Monitor:
         may_exit = service.may_exit and watched.lifecycle is not Lifecycle.SERVER
         exits = (task for task in watched.exits.values() if service.is_current(task, watched.spec))
         return [task for task in exits if task.has_failed or not may_exit]
-
-
-def ignores_stop_signal(task: Task) -> bool:
-    container = container_of(task)
-    return container is not None and container.ignores_stop_signal()

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from typing import Optional
 
 from client.containers import container_of
+from deploy.inspect.health import runs_init_scripts
 from deploy.plan.operations import ServicePlan
 from model.service import Service, Task
 from model.sockets import Socket, open_ports, wrongly_bound
@@ -12,6 +13,7 @@ from model.traefik import INGRESS_NETWORK, port_of, urls_of
 
 # Some programs run a temporary server on another address while they set themselves up.
 WRONG_ADDRESS_SECONDS = 15
+LOOPBACK_SECONDS = 60
 
 
 @dataclass(frozen=True)
@@ -23,7 +25,12 @@ class PortProblem:
 
     @property
     def is_permanent(self) -> bool:
-        return self.socket is not None and time.monotonic() - self.since >= WRONG_ADDRESS_SECONDS
+        if self.socket is None:
+            return False
+        seconds = time.monotonic() - self.since
+        if self.socket.address.is_loopback:
+            return seconds >= LOOPBACK_SECONDS and not runs_init_scripts(self.task)
+        return seconds >= WRONG_ADDRESS_SECONDS
 
 
 class PortMonitor:

@@ -145,6 +145,7 @@ class Stages:
         BEGUN_STEPS.add(
             step_record(spec, self.client.request.scoped(spec.label(STEP_LABEL))) for spec in steps
         )
+        self.monitor.observe_signal_handlers(service.name for service in changing)
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
         if changing:

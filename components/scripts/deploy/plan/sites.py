@@ -24,6 +24,7 @@ class Sites:
     def __init__(self, request: Request, drafts: Sequence[Draft], needs: Mapping[str, Needs]) -> None:
         self.request = request
         self.drafts = {draft.name: draft for draft in drafts}
+        self.needs = needs
         self.hosts = {host: draft.name for draft in drafts for host in (draft.key, draft.name)}
         # Many compose files omit `depends_on`, because `docker stack deploy` ignores it.
         self.dependencies = {
@@ -60,18 +61,31 @@ class Sites:
         if not draft.spec.data:
             return Role.APPLICATION if draft.spec.is_routed or self.is_built(draft) else Role.OTHER
 
-        is_needed = any(draft.name in names for names in self.dependencies.values())
-        serves_visitors = draft.spec.is_routed or (self.is_built(draft) and draft.spec.has_ports)
-        fronts = (other.spec for other in self.drafts.values() if other is not draft)
-        is_application = (
-            (serves_visitors and not is_needed)
-            or any(serves_files_of(front, draft.spec) for front in fronts)
-            or (self.is_built(draft) and self.needs_a_server(draft))
-        )
+        is_application = self.serves_only_visitors(draft) or self.has_a_front(draft)
+        is_application = is_application or (self.is_built(draft) and self.needs_a_server(draft))
         return Role.APPLICATION if is_application else Role.DATABASE
 
+    def clients_of(self, draft: Draft) -> list[Draft]:
+        return [self.drafts[name] for name, names in self.dependencies.items() if draft.name in names]
+
+    def serves_only_visitors(self, draft: Draft) -> bool:
+        has_visitors = draft.spec.is_routed or (self.is_built(draft) and draft.spec.has_ports)
+        return has_visitors and not self.clients_of(draft)
+
+    def has_a_front(self, draft: Draft) -> bool:
+        """Returns whether a service that takes requests serves the files of this one, as nginx does for
+        PHP-FPM. A database may share a volume too, but its clients do without its files."""
+        data = draft.spec.data
+        if not all(data & client.spec.mounted for client in self.clients_of(draft)):
+            return False
+        fronts = (other.spec for other in self.drafts.values() if other is not draft)
+        shared = [data & front.mounted for front in fronts if front.takes_requests]
+        return data in shared or (any(shared) and self.needs_a_server(draft))
+
     def needs_a_server(self, draft: Draft) -> bool:
-        others = (self.drafts[name] for name in self.dependencies[draft.name])
+        # The environment of a database may name other services too, for its backups or in a shared env file.
+        names = self.needs[draft.name] if self.clients_of(draft) else self.dependencies[draft.name]
+        others = (self.drafts[name] for name in names)
         # A replica of a database has the same folders as its primary.
         return any(
             other.lifecycle is not Lifecycle.ONE_OFF and not folders_of(other.spec) & folders_of(draft.spec)
@@ -80,11 +94,6 @@ class Sites:
 
     def is_built(self, draft: Draft) -> bool:
         return draft.spec.label(IMAGE_LABEL) in self.request.built
-
-
-def serves_files_of(front: ServiceSpec, spec: ServiceSpec) -> bool:
-    """Returns whether a service that takes requests mounts all data of another, as nginx does for PHP-FPM."""
-    return front.takes_requests and bool(spec.data) and spec.data <= front.mounted
 
 
 def folders_of(spec: ServiceSpec) -> set[str]:

@@ -88,10 +88,9 @@ class RouteCheck:
                 route: self.patience(monitor, statuses, route, problem) for route, problem in problems.items()
             }
             overdue = [route for route in problems if seconds >= limits[route]]
-            if any(not excuses[route] for route in overdue):
+            if failed := {route: problems[route] for route in overdue if not excuses[route]}:
                 self.console.say(f"waited {seconds:.0f} s for the proxy to reach the services")
-                unexcused = {route: problem for route, problem in problems.items() if not excuses[route]}
-                return self.fail(self.proxy, monitor, unexcused)
+                return self.fail(self.proxy, monitor, failed)
 
             for route in overdue:
                 self.console.warn(

@@ -1,7 +1,7 @@
 """Compares the statuses of a stack's URLs before and after a deployment."""
 
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 
 from checks.urls import task_status
 from client.containers import gateway_addresses, ports_of
@@ -9,10 +9,8 @@ from deploy.apply.journal import WORKING_URLS
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import NO_RESPONSE, Url, Urls, failures, first_failures
-from deploy.plan.operations import Plan, ServicePlan
-from deploy.plan.sites import serves_files_of
+from deploy.plan.operations import Plan, Role, ServicePlan
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
-from model.service import Service
 from model.traefik import objects_of
 from shared.progress import WAIT_SECONDS
 from shared.service_labels import ALLOW_5XX_LABEL
@@ -55,9 +53,16 @@ class StatusCheck:
         return list(filter(has_changed, may_be_behind(self.plan, front)))
 
     def stopped_behind(self, front: str) -> list[str]:
-        """Returns the services that may be behind a site, and that this deployment scales to 0."""
-        stopped = (service.name for service in may_be_behind(self.plan, front) if not service.spec.replicas)
-        return [name for name in stopped if name in self.running and self.running[name].is_running]
+        """Returns the services that this deployment scales to 0, if that can explain a site's failure."""
+        site = self.plan.services[front]
+        # The configuration in an image may name any server, but the release's other changes may be the cause.
+        may_be_any = not self.changes_behind(front) or not (site.behind or site.has_changed)
+        return [
+            service.name
+            for service in may_be_behind(self.plan, front)
+            if not service.spec.replicas and (service.name in site.behind or may_be_any)
+            if service.name in self.running and self.running[service.name].is_running
+        ]
 
     def excuse(self, url: str, front: str) -> str:
         """Returns why a URL's failure is no reason for a rollback, if there is such a reason."""
@@ -80,7 +85,9 @@ class StatusCheck:
         removed = [name for name in self.plan.removals if self.running[name].is_running]
         texts = self.unrepaired | (self.working if removed else set())
         urls = [url for url in self.planned(monitor, texts) if not self.stopped_behind(url.service)]
-        why = f"after the removal of {', '.join(removed)}" if removed else "as it has since an earlier release"
+        why = (
+            f"after the removal of {', '.join(removed)}" if removed else "as it has since an earlier release"
+        )
         errors = self.check(monitor, urls, before_poll, why)
         WORKING_URLS.replace(url.text for url in self.failed)
         return errors
@@ -102,8 +109,10 @@ class StatusCheck:
 
         def patience(url: Url, status: int) -> float:
             servers = changed_servers(monitor, may_be_behind(self.plan, url.service))
-            is_starting = status in STARTING_STATUSES and may_be_starting(servers, began)
-            return self.seconds if is_starting else min(self.seconds, WAIT_SECONDS)
+            if status not in STARTING_STATUSES:
+                # The program's own error can still mean that its database is upgrading its files.
+                servers = [server for server in servers if is_pulled_database(server.plan)]
+            return self.seconds if may_be_starting(servers, began) else min(self.seconds, WAIT_SECONDS)
 
         def poll() -> None:
             before_poll()
@@ -124,41 +133,56 @@ class StatusCheck:
     def await_statuses(
         self, urls: Sequence[Url], patience: Callable[[Url, int], float], poll: Callable[[], None]
     ) -> Mapping[Url, int]:
-        """Waits until each URL has responded with a status below 500. Returns those that have not."""
+        """Waits until each URL has responded with a status below 500. Returns the first that run out of
+        time."""
         start, announced = time.monotonic(), ""
         while failed := failures(urls):
             seconds, urls = time.monotonic() - start, list(failed)
-            url = min(urls, key=lambda url: patience(url, failed[url]))
-            limit = patience(url, failed[url])
-            if seconds >= limit:
-                break
-            progress = f"waits for {url.text}, for up to {limit} s: it {symptom(failed[url])}"
+            limits = {url: patience(url, status) for url, status in failed.items()}
+            if overdue := {url: status for url, status in failed.items() if seconds >= limits[url]}:
+                return overdue
+
+            url = urls[0]
+            progress = f"waits for {url.text}, for up to {limits[url]} s: it {symptom(failed[url])}"
             if seconds > SLOW_SECONDS and progress != announced:
                 self.console.say(announced := progress)
             time.sleep(PAUSE_SECONDS)
             poll()
-        return failed
+        return {}
 
     def failing_applications(self, monitor: Monitor, fronts: Collection[str]) -> set[str]:
         """Returns the services that are known to serve a failing URL. fronts: those of further URLs."""
         names = {*fronts, *(url.service for url in self.failed)}
-        specs = [self.plan.services[name].spec for name in names]
-        for name, service in monitor.services.items():
-            if name in self.plan.services and self.plan.services[name].has_changed and service.spec.data:
-                shares_files = any(serves_files_of(front, service.spec) for front in specs)
-                if shares_files or any(self.repeats_failure(service)):
-                    names.add(name)
-        return names
+        found = set(names)
+        for front in (self.plan.services[name] for name in names):
+            changed = self.changes_behind(front.name)
+            for service in (service for service in changed if service.spec.data):
+                has_its_files = service.role is Role.APPLICATION and service.spec.data & front.spec.mounted
+                is_only_cause = service.is_built and len(changed) == 1
+                if has_its_files or is_only_cause or self.repeats_error(monitor, service.name, front.name):
+                    found.add(service.name)
+        return found
 
-    def repeats_failure(self, service: Service) -> Iterator[bool]:
-        """Requests the failing URLs from a service itself, and yields whether their status is the same."""
-        addresses = gateway_addresses() if self.failed else {}
-        for task in [task for task in service.live_tasks if task.container_id in addresses][:1]:
-            for port in ports_of(task) or []:
-                for url, status in self.failed.items():
-                    yield (
-                        status >= 500 and task_status(addresses[task.container_id], port, url.route) == status
-                    )
+    def repeats_error(self, monitor: Monitor, name: str, front: str) -> bool:
+        """Returns whether a service gives the error of a URL of `front` when it is requested directly."""
+        # A database with an HTTP port may respond with 503 while it upgrades its files.
+        errors = {
+            url: status
+            for url, status in self.failed.items()
+            if url.service == front and status not in STARTING_STATUSES
+        }
+        addresses = gateway_addresses() if errors and name in monitor.services else {}
+        tasks = monitor.services[name].live_tasks if addresses else []
+        return any(
+            task_status(addresses[task.container_id], port, url.route) == status
+            for task in [task for task in tasks if task.container_id in addresses][:1]
+            for port in ports_of(task) or []
+            for url, status in errors.items()
+        )
+
+
+def is_pulled_database(service: ServicePlan) -> bool:
+    return service.role is Role.DATABASE and not service.is_built
 
 
 def symptom(status: int) -> str:
