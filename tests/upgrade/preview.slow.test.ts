@@ -120,6 +120,9 @@ const NO_TRIGGERS = [
   "uploaded",
   "earlier_mounts",
   "new_mounts",
+  "setting_prefix",
+  "address",
+  "http_ranges",
 ];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */
 interface ByKind {
