@@ -137,6 +137,7 @@ export const LIFECYCLE_RULES: readonly Scenario[] = [
         await stack.deploy(release({ image: "postgres:17" }));
         assert.equal(await orders(stack), "book");
       },
+      // Nothing shows whether this pulled image is a database.
       uploads: async stack => {
         const app = (more: object) => mounting("data:/data", { ...onNode(NODE), ...more });
         await stack.deploy(withData({ app: app({}) }));
@@ -144,9 +145,9 @@ export const LIFECYCLE_RULES: readonly Scenario[] = [
         const worker = sleeper({ command: "false" });
         assert.match(
           await stack.fails(withData({ app: app({ image: "app:2" }), worker })),
-          /The stack was rolled back/,
+          /_app keeps its new version[^]*The rest of the stack was rolled back/,
         );
-        assert.equal(await stack.exec("app", "echo ${VERSION:-1} $(cat /data/events)"), "1 upload");
+        assert.equal(await stack.exec("app", "echo ${VERSION:-1} $(cat /data/events)"), "2 upload");
       },
     });
   }),

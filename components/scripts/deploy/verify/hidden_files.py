@@ -126,8 +126,8 @@ class HiddenFiles:
         if not (volume and plan.is_built) or plan.role is Role.DATABASE or plan.spec.label(PRE_START_LABEL):
             return False
         self.console.warn(
-            f"{at} was rebuilt, but the volume {volume} covers its working directory {folder}. Unless its"
-            f" entrypoint updates the files there, their new version is not live. {ADVICE}"
+            f"{at} was rebuilt, but the volume {volume} covers its working directory {folder}, and hides"
+            f" changed files there unless the image's entrypoint updates them. {ADVICE}"
         )
         return True
 
