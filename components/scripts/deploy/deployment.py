@@ -11,7 +11,7 @@ from client.inspect import inspect_networks, list_objects
 from client.listening import record_listening
 from client.unavailable import update_unavailable_routes
 from data.inventory import take_inventory
-from deploy.apply import report
+from deploy.apply import notes, report
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure
 from deploy.apply.interruptions import interrupted, pull_images
@@ -89,7 +89,7 @@ class Deployment:
             errors = errors or self.verify(self.pin_new_tasks())
         except EngineError as error:
             errors = [str(error)]
-        for line in report.half_initialized(self.monitor, self.plan):
+        for line in notes.half_initialized(self.monitor, self.plan):
             self.console.warn(line)
         if errors:
             self.give_up(errors)
@@ -112,7 +112,7 @@ class Deployment:
             with_urls |= {
                 route.service for route in self.plan.routes if route not in self.route_check.excused
             }
-        for line in (*report.undecided(self.monitor), *report.unchecked(self.monitor, with_urls)):
+        for line in (*notes.undecided(self.monitor), *notes.unchecked(self.monitor, with_urls)):
             self.console.say(f"note: {line}")
         report_slow_stops(self.console, self.monitor)
         HiddenFiles(self.console, self.monitor, self.fallback, self.images).report()

@@ -1,27 +1,23 @@
 """Formats the outcome of a deployment as messages and outputs."""
 
 import re
-import shlex
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Optional
 
 from checks.tasks import IF_ON_PURPOSE
-from client.containers import ports_of
 from client.logs import MESSAGE, excerpt, log_tail
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.apply.ports import describe, how_to_bind
 from deploy.console import Console
 from deploy.inspect.health import health_check_of, pull_error
-from deploy.plan.operations import Action, Plan, Role
 from deploy.plan.pre_start import has_run_other_steps
 from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
-from model.spec import Restart
 from model.traefik import Route, urls_of
-from shared.service_labels import LIFECYCLE_LABEL, PRE_START_LABEL
+from shared.service_labels import PRE_START_LABEL
 
 LOG_LINES, LONGEST_LINE = 10, 500
 QUOTE = "  | "
@@ -50,11 +46,6 @@ STATES = {
     State.STARTING: "its health check has not succeeded yet",
     State.RUNNING: "it has not run for long enough",
     State.COMPLETE: "its command exits with status 0; if it is a one-off, give it `restart: on-failure`",
-}
-AFTER_EXIT = {
-    Restart.ANY: "it runs again, even after status 0",
-    Restart.ON_FAILURE: "it runs again only after a failure, which does not fail this deployment",
-    Restart.NONE: "it stays stopped, and a failure does not fail this deployment",
 }
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
@@ -117,21 +108,6 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
     return ""
 
 
-def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
-    """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
-    new = {record.name for record in plan.records if record.is_new}
-    for name, watched in sorted(monitor.watched.items()):
-        task = next((task for task in watched.exits.values() if task.has_container), None)
-        if task and watched.plan.role is Role.DATABASE:
-            why = "its health check failed" if task.is_unhealthy else task.error or "status 0"
-            for volume in sorted(watched.spec.data & new):
-                yield (
-                    f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
-                    f" If so, and you need nothing in it, fix that cause, deploy without {name}, and run"
-                    f" `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
-                )
-
-
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
     logins = console.setting("registries")
     private = f"If the image is private, give the stack a login in `{logins}` or `dockerConfig`."
@@ -148,43 +124,6 @@ def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
         f"{name} could not pull the image, for example because its disk is full or the login in `{logins}`"
         f" has expired. This shows the cause: digitalocean-swarm ssh {name} journalctl -u docker -g pulling"
     )
-
-
-def undecided(monitor: Monitor) -> Iterator[str]:
-    """Says what happens when a new service exits that is not known to be a server or a one-off."""
-    specs = [
-        watched.spec
-        for name, watched in sorted(monitor.watched.items())
-        if watched.plan.action is Action.CREATE and watched.lifecycle is Lifecycle.UNDECIDED
-        if monitor.is_active(name) and not watched.spec.mode.is_global
-    ]
-    for restart, outcome in AFTER_EXIT.items():
-        if names := " or ".join(spec.name for spec in specs if spec.template.restart is restart):
-            yield (
-                f"if {names} exits, {outcome}. Give a server `restart: always`, and a one-off"
-                f" `{LIFECYCLE_LABEL}: one-off` in its `deploy.labels`"
-            )
-
-
-def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
-    """Names the changed services of which nothing is known but that they run. with_urls: the services whose
-    URLs have responded."""
-    names = []
-    for name, watched in sorted(monitor.watched.items()):
-        tasks = monitor.services[name].live_tasks if name in monitor.services else []
-        is_server = bool(tasks) and watched.lifecycle is not Lifecycle.ONE_OFF
-        if not (is_server and watched.plan.has_changed) or watched.spec.has_health_check or name in with_urls:
-            continue
-        observed = [ports for ports in map(ports_of, tasks) if ports is not None]
-        if not observed:
-            node = monitor.swarm.node(tasks[0].node_id)
-            names.append(
-                f"{name} (its ports on {node.name or node.hostname if node else 'its node'} cannot be seen)"
-            )
-        elif not all(observed):
-            names.append(name)
-    if names:
-        yield f'only "running" could be checked for {", ".join(names)}. A `healthcheck` would check more'
 
 
 def quoted(console: Console, lines: Sequence[str]) -> list[str]:

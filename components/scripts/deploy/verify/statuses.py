@@ -38,7 +38,7 @@ class StatusCheck:
         earlier, self.old = WORKING_URLS.read(), urls.before()
         failing = {url.text for url in first_failures(self.old)}
         # The deployment is rolled back if one of these URLs fails.
-        self.working = {url.text for url in self.old} - failing | (earlier if is_takeover else set())
+        self.working = ({url.text for url in self.old} - failing) | (earlier if is_takeover else set())
         self.already_failing = failing - self.working
         # These have failed since an earlier deployment. They fail this one too, but undo none of its repairs.
         self.unrepaired = earlier - self.working
