@@ -353,6 +353,15 @@ describe("compared with the release before", () => {
     expect([outcome.code, outcome.versionOf("x")]).toEqual([1, "1"]);
   });
 
+  test("a `pre_start` that found no node has overwritten nothing", async () => {
+    const file = (V: number, command: string) => ({
+      services: { x: service(V, { pre_start: [{ command }] }) },
+    });
+    const { host, code } = await second(file(1, "true"), file(2, "no room"));
+    expect(code).toBe(1);
+    expect((await deploy(host, file(1, "true"))).stderr).toContain("plan: no task changes");
+  });
+
   test("a revert runs the `pre_start` that a failed release has overwritten", async () => {
     const file = (V: number, command: string) => ({
       services: { x: service(V, { command, pre_start: [{ command: "true" }] }) },

@@ -27,6 +27,7 @@ from deploy.inspect.urls import Urls
 from deploy.model.facts import Facts, ImageConfig
 from deploy.plan.networks import unused_networks
 from deploy.plan.operations import Plan
+from deploy.plan.pre_start import postponed_steps
 from deploy.verify.hidden_files import HiddenFiles
 from deploy.verify.routes import RouteCheck
 from deploy.verify.statuses import StatusCheck
@@ -94,8 +95,9 @@ class Deployment:
         if errors:
             self.give_up(errors)
 
-        for journal in (UNPROVEN, UNFINISHED, FAILED_ONE_OFFS, BEGUN_STEPS):
+        for journal in (UNPROVEN, UNFINISHED, FAILED_ONE_OFFS):
             journal.replace([])
+        BEGUN_STEPS.replace(postponed_steps(self.facts.begun_steps, self.plan))
         self.report_limits()
         self.stages.label_servers()
         self.clean_up(self.plan.removals, kept=())
@@ -114,6 +116,8 @@ class Deployment:
             }
         for line in (*notes.undecided(self.monitor), *notes.unchecked(self.monitor, with_urls)):
             self.console.say(f"note: {line}")
+        for line in self.monitor.ports.fragile():
+            self.console.warn(line)
         report_slow_stops(self.console, self.monitor)
         HiddenFiles(self.console, self.monitor, self.fallback, self.images).report()
 
@@ -210,6 +214,7 @@ class Deployment:
         running = running_one_offs(self.client, self.monitor, self.plan)
         protected = frozenset(name for names in running.values() for name in names)
         UNFINISHED.replace({*running, *(self.facts.unfinished - self.monitor.watched.keys())})
+        BEGUN_STEPS.replace(self.facts.begun_steps | self.stages.steps_that_may_have_run())
         planned = self.plan.services.values()
         FAILED_ONE_OFFS.add(service.name for service in planned if service.lifecycle is Lifecycle.ONE_OFF)
         lines = [*errors, *map(report.left_running, sorted(running))]

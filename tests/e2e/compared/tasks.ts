@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 
 import { command } from "../data";
-import type { DirectStack } from "../direct-stack";
+import { deployDirectly, type DirectStack } from "../direct-stack";
 import { FOREVER, onNode, shell } from "../workloads";
 import { assertStatus, limit, routed, serving } from "./app";
 
@@ -49,17 +49,22 @@ export async function backendOnWorker(stack: DirectStack): Promise<void> {
 }
 
 export async function wrongAddress(stack: DirectStack): Promise<void> {
-  // httpd takes no name, so the script resolves it.
-  const script =
-    'address=$(grep -m1 "\t$HOSTNAME" /etc/hosts | cut -f1); exec httpd -f -p ${address:-$HOSTNAME}:8000';
-  const file = (more: object = {}) => ({
-    services: { a: shell(script, { ...routed(stack), ...more }) },
-  });
-  const advice = /listens only on [\d.]+:8000[^]*`HOSTNAME: 0.0.0.0`/;
-  const failure = await stack.fails(file());
-  assert.match(failure, advice);
-  assert.doesNotMatch(failure, /timeoutSeconds/);
-  await stack.deploy(file({ environment: { HOSTNAME: "0.0.0.0" } }));
+  // `$HOSTNAME` has an address in each network, and their order is not fixed. httpd takes no name.
+  const file = (end: string, more: object = {}) => {
+    const address = `$(grep -w $HOSTNAME /etc/hosts | cut -f1 | grep '^10' | sort | ${end} -1)`;
+    const script = `address=${address}; exec httpd -f -p \${address:-$HOSTNAME}:8000`;
+    return { services: { a: shell(script, { ...routed(stack), ...more }) } };
+  };
+  const outcomes = [];
+  for (const end of ["head", "tail"]) {
+    const { code, stderr } = await deployDirectly(stack.world, stack.name, file(end));
+    assert.match(stderr, /listens only on [\d.]+:8000[^]*`HOSTNAME: 0.0.0.0`/);
+    assert.doesNotMatch(stderr, /timeoutSeconds/);
+    outcomes.push(code);
+  }
+  assert.deepEqual(outcomes.sort(), [0, 1]);
+  const advised = file("head", { environment: { HOSTNAME: "0.0.0.0" } });
+  assert.doesNotMatch(await stack.deploy(advised), /listens only/);
 }
 
 /** `b` starts for as long as the first task of `a` lives, which excuses that task's exit. */

@@ -64,7 +64,9 @@ export class Oracle {
       reports,
     );
     this.markers.checkReports(reports);
-    this.runs.check(reports, attempt.before, wanted, outcome.status === "green");
+    this.runs.check(reports, attempt.before, wanted, outcome.status === "green", workload =>
+      attempt.placement.isStranded(workload),
+    );
     if (outcome.status === "green") this.checkGreen(attempt, deployment);
     if (outcome.status === "failed") this.checkFailed(attempt, after);
     for (const task of after.running) this.markers.check(task);

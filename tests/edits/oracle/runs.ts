@@ -20,12 +20,14 @@ export class Runs {
    *
    * @param before - The services of the last green deployments.
    * @param wanted - The services that were to be deployed.
+   * @param isStranded - Whether a drain may keep a service from running.
    */
   public check(
     reports: readonly Report[],
     before: readonly Workload[],
     wanted: readonly Workload[],
     isGreen: boolean,
+    isStranded: (workload: Workload) => boolean = () => false,
   ): void {
     for (const workload of wanted) {
       const own = reports.filter(({ service }) => service === workload.id).sort((x, y) => x.began - y.began);
@@ -33,13 +35,35 @@ export class Runs {
         checkOneOff(workload, own, this.removed.has(workload.id) ? [] : before, isGreen);
         if (own.length > 0 && workload.fault) this.removed.add(workload.id);
         else if (own.length > 0) this.removed.delete(workload.id);
-      } else this.checkSteps(workload, own, before, isGreen);
+      } else {
+        this.checkSteps(workload, own, before, isGreen);
+        this.checkRepeatedStep(workload, own, isGreen, isStranded(workload));
+      }
     }
   }
 
   /** Returns whether a failed deployment may have run the step of another version, which no rollback undoes. */
   public followsOtherStep({ id, version, preStart }: Workload): boolean {
     return preStart && [...(this.failed.get(id)?.keys() ?? [])].some(other => other !== version);
+  }
+
+  private checkRepeatedStep(
+    { id, version, preStart, replicas }: Workload,
+    reports: readonly Report[],
+    isGreen: boolean,
+    isStranded: boolean,
+  ): void {
+    const failed = this.failed.get(id) ?? new Map<string, boolean>();
+    const hasRun = reports.some(report => report.role === "step" && report.version === version);
+    if (!isGreen) {
+      if (preStart) this.failed.set(id, failed.set(version, hasRun || (failed.get(version) ?? false)));
+      return;
+    }
+    if (isStranded && !hasRun) return;
+    const isOverwritten = [...failed].some(([other, ran]) => ran && other !== version);
+    if (preStart && replicas > 0 && !hasRun && isOverwritten)
+      throw new Violation("pre_start is not repeated", `the step of another version of ${id} ran last`, id);
+    this.failed.delete(id);
   }
 
   private checkSteps(
@@ -55,15 +79,6 @@ export class Runs {
     // A version that changed while it had no tasks may run its step when it gets some.
     mayRun ||= previous?.replicas === 0 && this.changedWhileStopped.has(id);
     mayRun ||= this.followsOtherStep(workload);
-
-    const failed = this.failed.get(id) ?? new Map<string, boolean>();
-    const isOverwritten = [...failed].some(([other, ran]) => ran && other !== version);
-    const hasRun = reports.some(report => report.role === "step" && report.version === version);
-    if (isGreen && preStart && replicas > 0 && !hasRun && isOverwritten)
-      throw new Violation("pre_start is not repeated", `the step of another version of ${id} ran last`, id);
-    if (isGreen) this.failed.delete(id);
-    else if (preStart) this.failed.set(id, failed.set(version, hasRun || (failed.get(version) ?? false)));
-
     for (const { role, task } of reports.filter(report => report.version === version)) {
       if (role === "step" && !mayRun)
         throw new Violation(

@@ -1,6 +1,7 @@
 """Follows whether the new tasks of a deployment listen, and on the right address."""
 
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Optional
 
@@ -37,11 +38,21 @@ class PortMonitor:
     def __init__(self) -> None:
         # The IDs of the tasks that need no further observation.
         self.ready: set[str] = set()
+        # By service name: a routed port that is bound only to the task's address in the proxy's network.
+        self.single_addresses: dict[str, Socket] = {}
         # By service name and task ID.
         self.problems: dict[str, dict[str, PortProblem]] = {}
 
     def problem_of(self, name: str) -> Optional[PortProblem]:
         return min(self.problems.get(name, {}).values(), key=lambda problem: problem.since, default=None)
+
+    def fragile(self) -> Iterator[str]:
+        """Warns of servers that work by chance, as `$HOSTNAME` may resolve to any address of a task."""
+        for name, socket in sorted(self.single_addresses.items()):
+            yield (
+                f"{name} listens only on {socket}, and its next task may get an address that the proxy cannot"
+                f" reach. {how_to_bind(socket)}"
+            )
 
     def observe(self, service: Service, plan: ServicePlan) -> None:
         earlier = self.problems.pop(service.name, {})
@@ -71,6 +82,8 @@ class PortMonitor:
         if socket and (task.is_running or not socket.address.is_loopback):
             return PortProblem(task, socket, time.monotonic())
 
+        if address and not socket and (single := wrongly_bound(sockets, sorted(routed), "")):
+            self.single_addresses[plan.name] = single
         ports = open_ports(sockets)
         if ports and routed <= set(ports):
             self.ready.add(task.id)

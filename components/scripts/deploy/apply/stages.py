@@ -16,7 +16,7 @@ from model.health import NO_NODE_SECONDS
 from model.service import Lifecycle, State
 from model.spec import Scale
 from shared.progress import wait_until
-from shared.service_labels import LIFECYCLE_LABEL, STEP_LABEL
+from shared.service_labels import LIFECYCLE_LABEL
 
 
 class Stages:
@@ -141,10 +141,7 @@ class Stages:
     def deploy(self, stage: Sequence[ServicePlan]) -> None:
         changing = [service for service in stage if service.action.changes_tasks]
         UNPROVEN.add(service.name for service in changing)
-        steps = (service.spec for service in changing if service.spec.is_step)
-        BEGUN_STEPS.add(
-            step_record(spec, self.client.request.scoped(spec.label(STEP_LABEL))) for spec in steps
-        )
+        BEGUN_STEPS.add(step_record(service.spec) for service in changing if service.spec.is_step)
         self.monitor.observe_signal_handlers(service.name for service in changing)
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
@@ -220,6 +217,18 @@ class Stages:
 
         stop()
         wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
+
+    def steps_that_may_have_run(self) -> set[str]:
+        """Returns the entries of BEGUN_STEPS for the steps that a node has accepted."""
+        records = set()
+        for name, watched in self.monitor.watched.items():
+            service = self.monitor.services.get(name)
+            tasks = [*watched.exits.values(), *(service.tasks if service else [])]
+            if watched.spec.is_step and any(
+                task.node_id and task.state is not State.REJECTED for task in tasks
+            ):
+                records.add(step_record(watched.spec))
+        return records
 
     def label_one_offs(self) -> None:
         for name, watched in self.monitor.watched.items():

@@ -144,10 +144,12 @@ def plan_services(
         service = plan_service(request, swarm, facts, draft, placement, needs[draft.name], sites)
         if file["services"][draft.key].get("pre_start"):
             service = replace(service, spec=service.spec.with_labels({PRE_START_LABEL: "true"}))
-        if has_pending_steps(file, facts, draft) and service.spec.replicas == 0:
+        # Steps that only have to run again wait until the node with the service's data is back.
+        begun = frozenset() if draft.key in placement.blocked else facts.begun_steps
+        if has_pending_steps(file, begun, draft) and service.spec.replicas == 0:
             service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: "true"}))
-        elif has_pending_steps(file, facts, draft):
-            has_other_files = has_run_other_steps(facts.begun_steps, draft.spec) and service.spec.mounted
+        elif has_pending_steps(file, begun, draft):
+            has_other_files = has_run_other_steps(begun, draft.spec) and service.spec.mounted
             if has_other_files and not service.is_new_version:
                 # Its tasks may have loaded the files that the other version's steps wrote.
                 service = replace(service, action=Action.RESTART, is_forced=True, is_skipped=False)

@@ -6,10 +6,10 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import cast
 
 from deploy.model import compose
-from deploy.model.facts import Facts, Lookup
+from deploy.model.facts import Lookup
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
-from deploy.plan.operations import Action, Condition, ServicePlan
+from deploy.plan.operations import Action, Condition, Plan, ServicePlan
 from deploy.plan.translate import networks_of, translate
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -26,12 +26,12 @@ LONGEST_NAME = 63
 NOT_INHERITED = ("command", "entrypoint", "hostname", "labels", "ports", "tty", "stdin_open", "pre_start")
 
 
-def has_pending_steps(file: compose.File, facts: Facts, draft: Draft) -> bool:
+def has_pending_steps(file: compose.File, begun: Collection[str], draft: Draft) -> bool:
     """Returns whether a service has `pre_start` steps that have not yet run for the version being
     deployed."""
     if not file["services"][draft.key].get("pre_start"):
         return False
-    if draft.running is None or has_run_other_steps(facts.begun_steps, draft.spec):
+    if draft.running is None or has_run_other_steps(begun, draft.spec):
         return True
     before = draft.running.spec
     # A service with 0 replicas skips its steps, and normally gets PRE_START_PENDING_LABEL. If it has no
@@ -41,15 +41,22 @@ def has_pending_steps(file: compose.File, facts: Facts, draft: Draft) -> bool:
     return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
 
 
-def step_record(spec: ServiceSpec, parent: str) -> str:
+def step_record(spec: ServiceSpec) -> str:
     """Returns the entry of `Facts.begun_steps` for a service or one of its steps."""
+    parent = f"{spec.stack}_{spec.label(STEP_LABEL)}" if spec.is_step else spec.name
     return f"{parent}:{spec.label(VERSION_LABEL)}"
 
 
 def has_run_other_steps(begun: Collection[str], spec: ServiceSpec) -> bool:
     """Returns whether a failed deployment has run the steps of another version, which no rollback undoes."""
     records = {record for record in begun if record.partition(":")[0] == spec.name}
-    return bool(records - {step_record(spec, spec.name)})
+    return bool(records - {step_record(spec)})
+
+
+def postponed_steps(begun: Collection[str], plan: Plan) -> list[str]:
+    """Returns the entries of `Facts.begun_steps` that still apply after a plan has succeeded."""
+    waiting = {name for name, service in plan.services.items() if service.was_failing}
+    return [record for record in begun if record.partition(":")[0] in waiting]
 
 
 def plan_steps(
