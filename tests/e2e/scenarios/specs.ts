@@ -26,13 +26,6 @@ const PLAIN = {
     cap_drop: ["cap_net_raw"],
     extra_hosts: ["six=[::2]", "four=127.0.0.4"],
     ulimits: { nofile: { soft: 1000, hard: 2000 } },
-    healthcheck: {
-      test: ["CMD", "true"],
-      interval: "0.5s",
-      timeout: "1m30s",
-      retries: 2,
-      start_period: "1s",
-    },
     ports: [{ target: 80, published: 8102, mode: "host" }, "8101:81/udp"],
     networks: { two: { aliases: ["b", "a"] }, default: null },
     secrets: ["one", { source: "one", target: "again" }],
@@ -46,6 +39,17 @@ const PLAIN = {
       resources: { limits: { cpus: "0.29", memory: "1.5g" }, reservations: { cpus: ".01" } },
       restart_policy: { condition: "any", delay: "1s", window: "1m" },
       update_config: { delay: "1s", monitor: "1s", max_failure_ratio: 0.5 },
+    },
+  },
+  // With a new volume, it would get the start period of a database.
+  checked: {
+    ...idle,
+    healthcheck: {
+      test: ["CMD", "true"],
+      interval: "0.5s",
+      timeout: "1m30s",
+      retries: 2,
+      start_period: "1s",
     },
   },
   everywhere: { ...idle, networks: ["host"], deploy: { mode: "global" } },
