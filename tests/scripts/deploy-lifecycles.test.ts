@@ -123,7 +123,7 @@ test("a migration waits for an unchanged database that is still starting", async
 });
 
 test.each<[string, Record<string, Fate>, string, RegExp]>([
-  ["another service fails", { "web:2": "fails" }, "db:2", /shop_db keeps its new version/],
+  ["another service fails", { "web:2@sha256:2": "fails" }, "db:2", /shop_db keeps its new version/],
   ["it fails itself", { "db:2": "fails" }, "db:1", /The stack was rolled back/],
   ["both versions fail", { "db:1": "fails", "db:2": "fails" }, "db:2", /shop_db has its new version again/],
 ])("the version of a database after a rollback, if %s", async (_, fates, image, said) => {
@@ -135,11 +135,14 @@ test.each<[string, Record<string, Fate>, string, RegExp]>([
     volumes: { rows: null, uploads: null },
   });
   const host = swarmWith();
-  await deploy(host, file(1));
+  // A pulled image with data would keep its new version, too.
+  const built = ["web:1", "web:2"];
+  for (const tag of built) host.engine.objects.registry[tag] = `sha256:${tag.slice(-1)}`;
+  await deploy(host, file(1), "shop", { built });
   // The old version fails only on the files that the new one has changed.
   host.engine.when(/^POST .services.shop_db.update/, () => setFates(host, fates));
-  expect((await deploy(host, file(2))).stderr).toMatch(said);
-  expect([imageOf(host, "db"), imageOf(host, "web")]).toEqual([image, "web:1"]);
+  expect((await deploy(host, file(2), "shop", { built })).stderr).toMatch(said);
+  expect([imageOf(host, "db"), imageOf(host, "web")]).toEqual([image, "web:1@sha256:1"]);
 });
 
 test("a failed deployment keeps the record of a volume that a task has had, and of no other", async () => {
