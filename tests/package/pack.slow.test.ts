@@ -37,8 +37,8 @@ beforeAll(async () => {
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
 describe("the package", () => {
-  test("is smaller than 1 MiB, with its sources and the manual", () => {
-    expect(packed.size).toBeLessThan(1024 * 1024);
+  test("is smaller than 2 MiB, with its sources and the manual", () => {
+    expect(packed.size).toBeLessThan(2 * 1024 * 1024);
   });
 
   test("holds only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {

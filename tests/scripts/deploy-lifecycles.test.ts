@@ -130,7 +130,7 @@ test.each<[string, Record<string, Fate>, string, RegExp]>([
   const file = (version: number) => ({
     services: {
       db: { image: `db:${version}`, volumes: ["rows:/data"] },
-      web: { image: `web:${version}`, volumes: ["uploads:/data"], depends_on: ["db"] },
+      web: { image: `web:${version}`, volumes: ["uploads:/uploads"], depends_on: ["db"] },
     },
     volumes: { rows: null, uploads: null },
   });

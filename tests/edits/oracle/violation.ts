@@ -12,6 +12,7 @@ export type ViolationKind =
   | "broken release is green"
   | "pre_start is skipped"
   | "pre_start runs again"
+  | "pre_start is not repeated"
   | "one-off is skipped"
   | "one-off runs again"
   | "refusal changes the swarm"
