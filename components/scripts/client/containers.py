@@ -11,7 +11,7 @@ from typing import Optional
 
 from model.service import Task
 from model.sockets import Socket, open_ports, parse_sockets
-from shared.engine import EngineError, ask
+from shared.engine import EngineError, Json, ask
 from shared.progress import retry
 
 PROC = Path(os.environ.get("PROC", "/proc"))
@@ -53,7 +53,7 @@ class Container:
         except OSError:
             return False
         handled = int(fields["SigCgt"], 16) | int(fields["SigBlk"], 16)
-        return name in signal.Signals.__members__ and not handled & 1 << signal.Signals[name] - 1
+        return name in signal.Signals.__members__ and not handled & (1 << (signal.Signals[name] - 1))
 
 
 @cache
@@ -78,10 +78,15 @@ def container_of(task: Task) -> Optional[Container]:
     return Container(
         task.container_id,
         PROC / str(found["State"]["Pid"]),
-        has_health_check=((config.get("Healthcheck") or {}).get("Test") or ["NONE"]) != ["NONE"],
+        has_health_check=defines_health_check(config),
         stop_signal=config.get("StopSignal") or "SIGTERM",
         addresses={name: network["IPAddress"] for name, network in networks.items()},
     )
+
+
+def defines_health_check(config: Json) -> bool:
+    """Returns whether the config of a container or an image has a health check."""
+    return ((config.get("Healthcheck") or {}).get("Test") or ["NONE"]) != ["NONE"]
 
 
 def ports_of(task: Task) -> Optional[list[int]]:

@@ -11,15 +11,12 @@ from dataclasses import replace
 from client.containers import local_node_id, ports_of
 from client.inspect import list_objects
 from client.parse import parse_services
-from client.state import State, find_config
+from client.state import State, create_or_update, find_config
 from model.health import STARTING_SECONDS
 from model.service import Lifecycle, Service, Task
-from shared.engine import EngineError
-from shared.progress import retry
 from shared.service_labels import OWNER_LABEL
 
 CONFIG = "digitalocean-swarm-listening"
-CONFLICT = 409
 
 # For the ID of each service that has listened: the IDs of its tasks that were seen listening.
 Record = Mapping[str, Sequence[str]]
@@ -65,13 +62,7 @@ def record_listening(who: str, services: Collection[Service], is_complete: bool 
         state.write(record)
         return record
 
-    try:
-        record = retry(who, attempt)
-    except EngineError as error:
-        # Another deployment has just created the config.
-        if error.status != CONFLICT:
-            raise
-        record = retry(who, attempt)
+    record = create_or_update(who, attempt)
     known = (service for service in services if service.id in record or observed[service.id])
     return {service.name: service.id in record for service in known}
 

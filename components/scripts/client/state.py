@@ -2,15 +2,18 @@
 
 import base64
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Optional
+from typing import Optional, TypeVar
 
 from shared.engine import EngineError, Json, ask
+from shared.progress import retry
 
 # Only the labels of a config can be updated, so a value that changes is stored in this label.
 STATE_LABEL = "digitalocean-swarm.state"
-NOT_FOUND = 404
+NOT_FOUND, CONFLICT = 404, 409
+
+T = TypeVar("T")
 
 
 def find_config(name: str) -> Optional[Json]:
@@ -25,6 +28,16 @@ def read_config(name: str) -> bytes:
 
 def create_config(name: str, data: bytes, labels: Mapping[str, str]) -> None:
     ask("POST", "/configs/create", {"Name": name, "Labels": labels, "Data": base64.b64encode(data).decode()})
+
+
+def create_or_update(who: str, attempt: Callable[[], T]) -> T:
+    """Runs a change that creates an object if it is missing, and repeats it if another writer was first."""
+    try:
+        return retry(who, attempt)
+    except EngineError as error:
+        if error.status != CONFLICT:
+            raise
+        return retry(who, attempt)
 
 
 def remove(kind: str, name: str) -> None:

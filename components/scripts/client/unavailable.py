@@ -12,6 +12,7 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Optional
 
+from client.state import create_or_update
 from model.spec import NO_IMAGE, ServiceSpec
 from model.traefik import (
     CHECK_HEADER,
@@ -27,14 +28,12 @@ from model.traefik import (
     priority_of,
     with_objects,
 )
-from shared.engine import EngineError, Json, ask
-from shared.progress import retry
+from shared.engine import Json, ask
 from shared.service_labels import INGRESS_LABEL, OWNER_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
 
 NAME = "digitalocean-swarm-unavailable"
 # Any other router, such as a maintenance page, may take the requests of a service that is new or scaled to 0.
 LOWEST_PRIORITY = -1_000_000
-CONFLICT = 409
 
 
 def update_unavailable_routes(who: str) -> None:
@@ -72,13 +71,7 @@ def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
         elif own["Spec"]["Labels"] != spec.labels:
             ask("POST", f"/services/{own['ID']}/update", spec.body, version=own["Version"]["Index"])
 
-    try:
-        retry(who, attempt)
-    except EngineError as error:
-        # Another deployment has just created the service.
-        if error.status != CONFLICT:
-            raise
-        retry(who, attempt)
+    create_or_update(who, attempt)
 
 
 def copies_of(

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
+from client.containers import defines_health_check
 from deploy.inspect.registry import RegistryError, read_image_config
 from deploy.model.facts import ImageConfig, Lookup
 from deploy.model.logins import auth_header, credentials_for
@@ -48,7 +49,7 @@ def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
     check = config.get("Healthcheck") or {}
     return ImageConfig(
         sorted(config.get("Volumes") or {}),
-        has_health_check=(check.get("Test") or ["NONE"]) != ["NONE"],
+        has_health_check=defines_health_check(config),
         durations={key: value for key, value in check.items() if isinstance(value, int)},
         environment=config.get("Env") or [],
         working_dir=config.get("WorkingDir") or "",
