@@ -3,7 +3,7 @@
 Only managers know which data a node has, and workers cannot ask them. So the nodes share these objects in the
 bucket, below the cluster's prefix:
 
-owner.json         the cluster that may write here
+owner.json         the cluster that may write here, and a loss of backups that the user has yet to see
 probe/             an empty repository, whose key proves the password
 plan.json          the data of each node, which the managers publish at each scheduled time
 data/KEY/          a restic repository for each volume or path, so that nodes do not compete for locks

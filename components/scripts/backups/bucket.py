@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from typing import Optional
 
 from backups import BackupError
-from backups.settings import Settings
 from shared.engine import Json
 from shared.storage import Storage, StorageError, request_storage
 
@@ -77,20 +76,3 @@ class Bucket:
             if not token or "<IsTruncated>true" not in page:
                 return keys
             query["marker"] = token[1]
-
-
-def require_ownership(settings: Settings, may_claim: bool = False, seconds: float = Bucket.seconds) -> None:
-    """Fails if the prefix belongs to another cluster, or to a later generation of this one."""
-    bucket = Bucket(settings.storage, seconds)
-    found = bucket.read("owner")
-    owner = found.get("id") or ("unknown" if bucket.repositories() else settings.owner)
-    if owner == settings.owner and found.get("generation", 0) > settings.generation:
-        raise BackupError("the cluster was recovered without this node, so its data is not backed up")
-    if owner != settings.owner and not (may_claim and owner == settings.take_over):
-        raise BackupError(
-            f"the backups under {settings.storage.prefix} belong to another cluster, so nothing is written"
-            " there. If this cluster replaces that one, for example after `pulumi destroy`, set"
-            f" `volumeBackups.takeOver` to {owner} and run `pulumi up`: the stacks then wait until you"
-            " restore their data. For a separate cluster, whose volumes start empty, set another"
-            " `volumeBackups.prefix`"
-        )

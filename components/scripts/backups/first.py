@@ -7,8 +7,9 @@ from contextlib import contextmanager
 from datetime import datetime
 from typing import Optional
 
-from backups.bucket import Bucket, require_ownership
+from backups.bucket import Bucket
 from backups.journal import FOLDER, RUNTIME, save_json
+from backups.ownership import keep_ownership
 from backups.plan import BackupPlan, make_plan, publish_plan
 from backups.settings import Settings
 from backups.sources import containers, sources_of
@@ -35,7 +36,7 @@ def changed_plan(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optiona
     if HANDLED.exists() and HANDLED.read_text() == current:
         yield None
         return
-    require_ownership(settings)
+    keep_ownership(settings)
     publish_plan(who, Bucket(settings.storage), plan)
     yield plan
     HANDLED.write_text(current)

@@ -6,9 +6,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from backups import BackupError
-from backups.bucket import SHORT_SECONDS, Bucket, require_ownership
+from backups.bucket import SHORT_SECONDS, Bucket
+from backups.ownership import require_ownership
 from backups.restic import Repository
 from backups.settings import load_settings
+from data.contents import record_origin
 from data.history import deletions
 from model.backups import name_in_key
 from model.labels import DELETED_LABEL
@@ -58,7 +60,7 @@ def read_history(who: str, is_wanted: Callable[[str], bool], prefix: str = "") -
         except BackupError as error:
             errors.append(f"the backups of {name_in_key(key)} cannot be read: {error}")
             return []
-        return [snapshot for snapshot in snapshots if snapshot.is_good or snapshot.is_incomplete]
+        return [snapshot for snapshot in snapshots if snapshot.is_listed]
 
     keys = [key for key in bucket.repositories() if is_wanted(name_in_key(key))]
     with ThreadPoolExecutor(2) as pool:
@@ -83,6 +85,8 @@ def record_deletions(who: str, names: Collection[str]) -> None:
     if not (names and has_volume_backups()):
         return
     label_swarm(who, {DELETED_LABEL + name: str(time.time()) for name in names})
+    for name in names:
+        record_origin(who, name, None)
     try:
         settings = load_settings()
         require_ownership(settings, seconds=SHORT_SECONDS)

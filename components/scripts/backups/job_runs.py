@@ -76,24 +76,30 @@ class JobRuns:
     def has_server(self, source: Source) -> bool:
         return any(overlaps(name, source.target.name) for name in self.plan.served)
 
-    def failure(self, source: Source) -> str:
-        """Returns why the output of the last runs may be incomplete, if it may."""
+    def failures(self, source: Source, since: float) -> dict[str, str]:
+        """Returns why the output of each job may be incomplete in a copy that began at that time. The text is
+        empty for a job that has succeeded since the plan was made."""
+        found = {}
         for job in self.jobs_of([source]):
             events = self.events_of(job)
-            if not events and self.began - self.plan.time > PLAN_SECONDS:
-                return f"no manager has reported how the last run of {job.name} ended"
             # A run that is stopped may exit with 0.
             is_stopped = any(event.action == "kill" for event in events[-2:])
-            if (is_stopped or events[-1].exit_code != "0") if events else job.has_failed:
-                return f"the last run of {job.name} has failed"
-        return ""
+            if not events and self.began - self.plan.time > PLAN_SECONDS:
+                found[job.name] = f"no manager has reported how the last run of {job.name} ended"
+            elif (is_stopped or events[-1].exit_code != "0") if events else job.has_failed:
+                found[job.name] = f"the last run of {job.name} has failed"
+            elif events and (job.is_due or events[-1].time >= self.plan.time):
+                found[job.name] = ""
+        return found | {name: f"{name} was running during the copy" for name in self.active([source], since)}
 
 
 @contextmanager
-def between_runs(runs: JobRuns, group: Sequence[Source], may_retry: bool) -> Iterator[dict[Source, str]]:
-    """Watches a copy. Afterwards, the result says for each source why a job's output may be incomplete."""
+def between_runs(
+    runs: JobRuns, group: Sequence[Source], may_retry: bool
+) -> Iterator[dict[Source, dict[str, str]]]:
+    """Watches a copy. Afterwards, the result has `JobRuns.failures` for each source."""
     began = time.time()
-    doubts: dict[Source, str] = {}
+    failures: dict[Source, dict[str, str]] = {}
 
     def require_gap() -> None:
         if may_retry and runs.active(group, began):
@@ -101,13 +107,12 @@ def between_runs(runs: JobRuns, group: Sequence[Source], may_retry: bool) -> Ite
 
     require_gap()
     try:
-        yield doubts
+        yield failures
     except (BackupError, EngineError):
         require_gap()
         raise
     for source in group:
-        active = " and ".join(runs.active([source], began))
-        doubts[source] = f"{active} was running during the copy" if active else runs.failure(source)
+        failures[source] = runs.failures(source, began)
     require_gap()
 
 

@@ -5,14 +5,15 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from backups import BackupError
-from backups.bucket import Bucket, require_ownership
+from backups.bucket import Bucket
 from backups.first import COVERED, HANDLED, awaited_plan, changed_plan, without_backup
 from backups.freeze import release
 from backups.journal import STARTED, Journal, lock
+from backups.ownership import keep_ownership, owner_to_set_up
 from backups.plan import current_plan, swarm_if_manager
 from backups.restic import Repository
 from backups.results import CACHE
-from backups.settings import Settings, load_settings, parse_settings
+from backups.settings import Settings, is_set_up_for, load_settings, parse_settings
 from backups.take import ERRORS, Run
 from shared.progress import fail
 
@@ -40,7 +41,7 @@ def set_up(node: str, settings: Settings) -> None:
     probe, bucket = Repository(settings, "probe"), Bucket(settings.storage)
     if probe.version < OLDEST_RESTIC:
         raise BackupError("this node's restic is too old: use Debian 12, Ubuntu 24.04 or a newer `image`")
-    require_ownership(settings, may_claim=True)
+    owner = owner_to_set_up(settings, is_set_up_for(settings))
     # restic would create a missing bucket, retry a refusal for minutes, and ignore a failed deletion.
     bucket.write(f"probe-{node}", {})
     bucket.delete(f"probe-{node}")
@@ -55,7 +56,6 @@ def set_up(node: str, settings: Settings) -> None:
             f"the backups under {settings.storage.prefix} have another password, which cannot be changed."
             " Set that password again, or set another `volumeBackups.prefix` for the new one"
         ) from error
-    owner = {"id": settings.owner, "generation": settings.generation}
     if bucket.read("owner") != owner:
         bucket.write("owner", owner)
     # These files describe the bucket and the prefix that were set before.
@@ -68,7 +68,7 @@ def take(node: str) -> None:
     lock(may_wait=True)
     STARTED.touch()
     with journalled(node) as run:
-        require_ownership(run.settings)
+        keep_ownership(run.settings)
         run.take_all(*current_plan(node, run.bucket))
     sys.exit(bool(run.errors))
 
@@ -80,7 +80,7 @@ def take_first(node: str) -> None:
     bucket = Bucket(settings.storage)
     with changed_plan(node, settings, swarm) if swarm else awaited_plan(bucket) as plan:
         if plan and (keys := without_backup(bucket, plan)):
-            require_ownership(settings)
+            keep_ownership(settings)
             with journalled(node) as run:
                 run.take_all(plan, swarm is not None, keys)
 

@@ -1,7 +1,7 @@
 """Tells each node which data it has, and which jobs write to it."""
 
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Optional
 
@@ -9,9 +9,13 @@ from backups import BackupError
 from backups.bucket import Bucket
 from backups.history import save_times
 from checks.jobs import jobs_with_histories
+from data.contents import read_origins, read_outcomes, spare_copies
 from data.history import deletions, undeployed_data
 from data.inventory import take_inventory
+from jobs.runs import Job
 from model.backups import OFF, Target, backup_targets
+from model.doubts import Outcomes
+from model.jobs import History
 from model.service import Lifecycle
 from model.swarm import Swarm
 from shared.engine import EngineError, Json, ask
@@ -47,6 +51,11 @@ class BackupPlan:
     # The data that is not ready for its first backup, because no deployment or job has filled it yet.
     unready: Sequence[str] = ()
     off: Sequence[str] = ()
+    outcomes: Outcomes = field(default_factory=dict)
+    # The data that a restore has filled, so that its previous backup says nothing about its files.
+    restored: Sequence[str] = ()
+    # The copies that a restore has left, and that no service uses.
+    spare: Sequence[str] = ()
 
     @staticmethod
     def parse(value: Json) -> "BackupPlan":
@@ -62,7 +71,11 @@ class BackupPlan:
 
 
 def make_plan(who: str, swarm: Swarm) -> BackupPlan:
-    targets, jobs = list(backup_targets(swarm)), list(writing_jobs(swarm))
+    targets = list(backup_targets(swarm))
+    histories = list(jobs_with_histories(swarm))
+    jobs = list(writing_jobs(swarm, histories))
+    origins = read_origins(who)
+
     servers = (service for service in swarm.services.values() if service.lifecycle is not Lifecycle.ONE_OFF)
     served = {name for service in servers if service.spec.replicas for name in service.spec.data}
     filled = served | {name for job in jobs if job.has_run for name in job.data}
@@ -74,11 +87,30 @@ def make_plan(who: str, swarm: Swarm) -> BackupPlan:
         served=sorted(served),
         unready=sorted(unready),
         off=sorted({target.name for target in targets if target.mode == OFF} - unready),
+        outcomes=current_outcomes(who, histories, origins),
+        restored=sorted(origins),
+        spare=sorted(spare_copies(swarm, origins)),
     )
 
 
-def writing_jobs(swarm: Swarm) -> Iterator[WritingJob]:
-    for job, history in jobs_with_histories(swarm):
+def current_outcomes(
+    who: str, histories: Sequence[tuple[Job, History]], restored: Collection[str]
+) -> Outcomes:
+    """Adds the successes that have no record: of a run that has just ended, or from before the records."""
+    outcomes = read_outcomes(who)
+    for job, history in histories:
+        if history.started or history.error or history.status or not history.last_started:
+            continue
+        for name in job.definition.spec.data:
+            if job.history.started:
+                outcomes.setdefault(name, {})[job.name] = True
+            elif name not in restored:
+                outcomes.setdefault(name, {}).setdefault(job.name, True)
+    return outcomes
+
+
+def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iterator[WritingJob]:
+    for job, history in histories:
         if data := sorted(job.definition.spec.data):
             has_failed = bool(history.error or (history.started and not job.run))
             is_due = bool(history.at(job.triggers, swarm.now).started)

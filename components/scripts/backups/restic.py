@@ -14,6 +14,7 @@ from backups import BackupError
 from backups.bucket import Bucket
 from backups.settings import Settings
 from client.parse import parse_time
+from model.doubts import UNKNOWN_JOB
 from model.snapshots import Snapshot
 from shared.engine import Json
 
@@ -23,6 +24,8 @@ BASE_SECONDS = int(os.environ.get("RESTIC_SECONDS", "900"))
 POLL_SECONDS = 0.1
 # The tag of a snapshot that has passed all checks, and of one that may have only a part of a job's output.
 GOOD, INCOMPLETE = "good", "incomplete"
+# The tags for `Snapshot.doubts`, each followed by the name of a job, and for `Snapshot.is_spare`.
+DOUBT, SPARE = "doubt=", "spare"
 # restic's exit status for a snapshot that lacks some files.
 FILES_SKIPPED = 3
 
@@ -101,10 +104,23 @@ class Repository:
 
 
 def parse_snapshot(entry: Json) -> Snapshot:
-    tags = dict(tag.partition("=")[::2] for tag in entry.get("tags") or [])
-    taken = parse_time(entry["time"][:19])
-    owner, size = tags.get("owner", ""), int(tags.get("size", 0))
-    return Snapshot(entry["id"], taken, entry["hostname"], owner, size, GOOD in tags, INCOMPLETE in tags)
+    tags = entry.get("tags") or []
+    values = dict(tag.partition("=")[::2] for tag in tags)
+    doubts = tuple(tag.removeprefix(DOUBT) for tag in tags if tag.startswith(DOUBT))
+    if INCOMPLETE in tags and not doubts:
+        # Version 0.7.0 did not name the job.
+        doubts = (UNKNOWN_JOB,)
+    return Snapshot(
+        entry["id"],
+        parse_time(entry["time"][:19]),
+        entry["hostname"],
+        values.get("owner", ""),
+        int(values.get("size", 0)),
+        is_good=GOOD in tags,
+        is_incomplete=INCOMPLETE in tags,
+        doubts=doubts,
+        is_spare=SPARE in tags,
+    )
 
 
 def only_lacks_deleted_files(errors: str) -> bool:

@@ -25,7 +25,7 @@ class Results:
             for name, (read_at, value) in saved.items()
             if max(started, now - CACHE_SECONDS) < read_at <= now
             # While a backup is in progress, each check looks for its result.
-            if value.get("time", 0) >= started or now - started > CACHE_SECONDS
+            if name == "owner" or value.get("time", 0) >= started or now - started > CACHE_SECONDS
         }
 
     def read(self, bucket: Bucket, names: Sequence[str]) -> list[Json]:

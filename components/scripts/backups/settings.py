@@ -36,3 +36,12 @@ def load_settings() -> Settings:
     if not FILE.exists():
         raise BackupError("this node has no bucket for backups: set `volumeBackups`, and run `pulumi up`")
     return parse_settings(FILE.read_text(encoding="utf-8"))
+
+
+def is_set_up_for(settings: Settings) -> bool:
+    """Returns whether this node already backs up to the same place, for the same cluster."""
+
+    def identity(found: Settings) -> tuple[str, ...]:
+        return found.owner, found.storage.endpoint, found.storage.bucket, found.storage.prefix
+
+    return FILE.exists() and identity(load_settings()) == identity(settings)

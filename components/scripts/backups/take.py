@@ -2,25 +2,28 @@
 
 import math
 import re
+import shlex
 import subprocess
 import time
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
 from backups import BackupError
-from backups.bucket import Bucket, require_ownership
+from backups.bucket import Bucket
 from backups.freeze import MIB, frozen_copy, prepare_copy, release, require_no_writes
 from backups.job_runs import JobRuns, JobStarted, between_runs, following_runs
 from backups.journal import Journal
+from backups.ownership import record_loss, require_ownership
 from backups.plan import BackupPlan
-from backups.restic import GOOD, INCOMPLETE, Repository
+from backups.restic import DOUBT, GOOD, INCOMPLETE, SPARE, Repository
 from backups.settings import Settings
 from backups.sources import Source, containers, disk_usage, groups_of, has_files, sources_of, writers_of
 from client.parse import iso_time
 from model.backups import PAUSE, Target
+from model.doubts import UNKNOWN_JOB, doubted_jobs, outcomes_for
 from model.mounts import is_path
 from model.snapshots import expired, shrinkages
 from shared.engine import EngineError
@@ -119,18 +122,18 @@ class Run:
         names, limit = [source.name for source in group], self.settings.max_pause_seconds
         self.journal.announce(f"preparing {', '.join(names)}")
         for source in group:
-            Repository(self.settings, source.folder).open()
+            self.open(source)
         writers, note = writers_of(names), ""
         # Data that nothing uses is uploaded without a local copy.
         is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
         if group[0].target.mode == PAUSE and not is_idle:
             copies = prepare_copy(self.journal, group, limit)
-            with between_runs(runs, group, may_retry) as doubts:
+            with between_runs(runs, group, may_retry) as failures:
                 seconds = frozen_copy(self.journal, group, copies, limit, 0 if may_retry else JOB_RETRIES)
             note, taken = f", paused for {seconds:.2f} s", int(time.time())
             uploads = [self.upload(source, path, taken) for source, path in zip(group, copies)]
         else:
-            with between_runs(runs, group, may_retry) as doubts:
+            with between_runs(runs, group, may_retry) as failures:
                 taken = int(time.time())
                 uploads = [self.upload(source, source.path, taken) for source in group]
             if group[0].target.mode == PAUSE:
@@ -140,16 +143,20 @@ class Run:
             self.check(source, repository)
         require_ownership(self.settings)
         for source, (repository, snapshot) in zip(group, uploads):
-            doubt = doubts[source]
-            if doubt and not runs.has_server(source):
-                repository.run("tag", "--add", INCOMPLETE, snapshot)
+            doubts = self.doubts(source, repository, runs.plan, failures[source])
+            doubt = ", and ".join(doubts.values())
+            is_spare = source.name in runs.plan.spare
+            is_incomplete = bool(doubts) and not runs.has_server(source) and not is_spare
+            tags = [INCOMPLETE if is_incomplete else GOOD, *(DOUBT + job for job in doubts)]
+            repository.run("tag", "--add", ",".join([*tags, SPARE] if is_spare else tags), snapshot)
+
+            if is_incomplete:
                 self.add_error(
                     source.target,
-                    f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete. Take a backup after"
-                    " a successful run. If a run takes long, set `volumeBackups.schedule` to a later time",
+                    f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete."
+                    f" {how_to_complete(source, runs, doubts)}",
                 )
                 continue
-            repository.run("tag", "--add", GOOD, snapshot)
             self.taken[source.target.key] = taken
             self.log(f"{source.name} is backed up ({math.ceil(repository.size / MIB)} MiB{note})")
             if doubt:
@@ -158,6 +165,36 @@ class Run:
         for source, (repository, _) in zip(group, uploads):
             with self.catching([source.target]):
                 self.prune(source, repository, taken)
+
+    def open(self, source: Source) -> None:
+        repository, target = Repository(self.settings, source.folder), source.target
+        # The volumes of a template share one result, which says nothing about a new one.
+        if not (target.patterns or repository.exists) and self.bucket.read(f"results/{target.key}").get(
+            "good"
+        ):
+            record_loss(self.bucket, source.name)
+        repository.open()
+
+    def doubts(
+        self, source: Source, repository: Repository, plan: BackupPlan, failures: Mapping[str, str]
+    ) -> dict[str, str]:
+        """Returns the jobs whose output may be incomplete in a new copy, each with the reason."""
+        # Data may outlive the swarm that has recorded its jobs' outcomes.
+        inherited: Sequence[str] = ()
+        if source.name not in plan.restored:
+            deleted_at = self.bucket.read("deleted").get(source.name, 0)
+            earlier = [
+                found for found in repository.snapshots() if found.is_listed and found.time > deleted_at
+            ]
+            inherited = earlier[-1].doubts if earlier else ()
+
+        outcomes = outcomes_for(plan.outcomes, source.target.name)
+        outcomes |= {job: not failure for job, failure in failures.items()}
+        return {
+            job: failures.get(job)
+            or f"the last run of {'a job' if job == UNKNOWN_JOB else job} on these files did not succeed"
+            for job in doubted_jobs(outcomes, inherited)
+        }
 
     def upload(self, source: Source, path: Path, taken: int) -> tuple[Repository, str]:
         self.journal.announce(f"uploading {source.name}")
@@ -226,3 +263,17 @@ class Run:
     def log(self, line: str) -> None:
         say(self.node, line)
         self.journal.lines.append(line)
+
+
+def how_to_complete(source: Source, runs: JobRuns, doubted: Collection[str]) -> str:
+    if {job.name for job in runs.jobs_of([source])}.issuperset(doubted):
+        return (
+            "Take a backup after a successful run. If a run takes long, set `volumeBackups.schedule` to a"
+            " later time"
+        )
+    name = shlex.quote(source.name)
+    return (
+        "Deploy that job, and take a backup after a successful run. If it is gone for good,"
+        f" `digitalocean-swarm volumes restore {name}` brings the last complete files back, and"
+        f" `digitalocean-swarm volumes remove {name}` deletes the data"
+    )

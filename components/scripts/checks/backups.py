@@ -7,12 +7,15 @@ from itertools import takewhile
 
 from backups import BackupError
 from backups.bucket import SHORT_SECONDS, Bucket
+from backups.ownership import AFTER_A_LOSS, loss_in, loss_text
 from backups.results import Results
 from backups.settings import load_settings
 from checks.violation import Rule, Violation
 from client.parse import iso_time, parse_time
 from model.backups import OFF, Target, backup_targets
 from model.swarm import Swarm
+from model.volume_templates import is_template
+from shared.engine import Json
 from shared.timers import has_volume_backups, is_overdue
 
 MISSED = {
@@ -34,13 +37,15 @@ def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
 @dataclass(frozen=True)
 class BackupState:
     target: Target
-    # `good`, `pending` until the first backup, `failed`, `overdue`, `off`, or `unknown`.
+    # `good`, `pending` until the first backup, `failed`, `overdue`, `lost`, `off`, or `unknown`.
     state: str
     # The ISO time of the last good backup, if there is one.
     last: str = ""
     error: str = ""
     # Why a job's files in the last backup may be incomplete.
     warning: str = ""
+    # What the bucket has lost. A newer backup may be good all the same.
+    loss: str = ""
 
 
 def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
@@ -53,31 +58,53 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     cache = Results(swarm.now, may_cache)
     try:
         bucket = Bucket(load_settings().storage, SHORT_SECONDS)
-        [plan] = cache.read(bucket, ["plan"])
+        owner, plan = cache.read(bucket, ["owner", "plan"])
         results = cache.read(bucket, [f"results/{target.key}" for target in targets])
+        # Alerts save this request, and learn of a single lost repository from the next backup.
+        gone = targets if not owner else [] if may_cache else without_repository(bucket, targets, results)
     except BackupError as failure:
         return states + [BackupState(target, "unknown", error=str(failure)) for target in targets]
+
+    loss = loss_in(bucket.storage, owner)
+    if gone and not loss:
+        loss = loss_text(bucket.storage, f"those of {', '.join(target.name for target in gone)} are gone")
     times = [
         max(result.get("time", 0), plan.get("since", {}).get(target.key, plan.get("time", 0)))
         for target, result in zip(targets, results)
     ]
     overdue = set(takewhile(lambda since: is_overdue("volume-backups", since, swarm.now), sorted(set(times))))
     for target, result, since in zip(targets, results, times):
+        if target in gone or (loss and not result):
+            states.append(BackupState(target, "lost", loss=loss))
+            continue
         error, good = result.get("error", ""), result.get("good", 0)
         state = "failed" if error else "overdue" if since in overdue else "good" if good else "pending"
         if good and not error and "warning" not in result:
             # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
             good = result["time"]
-        states.append(BackupState(target, state, iso_time(good), error, result.get("warning", "")))
+        states.append(BackupState(target, state, iso_time(good), error, result.get("warning", ""), loss))
     fine = [f"results/{found.target.key}" for found in states if found.state in ("good", "pending")]
-    cache.keep(fine if overdue else ["plan", *fine])
+    cache.keep([] if loss else ["owner", *fine] if overdue else ["owner", "plan", *fine])
     return states
+
+
+def without_repository(bucket: Bucket, targets: Sequence[Target], results: Sequence[Json]) -> list[Target]:
+    """Returns the data that has had a good backup, and now has none. A template has no repository itself."""
+    saved = [
+        target
+        for target, result in zip(targets, results)
+        if result.get("good") and not is_template(target.name)
+    ]
+    keys = bucket.repositories() if saved else []
+    return [target for target in saved if target.key not in keys]
 
 
 def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
     todo = "`digitalocean-swarm volumes backup` takes a backup now, and shows any error"
     for error in {found.error for found in states if found.state == "unknown"}:
         yield Violation(Rule.BACKUP, "bucket", f"the backups of volumes cannot be checked: {error}", todo)
+    for loss in {found.loss for found in states if found.loss}:
+        yield Violation(Rule.BACKUP, "bucket", loss, AFTER_A_LOSS)
     for found in states:
         if found.state in ("failed", "overdue"):
             what = f"the backup of {found.target.name} on {found.target.hostname}"

@@ -9,6 +9,7 @@ from client.inspect import list_objects
 from client.logs import log_tail
 from client.parse import parse_services
 from client.state import State, create_config, find_config, read_config, remove
+from data.contents import record_outcome
 from model.hashing import hash_of
 from model.jobs import MISSED_SECONDS, History, Triggers
 from model.service import Lifecycle, Service, Task
@@ -74,6 +75,7 @@ def finish_runs(who: str) -> None:
     for run in services.values():
         if run.spec.is_run and (task := ended_task(run)):
             name = run.spec.label(RUN_LABEL)
+            record_outcome(who, name, run.spec.data, outcome_of(task)[0] == 0)
             if name in services:
                 record(job_of(services, name), run, task)
             else:
@@ -138,6 +140,8 @@ def run_due_jobs(who: str, now: float) -> None:
         try:
             job = job_of(services, name)
             before = settled(job, now)
+            if job.history.started and not before.started:
+                record_outcome(who, name, job.definition.spec.data, False)
             history = before.at(job.triggers, now)
             if history.started == before.started:
                 job.state.write(asdict(history))

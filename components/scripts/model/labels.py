@@ -35,6 +35,10 @@ NEW_LABEL = f"{PREFIX}new."
 UNDEPLOYED_LABEL = f"{PREFIX}undeployed."
 # Swarm label, followed by the name of a volume or path: the Unix time at which the user deleted it.
 DELETED_LABEL = f"{PREFIX}deleted."
+# Swarm label, followed by JOB:NAME: how that job's last run on the files of a volume or path has ended.
+OUTCOME_LABEL = f"{PREFIX}outcome."
+# Swarm label, followed by the name of a volume or path: what a restore has put there.
+ORIGIN_LABEL = f"{PREFIX}origin."
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 

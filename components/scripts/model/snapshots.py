@@ -20,6 +20,14 @@ class Snapshot:
     is_good: bool
     # Whether it has passed the checks, but may have only a part of a job's output.
     is_incomplete: bool = False
+    # The jobs whose output may be partial. Such a snapshot is good if it has a server's files too.
+    doubts: tuple[str, ...] = ()
+    # Whether the data was a copy that a restore had left, and that no service used.
+    is_spare: bool = False
+
+    @property
+    def is_listed(self) -> bool:
+        return self.is_good or self.is_incomplete
 
 
 def shrinkages(snapshots: Sequence[Snapshot]) -> list[tuple[Snapshot, Snapshot]]:
@@ -32,13 +40,14 @@ def shrinkages(snapshots: Sequence[Snapshot]) -> list[tuple[Snapshot, Snapshot]]
 
 def expired(snapshots: Sequence[Snapshot], keep_days: int, deleted_at: float = 0) -> list[Snapshot]:
     """Returns the snapshots to delete. The days count from the newest good one. Each cluster's last backups
-    with files stay, so a new cluster that started empty does not displace them. deleted_at: when the user
-    deleted earlier data of this name, whose backups all stay."""
+    with files stay, and its last without doubt, so a new cluster that started empty does not displace them.
+    deleted_at: when the user deleted earlier data of this name, whose backups all stay."""
     good = [snapshot for snapshot in snapshots if snapshot.is_good]
-    listed = [snapshot for snapshot in snapshots if snapshot.is_good or snapshot.is_incomplete]
+    listed = [snapshot for snapshot in snapshots if snapshot.is_listed]
     kept = {snapshot for snapshot in listed if snapshot.time < deleted_at}.union(*shrinkages(snapshots))
     for some in (good, listed):
         kept.update(snapshot for snapshot in some if some[-1].time - snapshot.time <= keep_days * DAY_SECONDS)
     for owner in {snapshot.owner for snapshot in good}:
-        kept.update([snapshot for snapshot in good if snapshot.owner == owner and snapshot.size][-KEEP_LAST:])
+        filled = [snapshot for snapshot in good if snapshot.owner == owner and snapshot.size]
+        kept.update(filled[-KEEP_LAST:], [snapshot for snapshot in filled if not snapshot.doubts][-1:])
     return [snapshot for snapshot in snapshots if listed and snapshot.owner and snapshot not in kept]

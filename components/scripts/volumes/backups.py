@@ -5,17 +5,20 @@ import subprocess
 import time
 from collections.abc import Sequence
 
-from backups.bucket import Bucket, require_ownership
+from backups.bucket import Bucket
 from backups.history import read_history
 from backups.journal import Journal
+from backups.ownership import end_loss, keep_ownership
 from backups.plan import make_plan, publish_plan
 from backups.restic import Repository
 from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
 from cli.dialog import COMMAND, reply
 from client.parse import iso_time
+from data.contents import RESTORED, read_outcomes, record_origin
 from data.inventory import take_inventory
 from model.backups import name_in_key
+from model.doubts import UNKNOWN_JOB, doubted_jobs, outcomes_for
 from model.mounts import overlaps
 from model.snapshots import shrinkages
 from shared.engine import Json
@@ -28,10 +31,14 @@ REPEAT_SECONDS = 60
 def publish() -> None:
     """Publishes the list of data, and reports the hosts that have any."""
     settings = load_settings()
-    require_ownership(settings)
+    keep_ownership(settings)
     plan = make_plan(COMMAND, take_inventory(COMMAND).swarm)
     publish_plan(COMMAND, Bucket(settings.storage), plan)
     reply({"hostnames": sorted({target.hostname for target in plan.targets})})
+
+
+def report_loss() -> None:
+    reply({"loss": end_loss(load_settings())})
 
 
 def back_up(may_wait: bool) -> None:
@@ -76,6 +83,8 @@ def list_backups(names: Sequence[str], prefix: str) -> None:
                 "id": snapshot.id[:8],
                 "repository": f"data/{key}",
                 "isIncomplete": snapshot.is_incomplete,
+                "doubts": snapshot.doubts,
+                "isSpare": snapshot.is_spare,
                 "isBeforeShrinking": snapshot in larger,
             }
             for snapshot in snapshots
@@ -104,4 +113,18 @@ def fetch(backup: Json, name: str, prefix: str, without: Sequence[str]) -> None:
 
 def swap(swaps: Sequence[Json]) -> None:
     swap_all([Swap(**entry) for entry in swaps])
+    reply({})
+
+
+def record_origins(origins: Sequence[Json]) -> None:
+    """Records what a restore has put where. `Origin` in commands/remote/requests.ts describes an entry."""
+    outcomes = read_outcomes(COMMAND)
+    for entry in origins:
+        doubts = entry.get("doubts", [])
+        if "formerOf" in entry:
+            doubts = doubted_jobs(outcomes_for(outcomes, entry["formerOf"]))
+        if doubts and "spare" in entry:
+            # Under another name, other jobs will write to the data.
+            doubts = [UNKNOWN_JOB]
+        record_origin(COMMAND, entry["name"], entry.get("spare", RESTORED), doubts)
     reply({})

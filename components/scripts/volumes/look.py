@@ -5,6 +5,7 @@ from collections.abc import Sequence
 
 from checks.backups import BackupState, volume_backups
 from cli.dialog import COMMAND, reply
+from data.contents import read_origins, spare_copies
 from data.inventory import take_inventory
 from model import records
 from model.backups import not_backed_up
@@ -29,8 +30,11 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
         }
         for found in backups
     }
+    spare = spare_copies(swarm, read_origins(COMMAND)) if backups else {}
     copies = [
-        describe_copy(swarm, node, name) | states.get((node.hostname, name), {})
+        describe_copy(swarm, node, name)
+        | states.get((node.hostname, name), {})
+        | ({"spare": spare[name]} if name in spare else {})
         for node in swarm.nodes
         for name in node.records
         if node.mark(name) != MEMORY and not records.is_disposable(swarm, name)

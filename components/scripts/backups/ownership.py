@@ -1,0 +1,120 @@
+"""Decides whether this cluster may write below its prefix, and notices when the bucket has lost its backups.
+
+The set-up writes owner.json, so a node that is set up and misses that file has found a loss. Backups then
+fill the bucket again, but the new file records the loss until the user has been told.
+"""
+
+import time
+
+from backups import BackupError
+from backups.bucket import Bucket
+from backups.restic import Repository
+from backups.settings import Settings
+from client.parse import iso_time
+from shared.engine import Json
+from shared.storage import Storage
+
+UNKNOWN_OWNER = "unknown"
+AFTER_A_LOSS = (
+    "Make sure that the bucket exists, and has no expiry rule. Then run `digitalocean-swarm volumes backup`"
+)
+
+
+def loss_text(storage: Storage, evidence: str) -> str:
+    return f"the bucket {storage.bucket} has lost its backups under {storage.prefix}: {evidence}"
+
+
+def loss_in(storage: Storage, owner: Json) -> str:
+    """Describes the loss that the content of owner.json shows, if any."""
+    evidence = owner.get("lost") if owner else "owner.json is gone"
+    return loss_text(storage, evidence) if evidence else ""
+
+
+def require_ownership(settings: Settings, seconds: float = Bucket.seconds) -> None:
+    owner = Bucket(settings.storage, seconds).read("owner")
+    if not owner:
+        raise BackupError(f"{loss_in(settings.storage, owner)}. {AFTER_A_LOSS}")
+    refuse_other(settings, owner)
+
+
+def refuse_other(settings: Settings, owner: Json) -> None:
+    """Fails if the prefix belongs to another cluster, or to a later generation of this one."""
+    if owner["id"] != settings.owner:
+        raise BackupError(
+            f"the backups under {settings.storage.prefix} belong to another cluster, so nothing is written"
+            " there. If this cluster replaces that one, for example after `pulumi destroy`, set"
+            f" `volumeBackups.takeOver` to {owner['id']} and run `pulumi up`: the stacks then wait until you"
+            " restore their data. For a separate cluster, whose volumes start empty, set another"
+            " `volumeBackups.prefix`"
+        )
+    if owner.get("generation", 0) > settings.generation:
+        raise BackupError("the cluster was recovered without this node, so its data is not backed up")
+
+
+def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
+    """Returns the content for owner.json, or fails if this cluster may not claim the prefix.
+    was_set_up: whether this node has used the prefix before."""
+    bucket = Bucket(settings.storage)
+    owner = bucket.read("owner")
+    if not owner and was_set_up and settings.take_over != UNKNOWN_OWNER:
+        owner = owner_after_loss(settings)
+    elif not owner:
+        owner = {"id": UNKNOWN_OWNER if bucket.repositories() else settings.owner}
+
+    if owner["id"] == settings.owner or owner["id"] != settings.take_over:
+        refuse_other(settings, owner)
+    return {**owner, "id": settings.owner, "generation": settings.generation}
+
+
+def keep_ownership(settings: Settings) -> None:
+    """Like `require_ownership`, but claims the prefix again after a loss."""
+    bucket = Bucket(settings.storage)
+    stored = bucket.read("owner")
+    owner = stored or owner_after_loss(settings)
+    refuse_other(settings, owner)
+    if not stored:
+        bucket.write("owner", owner)
+
+
+def owner_after_loss(settings: Settings) -> Json:
+    """If any backups are left, the prefix belongs to the cluster that took the newest."""
+    try:
+        keys = Bucket(settings.storage).repositories()
+        repositories = [Repository(settings, f"data/{key}") for key in keys]
+        owners = [
+            (snapshot.time, snapshot.owner)
+            for repository in repositories
+            if repository.exists
+            for snapshot in repository.snapshots()
+            if snapshot.owner
+        ]
+    except BackupError as error:
+        raise BackupError(
+            f"{loss_in(settings.storage, {})}, and {error}. {AFTER_A_LOSS}. If its remaining files are"
+            " damaged, set another `volumeBackups.prefix`"
+        ) from error
+    _, newest = max(owners, default=(0, settings.owner))
+    missing = "at least owner.json" if owners else "every backup"
+    return {"id": newest, "generation": settings.generation, "lost": gone_now(missing)}
+
+
+def gone_now(missing: str) -> str:
+    return f"{missing} was gone at {iso_time(time.time())}"
+
+
+def record_loss(bucket: Bucket, name: str) -> None:
+    owner = bucket.read("owner")
+    if owner and "lost" not in owner:
+        bucket.write("owner", {**owner, "lost": gone_now(f"at least the repository of {name}")})
+
+
+def end_loss(settings: Settings) -> str:
+    """Removes the record of a loss, and returns its description for the user."""
+    bucket = Bucket(settings.storage)
+    owner = bucket.read("owner")
+    loss = loss_in(settings.storage, owner)
+    if owner.pop("lost", None):
+        refuse_other(settings, owner)
+        Repository(settings, "probe").open()
+        bucket.write("owner", owner)
+    return loss

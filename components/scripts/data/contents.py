@@ -1,0 +1,53 @@
+"""Records in labels of the swarm what jobs and restores have left in data. Only volume backups need that."""
+
+from collections.abc import Collection, Mapping
+from typing import Optional
+
+from data.history import labels_below
+from model.labels import ORIGIN_LABEL, OUTCOME_LABEL
+from model.mounts import overlaps
+from model.swarm import Swarm
+from shared.settings import label_swarm
+from shared.timers import has_volume_backups
+
+SUCCEEDED, FAILED = "succeeded", "failed"
+# The origin of data that was restored under its own name. Any other origin describes a spare copy.
+RESTORED = "restored"
+
+
+def outcome_key(job: str, name: str) -> str:
+    return f"{OUTCOME_LABEL}{job}:{name}"
+
+
+def read_outcomes(who: str) -> dict[str, dict[str, bool]]:
+    outcomes: dict[str, dict[str, bool]] = {}
+    for key, value in sorted(labels_below(who, OUTCOME_LABEL).items()):
+        job, _, name = key.partition(":")
+        outcomes.setdefault(name, {})[job] = value == SUCCEEDED
+    return outcomes
+
+
+def read_origins(who: str) -> dict[str, str]:
+    return labels_below(who, ORIGIN_LABEL)
+
+
+def spare_copies(swarm: Swarm, origins: Mapping[str, str]) -> dict[str, str]:
+    """Returns the origins of the copies that restores have left, unless a service uses them."""
+    return {name: origin for name, origin in origins.items() if origin != RESTORED and not swarm.users(name)}
+
+
+def record_outcome(who: str, job: str, data: Collection[str], has_succeeded: bool) -> None:
+    """Unlike the job's history, this record stays when the job is removed."""
+    if not (data and has_volume_backups()):
+        return
+    # A restore may have recorded this job for a path around its data, or inside it.
+    recorded = [name for name, jobs in read_outcomes(who).items() if job in jobs]
+    names = {*data, *(name for name in recorded if any(overlaps(name, written) for written in data))}
+    label_swarm(who, {outcome_key(job, name): SUCCEEDED if has_succeeded else FAILED for name in names})
+
+
+def record_origin(who: str, name: str, origin: Optional[str], doubts: Collection[str] = ()) -> None:
+    """Replaces all records of data whose files were replaced. origin: None if they were deleted."""
+    former = {outcome_key(job, name): None for job in read_outcomes(who).get(name, {})}
+    failed = {outcome_key(job, name): FAILED for job in doubts}
+    label_swarm(who, {**former, **failed, ORIGIN_LABEL + name: origin})
