@@ -20,9 +20,11 @@ export interface Copy {
   readonly holdsNode: boolean;
   /** Whether `deleteData` lists this volume or path. */
   readonly mayBeDeleted: boolean;
+  /** Set for a copy that a restore has left, and that no service uses. Says what it holds. */
+  readonly spare?: string;
   /** Set with `volumeBackups`. `last` is the ISO time of the last good backup, or empty. */
   readonly backup?: {
-    readonly state: "good" | "pending" | "failed" | "overdue" | "off" | "unknown";
+    readonly state: "good" | "pending" | "failed" | "overdue" | "lost" | "off" | "unknown";
     readonly last: string;
     /** Why a job's files in that backup may be incomplete. */
     readonly warning?: string;

@@ -3,9 +3,21 @@
 /** The names of volumes and paths, by hostname. */
 export type Places = Readonly<Record<string, readonly string[]>>;
 
+/** What a restore has put into a volume or path. */
+export interface Origin {
+  readonly name: string;
+  /** Describes the files, unless they are a backup under its own name. */
+  readonly spare?: string;
+  /** The doubted jobs of the backup. */
+  readonly doubts?: readonly string[];
+  /** The data whose former files these are. They take over its doubts. */
+  readonly formerOf?: string;
+}
+
 /** A request to the script on the manager. */
 export type Request =
-  | { readonly action: "services" | "jobs" | "look" | "status" | "publish" }
+  | { readonly action: "services" | "jobs" | "look" | "status" | "publish" | "report-loss" }
+  | { readonly action: "record-origins"; readonly origins: readonly Origin[] }
   | { readonly action: "backup"; readonly may_wait: boolean }
   | { readonly action: "backups"; readonly names: readonly string[]; readonly prefix: string }
   | {
@@ -39,6 +51,8 @@ const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> =
   import: ["volumes.archive", "receive"],
   remove: ["volumes.remove", "remove"],
   publish: ["volumes.backups", "publish"],
+  "report-loss": ["volumes.backups", "report_loss"],
+  "record-origins": ["volumes.backups", "record_origins"],
   backup: ["volumes.backups", "back_up"],
   backups: ["volumes.backups", "list_backups"],
   fetch: ["volumes.backups", "fetch"],

@@ -21,6 +21,10 @@ export interface Backup {
   readonly repository: string;
   /** Whether the job that writes the data had failed, or was still running. */
   readonly isIncomplete?: boolean;
+  /** The jobs whose output may be partial; `?` if the name is not known. With a server's files, it is not `isIncomplete`. */
+  readonly doubts?: readonly string[];
+  /** Whether the data was a copy that a restore had left, and that no service used. */
+  readonly isSpare?: boolean;
   /** Whether the next backup is less than half as large. */
   readonly isBeforeShrinking?: boolean;
 }
@@ -57,6 +61,8 @@ export async function backUp(session: Session): Promise<void> {
     lines.forEach(report);
     return hasSucceeded ? [] : name;
   });
+  const { loss } = await Manager.request<{ loss: string }>(session, { action: "report-loss" });
+  if (loss) session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists what it has now`);
   const names = [
     ...failed.flat(),
     ...hostnames.filter(name => !hosts.some(({ hostname }) => hostname === name)),
@@ -88,6 +94,22 @@ export function listBackups(session: Session, names: readonly string[], prefix =
 
 export const sizeOf = ({ size }: Backup): string => (size === 0 ? "empty" : bytesText(size));
 
+/** Returns why a backup may have only a part of a job's output, or an empty text. */
+export function doubtOn({ doubts = [] }: Backup): string {
+  const jobs = doubts.map(job => (job === "?" ? "a job" : job)).join(" and ");
+  return jobs && `${jobs} had failed, or had not finished`;
+}
+
+function noteOn(backup: Backup): string {
+  const doubt = doubtOn(backup);
+  const notes = [
+    doubt && `${backup.isIncomplete ? "incomplete" : "in doubt"}: ${doubt}`,
+    backup.isBeforeShrinking && "kept: the data shrank afterwards",
+    backup.isSpare && "spare copy",
+  ];
+  return notes.filter(Boolean).join("; ");
+}
+
 export function backupsText({ prefix, backups }: BackupList): string {
   if (backups.length === 0) return `No backup was found under ${prefix}.\n`;
   const rows = backups.map(backup => [
@@ -96,7 +118,7 @@ export function backupsText({ prefix, backups }: BackupList): string {
     sizeOf(backup),
     backup.node,
     `${prefix}/${backup.repository}`,
-    backup.isIncomplete ? "incomplete" : backup.isBeforeShrinking ? "kept: the data shrank afterwards" : "",
+    noteOn(backup),
   ]);
   return `${table(["DATA", "TIME", "SIZE", "NODE", "REPOSITORY", "NOTE"], rows)}\n`;
 }

@@ -1,7 +1,7 @@
 /** Decides which backup `volumes restore` uses, and what the user should know about that choice. */
 import { quote } from "../../../components/common/quote";
 import { CommandFailed } from "../../common/process";
-import { type Backup, type BackupList, sizeOf } from "./backups";
+import { type Backup, type BackupList, doubtOn, sizeOf } from "./backups";
 
 const DAY_MS = 86_400_000;
 const DUMP_RECIPE = 'see "A large database" in docs/backups.md';
@@ -82,14 +82,20 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
   const { name, time, repository } = chosen;
   const own = backups.filter(backup => backup.repository === repository);
   const command = (backup: Backup) => restoreCommand([name], backup.time, options);
+  const undoubted = own.findLast(backup => backup.time < time && backup.size > 0 && !doubtOn(backup));
+  const alternative = undoubted
+    ? `${command(undoubted)} restores the last one without doubt`
+    : "No earlier backup is without doubt";
   return [
     ...(off.includes(name)
       ? [
           `the backups of ${name} were turned off after ${own.at(-1)?.time ?? time}. For newer data, load its dump: ${DUMP_RECIPE}`,
         ]
       : []),
-    ...(chosen.isIncomplete
-      ? [`this backup of ${name} is incomplete: its job had failed, or was still running`]
+    ...(doubtOn(chosen)
+      ? [
+          `this backup of ${name} ${chosen.isIncomplete ? "is" : "may be"} incomplete: ${doubtOn(chosen)}. ${alternative}`,
+        ]
       : []),
     ...own
       .filter(
@@ -121,7 +127,11 @@ export function reasonToSkip(
     Math.max(...backups.filter(backup => names.includes(backup.name)).map(({ time }) => Date.parse(time)));
   if (off.includes(name)) return `its backups are off. Load its dump: ${DUMP_RECIPE}`;
   if (deleted.includes(name)) return "you have deleted it. To restore it, name it";
-  if (!isAwaited && newest([name]) < newest(missing.filter(other => !deleted.includes(other))) - DAY_MS)
+  if (isAwaited) return undefined;
+
+  const isSpare = (data: string) => backups.every(backup => backup.name !== data || backup.isSpare);
+  if (isSpare(name)) return "it is a spare copy that an earlier restore has left. To restore it, name it";
+  if (newest([name]) < newest(missing.filter(other => !deleted.includes(other) && !isSpare(other))) - DAY_MS)
     return "its backups ended earlier than the others. To restore it, name it";
   return undefined;
 }

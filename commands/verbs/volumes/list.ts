@@ -126,7 +126,7 @@ export function dataTable<Listed extends Copy>(
     copy.services.join(", "),
     copy.outlivesNode ? "yes" : "no",
     backupText(copy),
-    STATES[copy.state] || (copy.isPinned ? (copy.backup?.warning ?? "") : "not pinned"),
+    STATES[copy.state] || (copy.isPinned ? (copy.spare ?? copy.backup?.warning ?? "") : "not pinned"),
   ]);
   const gone = missed.map(({ name, services }) => [
     name,

@@ -15,8 +15,9 @@ import {
   type RestoreOptions,
   warningsOn,
 } from "./choose-backup";
+import { type Contents, reportingContents } from "./contents";
 import { inspectData } from "./list";
-import { download, isInside, placesOf, planSwap, replaceData, type Swap } from "./swap";
+import { download, isInside, placesOf, planSwap, replaceData, type Swap, titleOf } from "./swap";
 
 /** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
 interface Item {
@@ -128,16 +129,22 @@ class Restore {
     for (const warning of warnings) session.report(`warning: ${warning}`);
     for (const { name, disk, backup, kept } of swaps)
       session.report(
-        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts its services. Its present files are kept as ${kept}.`,
+        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts its services. Once it is replaced, its present files are kept as ${kept}.`,
       );
-    if (swaps.length > 0) {
-      if (!options.yes && !(await confirm())) throw new CommandFailed("nothing was restored");
-      await replaceData(session, swaps, options);
-    }
-    await this.addMissing(
-      items.filter(item => !swaps.some(({ name }) => name === item.name)),
-      missed.map(({ name }) => name),
-    );
+    if (swaps.length > 0 && !options.yes && !(await confirm()))
+      throw new CommandFailed("nothing was restored");
+
+    const missing = items.filter(item => !swaps.some(({ name }) => name === item.name));
+    await reportingContents(session, async contents => {
+      for (const { name } of swaps) contents.set(name, "is unchanged");
+      for (const { name } of missing) contents.set(name, "is not restored");
+      if (swaps.length > 0) await replaceData(session, swaps, options, contents);
+      await this.addMissing(
+        missing,
+        missed.map(({ name }) => name),
+        contents,
+      );
+    });
     reportMigrations(session, effects);
   }
 
@@ -188,7 +195,11 @@ class Restore {
   }
 
   /** Data that shared a node does so again. An inner path goes first, so that no service sees the outer one without it. */
-  private async addMissing(items: readonly Item[], awaited: readonly string[]): Promise<void> {
+  private async addMissing(
+    items: readonly Item[],
+    awaited: readonly string[],
+    contents: Contents,
+  ): Promise<void> {
     const { session, options } = this;
     const [errors, places] = [[] as string[], new Map<string, string>()];
     const depth = ({ name }: Item) => name.split("/").length;
@@ -201,9 +212,14 @@ class Restore {
       try {
         const isOuter = items.some(other => isInside(other.name, name));
         const swaps = isOuter ? await this.swapFor(item, (await inspectData(session)).copies) : [];
-        if (swaps.length > 0) await replaceData(session, swaps, options);
+        if (swaps.length > 0) await replaceData(session, swaps, options, contents);
         else {
+          contents.set(
+            name,
+            `may hold a part of ${titleOf(backup)}, which no service gets. Restore it again`,
+          );
           const hostname = await download(session, backup, name, to, options);
+          contents.set(name, `holds ${titleOf(backup)}`);
           places.set(backup.node, hostname);
           session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);
         }

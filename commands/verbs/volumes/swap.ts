@@ -5,10 +5,11 @@ import type { Copy } from "../../inspect/data";
 import { nodeOf } from "../../pulumi/cluster";
 import type { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
-import type { Places } from "../../remote/requests";
+import type { Origin, Places } from "../../remote/requests";
 import type { Session } from "../../remote/session";
 import { type Backup, sizeOf } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
+import type { Contents } from "./contents";
 import { awaitStop, type Hold, reportCompleted } from "./hold";
 import { removeData } from "./remove";
 
@@ -59,6 +60,16 @@ export async function planSwap(
   };
 }
 
+export const titleOf = ({ name, time }: Backup): string => `the backup of ${name} of ${time}`;
+
+function originOf(backup: Backup, name: string): Origin {
+  return { name, doubts: backup.doubts, spare: name === backup.name ? undefined : titleOf(backup) };
+}
+
+function recordOrigins(session: Session, origins: readonly Origin[]): Promise<void> {
+  return Manager.request(session, { action: "record-origins", origins });
+}
+
 /**
  * Imports a backup as `name`, and returns the hostname of its node.
  * @param to - A hostname, or empty to let the manager choose.
@@ -81,6 +92,7 @@ export function download(
         );
       },
     );
+    await recordOrigins(session, [originOf(backup, name)]);
     await manager.answer("done");
     return node.hostname;
   });
@@ -91,47 +103,93 @@ export async function replaceData(
   session: Session,
   swaps: readonly Swap[],
   options: RestoreOptions,
+  contents: Contents,
 ): Promise<void> {
-  const downloaded: Swap[] = [];
-  const unchanged = (error: unknown) => {
-    const left = downloaded.map(swap => `To delete the downloaded backup of ${swap.name}: ${removal(swap)}`);
-    throw new CommandFailed([messageOf(error), "No data was replaced.", ...left].join("\n"));
-  };
   for (const swap of swaps) {
-    await download(session, swap.backup, swap.kept, swap.disk.hostname, {
-      ...options,
-      without: swap.inner,
-    }).catch(unchanged);
-    downloaded.push(swap);
+    track(contents, [swap], "downloading");
+    await download(session, swap.backup, swap.kept, swap.disk.hostname, { ...options, without: swap.inner });
+    track(contents, [swap], "downloaded");
   }
-  const disks = [...new Map(swaps.map(({ disk }) => [disk.hostname, disk])).values()];
-  const on = ({ hostname }: Disk) => swaps.filter(({ disk }) => disk.hostname === hostname);
-  const exchange = (disk: Disk) =>
-    Manager.request(
-      session,
-      { action: "swap", swaps: on(disk).map(({ name, kept, inner }) => ({ name, kept, inner })) },
-      disk.name,
-    );
+
   await Manager.with(session, { action: "stop-for-swap", places: placesOf(swaps) }, async manager => {
-    const holds = await manager.answer<Record<string, Hold>>().catch(unchanged);
-    for (const disk of disks) {
-      const [hold, names] = [holds[disk.hostname], on(disk).flatMap(({ name, outer }) => [name, ...outer])];
-      if (hold) await awaitStop(session, disk, names, hold).catch(unchanged);
+    const holds = await manager.answer<Record<string, Hold>>();
+    for (const [disk, local] of byDisk(swaps)) {
+      const hold = holds[disk.hostname];
+      const names = local.flatMap(({ name, outer }) => [name, ...outer]);
+      if (hold) await awaitStop(session, disk, names, hold);
     }
-    for (const [i, disk] of disks.entries())
-      await exchange(disk).catch(async (error: unknown) => {
-        for (const done of disks.slice(0, i)) await exchange(done);
-        throw new CommandFailed(
-          `the files on ${disk.name} may not have been swapped: ${messageOf(error)}\nRun the command again`,
-        );
-      });
+    await swapAll(session, swaps, contents);
     await manager.finish();
   });
+
   for (const swap of swaps) {
-    const advice = (await removeIfEmpty(session, swap))
-      ? ""
-      : `. To delete its former files: ${removal(swap)}`;
+    const isRemoved = await removeIfEmpty(session, swap);
+    if (isRemoved) contents.delete(swap.kept);
+    const advice = isRemoved ? "" : `. To delete its former files: ${removal(swap)}`;
     session.report(`${swap.name} is restored, and its services are starting${advice}`);
+  }
+}
+
+function byDisk(swaps: readonly Swap[]): [Disk, Swap[]][] {
+  const disks = new Map(swaps.map(({ disk }) => [disk.hostname, disk]));
+  return [...disks].map(([hostname, disk]) => [disk, swaps.filter(swap => swap.disk.hostname === hostname)]);
+}
+
+/** Swaps the files node by node. If a node fails, those before it are swapped back. */
+async function swapAll(session: Session, swaps: readonly Swap[], contents: Contents): Promise<void> {
+  const exchange = async ([disk, local]: [Disk, Swap[]], result: Stage) => {
+    track(contents, local, "swapping");
+    const pairs = local.map(({ name, kept, inner }) => ({ name, kept, inner }));
+    await Manager.request(session, { action: "swap", swaps: pairs }, disk.name).catch((error: unknown) => {
+      throw new CommandFailed(
+        `the files on ${disk.name} may not have been swapped: ${messageOf(error)}\nRun the command again`,
+      );
+    });
+    track(contents, local, result);
+  };
+
+  // This record stays true wherever the command ends.
+  await recordOrigins(
+    session,
+    swaps.map(({ backup, name, kept }) => ({
+      ...originOf(backup, kept),
+      spare: `either the former files of ${name}, or ${titleOf(backup)}`,
+    })),
+  );
+
+  const nodes = byDisk(swaps);
+  for (const [i, node] of nodes.entries())
+    await exchange(node, "swapped").catch(async (error: unknown) => {
+      for (const done of nodes.slice(0, i)) await exchange(done, "downloaded");
+      throw error;
+    });
+
+  await recordOrigins(
+    session,
+    swaps.flatMap(({ backup, name, kept }) => [
+      { name: kept, spare: `the former files of ${name}`, formerOf: name },
+      originOf(backup, name),
+    ]),
+  );
+}
+
+type Stage = "downloading" | "downloaded" | "swapping" | "swapped";
+
+function track(contents: Contents, swaps: readonly Swap[], stage: Stage): void {
+  for (const swap of swaps) {
+    const backup = titleOf(swap.backup);
+    const deletion = `To delete it: ${removal(swap)}`;
+    const texts: Record<Stage, [string, string]> = {
+      downloading: ["is unchanged", `may hold a part of ${backup}. ${deletion}`],
+      downloaded: ["is unchanged", `holds ${backup}. ${deletion}`],
+      swapping: [
+        `holds either its former files or ${backup}: its swap was not confirmed`,
+        "holds the other of the two. Keep it until you have looked at the files",
+      ],
+      swapped: [`holds ${backup}`, `holds the former files of ${swap.name}. ${deletion}`],
+    };
+    const [ofData, ofKept] = texts[stage];
+    contents.set(swap.name, ofData).set(swap.kept, ofKept);
   }
 }
 
