@@ -1,6 +1,12 @@
 import { parseTime } from "../../commands/usage/time";
-import type { Backup } from "../../commands/verbs/volumes/backups";
-import { chooseBackup, commonTime, type RestoreOptions } from "../../commands/verbs/volumes/choose-backup";
+import { type Backup, backupsText } from "../../commands/verbs/volumes/backups";
+import {
+  chooseBackup,
+  commonTime,
+  reasonToSkip,
+  type RestoreOptions,
+  warningsOn,
+} from "../../commands/verbs/volumes/choose-backup";
 
 test.each([
   ["2026-12-24", "2026-12-24T23:59:59Z"],
@@ -61,4 +67,32 @@ test("the advised time selects the backups of one night, though they are seconds
   const rows = backup("rows", "2026-12-02T00:00:03Z");
   const list = listOf([rows, ...[1, 2, 3].map(day => backup("uploads", `2026-12-0${day}T00:00:40Z`))]);
   expect(commonTime(list, rows, ["rows", "uploads"])).toBe("2026-12-02T00:00:40Z");
+});
+
+const daily = (...changes: Partial<Backup>[]) =>
+  listOf(
+    changes.map((change, i) => ({
+      name: "rows",
+      time: `2026-12-0${i + 1}T00:00:00Z`,
+      size: 1,
+      node: "a",
+      id: "",
+      repository: "here",
+      ...change,
+    })),
+  );
+
+test("the list and the restore show a doubt, and the restore names the last backup without one", () => {
+  const list = daily({}, {}, { doubts: ["dump"] }, { doubts: ["dump"] });
+  expect(backupsText(list).match(/in doubt: dump had failed/g)).toHaveLength(2);
+  expect(warningsOn(list, chooseBackup(list, "rows", {}), {})).toEqual([
+    expect.stringMatching(/may be incomplete: dump had failed.* --at 2026-12-02T00:00:00Z/),
+  ]);
+});
+
+test("a restore without names skips a spare copy, unless a service has used it or waits for it", () => {
+  const spare = { isSpare: true };
+  expect(reasonToSkip(daily(spare), "rows", ["rows"], false)).toContain("spare copy");
+  expect(reasonToSkip(daily(spare), "rows", ["rows"], true)).toBeUndefined();
+  expect(reasonToSkip(daily(spare, {}, spare), "rows", ["rows"], false)).toBeUndefined();
 });

@@ -1,3 +1,4 @@
+import * as assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
@@ -29,26 +30,52 @@ export interface CommandOptions {
   readonly outputs?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
+  /** Presses Ctrl-C when the command has printed this on stderr. */
+  readonly interruptAt?: RegExp;
 }
 
 /** Runs a command of `digitalocean-swarm` on the world's stack, as a user does. */
 export async function swarm(
   world: World,
   args: readonly string[],
-  { outputs = {}, env = {}, cwd = path.dirname(CLI) }: CommandOptions = {},
+  { outputs = {}, env = {}, cwd = path.dirname(CLI), interruptAt }: CommandOptions = {},
 ): Promise<CommandResult> {
   const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
   try {
-    const { exitCode, stdout, stderr } = await execa(
-      process.execPath,
-      [...cli(), "--outputs", file, ...args],
-      { cwd, env, reject: false, stdin: "ignore", timeout: LONGEST_MS * world.labs },
-    );
+    const child = execa(process.execPath, [...cli(), "--outputs", file, ...args], {
+      cwd,
+      env,
+      reject: false,
+      stdin: "ignore",
+      timeout: LONGEST_MS * world.labs,
+      detached: Boolean(interruptAt),
+    });
+    if (interruptAt) interrupt(child, interruptAt);
+    const { exitCode, stdout, stderr } = await child;
     return { exitCode, stdout, stderr };
   } finally {
     rmSync(file);
   }
+}
+
+/** Like a terminal, this signals the whole process group. */
+function interrupt({ pid, stderr }: execa.ExecaChildProcess, pattern: RegExp): void {
+  assert.ok(pid && stderr);
+  let printed = "";
+  stderr.on("data", function watch(chunk: Buffer) {
+    printed += chunk.toString();
+    if (!pattern.test(printed)) return;
+    stderr.off("data", watch);
+    process.kill(-pid, "SIGINT");
+  });
+}
+
+/** Runs such a command, asserts its exit status, and returns all that it has printed. */
+export async function run(world: World, line: string, status = 0): Promise<string> {
+  const { exitCode, stdout, stderr } = await swarm(world, line.split(" "));
+  assert.equal(exitCode, status, `${line}:\n${stdout}${stderr}`);
+  return stdout + stderr;
 }
 
 /** Calls `act` with a file of the stack's configuration, as the Pulumi CLI prints it. `changes` adds or replaces keys. */

@@ -9,9 +9,19 @@ import type { World } from "./world";
 
 /** The last released commit. It deploys with `docker stack deploy`, and pins neither readers nor services with several replicas. */
 export const LAST_RELEASE = "fc6bd78";
-const FOLDER = "released-scripts";
 /** The keys of today's input that its script does not accept. */
 const WITHOUT_NEWER_KEYS = { nested: undefined, uploaded: undefined };
+
+/** Copies the scripts of a commit to the control endpoint, and returns their folder there. */
+export async function uploadScriptsOf(world: World, commit: string): Promise<string> {
+  const folder = `scripts-of-${commit}`;
+  const { stdout: scripts } = await execa("git", ["archive", `${commit}:components/scripts`], {
+    cwd: path.join(__dirname, "../.."),
+    encoding: null,
+  });
+  await world.onControl(`mkdir -p ${folder} && base64 -d | tar -x -C ${folder}`, scripts.toString("base64"));
+  return folder;
+}
 
 /** Deploys a compose file with the scripts of {@link LAST_RELEASE}. The deployment must succeed. */
 export async function deployAsReleased(
@@ -20,17 +30,12 @@ export async function deployAsReleased(
   file: object,
   args?: object,
 ): Promise<void> {
-  const { stdout: scripts } = await execa("git", ["archive", `${LAST_RELEASE}:components/scripts`], {
-    cwd: path.join(__dirname, "../.."),
-    encoding: null,
-  });
-  await world.onControl(`mkdir -p ${FOLDER} && base64 -d | tar -x -C ${FOLDER}`, scripts.toString("base64"));
   const { code, stderr } = await deployDirectly(
     world,
     name,
     file,
     { ...args, ...WITHOUT_NEWER_KEYS },
-    FOLDER,
+    await uploadScriptsOf(world, LAST_RELEASE),
   );
   assert.equal(code, 0, stderr);
 }

@@ -124,6 +124,13 @@ export class Storage {
     return `http://${this.host}:${RCLONE_PORT}`;
   }
 
+  /** Deletes an object or a folder. @param name - Relative to the prefix, so `..` is the bucket. */
+  public async delete(name: string): Promise<void> {
+    await this.stop();
+    await rm(this.file(name), { recursive: true });
+    await this.start();
+  }
+
   /** Returns the cloud-config that makes nodes trust the storage's certificate. */
   public cloudInit(...commands: readonly string[]): string {
     const file = { path: "/usr/local/share/ca-certificates/storage.crt", content: this.certificate };

@@ -81,7 +81,10 @@ def test_the_state_of_a_backup(monkeypatch, plan, result, state):
     monkeypatch.setattr(checks, "has_volume_backups", lambda: True)
     monkeypatch.setattr(checks, "load_settings", lambda: SimpleNamespace(storage=None))
     monkeypatch.setattr(checks, "is_overdue", lambda _kind, since, _now: since < 5)
-    monkeypatch.setattr(checks.Bucket, "read", lambda _, name: plan if name == "plan" else result)
+    monkeypatch.setattr(
+        checks.Bucket, "read", lambda _, name: {"plan": plan, "owner": {"id": "ours"}}.get(name, result)
+    )
+    monkeypatch.setattr(checks.Bucket, "repositories", lambda _: ["here.volume.shop_rows"])
     states = checks.volume_backups(cluster.swarm)
     assert [found.state for found in states] == [state]
     assert len(list(checks.failed_volume_backups(states))) == (state in ("failed", "overdue"))
@@ -118,10 +121,13 @@ def test_the_requests_of_a_day(monkeypatch, tmp_path, error, may_cache, reads):
     monkeypatch.setattr(
         checks.Bucket, "read", lambda _, name: asked.append(name) or {"time": 1, "good": 1, "error": error}
     )
+    monkeypatch.setattr(
+        checks.Bucket, "repositories", lambda _: [f"here.volume.shop_{key}" for key in "abcde"]
+    )
     for minute in range(1440):
         checks.volume_backups(replace(cluster.swarm, now=1e6 + 60 * minute), may_cache)
     assert asked.count("results/here.volume.shop_a") == reads
-    assert len(asked) <= 6 * reads
+    assert len(asked) <= 7 * reads
 
 
 DUMPS = Source(Target("dumps", "here", "n0", "live"), "dumps", None)
@@ -143,8 +149,9 @@ def runs_of(events, has_failed=False, began=0):
         (runs_of(["start", "kill", "die 0"]), False),
     ],
 )
-def test_the_output_of_a_job_is_complete_only_after_a_known_success(runs, is_complete):
-    assert (not runs.failure(DUMPS)) == is_complete
+def test_the_output_of_a_job_is_complete_only_after_a_known_success(monkeypatch, runs, is_complete):
+    monkeypatch.setattr(job_runs, "writers_of", lambda _: set())
+    assert (not runs.failures(DUMPS, 2).get("dump")) == is_complete
 
 
 def test_a_run_that_comes_and_goes_during_the_copy_is_noticed(monkeypatch):
@@ -154,7 +161,7 @@ def test_a_run_that_comes_and_goes_during_the_copy_is_noticed(monkeypatch):
         runs = runs_of([])
         with job_runs.between_runs(runs, [DUMPS], may_retry) as doubts:
             runs.events.append(job_runs.Event(time.time(), "dump", "die", "0"))
-        return doubts[DUMPS]
+        return doubts[DUMPS]["dump"]
 
     assert copy(False) == "dump was running during the copy"
     with pytest.raises(job_runs.JobStarted):

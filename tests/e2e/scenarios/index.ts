@@ -77,6 +77,7 @@ import { UNATTENDED } from "./unattended";
 import { UPGRADE } from "./upgrade";
 import { VOLUME_BACKUPS } from "./volume-backups";
 import { VOLUME_COMMANDS } from "./volume-commands";
+import { VOLUME_DOUBTS } from "./volume-doubts";
 import { DUMPS } from "./volume-dumps";
 import { VOLUME_RESTORES } from "./volume-restores";
 import { VOLUME_RULES } from "./volume-rules";
@@ -107,7 +108,18 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(LEDGERS, 1),
   MESH,
   ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, GROWTH, ...ISOLATION], 1),
-  ...inParts([...UNATTENDED, ...TRUTHFUL_ALERTS, ...RECOVERY, ...VOLUME_BACKUPS, VOLUME_RESTORES, DUMPS], 1),
+  ...inParts(
+    [
+      ...UNATTENDED,
+      ...TRUTHFUL_ALERTS,
+      ...RECOVERY,
+      ...VOLUME_BACKUPS,
+      VOLUME_RESTORES,
+      VOLUME_DOUBTS,
+      DUMPS,
+    ],
+    1,
+  ),
   STRUCK,
   ERRORS,
   CHANGES,

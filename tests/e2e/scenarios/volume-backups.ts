@@ -4,7 +4,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 
 import type { BackupList } from "../../../commands/verbs/volumes/backups";
 import { BANK_NAMES, banksOn, transactionsIn } from "../banks";
-import { swarm } from "../commands";
+import { run } from "../commands";
 import { advised, DirectStack } from "../direct-stack";
 import { must } from "../faults/fault";
 import { loadImage } from "../images/images";
@@ -48,12 +48,6 @@ export const VOLUME_BACKUPS: readonly Scenario[] = [
     },
   ),
 ];
-
-async function run(world: World, line: string, status = 0): Promise<string> {
-  const { exitCode, stdout, stderr } = await swarm(world, line.split(" "));
-  assert.equal(exitCode, status, `${line}:\n${stdout}${stderr}`);
-  return stdout + stderr;
-}
 
 /** These scenarios count the backups that they take. */
 const withoutFirstBackups = (world: World) =>

@@ -1,0 +1,66 @@
+import type { Disk } from "../../commands/remote/disk";
+import { Manager } from "../../commands/remote/manager";
+import type { Session } from "../../commands/remote/session";
+import { reportingContents } from "../../commands/verbs/volumes/contents";
+import { replaceData, type Swap } from "../../commands/verbs/volumes/swap";
+
+const NODES = ["a", "b"].map(name => ({ name, hostname: name }));
+const SWAPS = NODES.map((node): Swap => ({
+  backup: { name: `rows_${node.name}`, time: "Monday", size: 1, node: node.name, id: "", repository: "" },
+  name: `rows_${node.name}`,
+  kept: `kept_${node.name}`,
+  disk: node as Disk,
+  inner: [],
+  outer: [],
+}));
+
+afterEach(() => jest.restoreAllMocks());
+
+/** Restores a volume on each of two nodes. @param failing - The numbers of the downloads and swaps that fail, from 1. */
+async function restore(...failing: number[]) {
+  const steps: string[] = [];
+  const lines: string[] = [];
+  const origins: Record<string, string | undefined> = {};
+  const session = {
+    cluster: { nodes: NODES },
+    report: (line: string) => lines.push(line),
+  } as unknown as Session;
+
+  jest.spyOn(Manager, "with").mockImplementation((_session, request, talk) => {
+    const answer = () => Promise.resolve({ ...request, completed: [] });
+    return talk({ answer, finish: answer } as unknown as Manager);
+  });
+  jest.spyOn(Manager, "request").mockImplementation((_session, request, host = "") => {
+    if (request.action === "record-origins")
+      for (const { name, spare } of request.origins) origins[name] = spare;
+    else if (failing.includes(steps.push(`${request.action} ${host}`)))
+      return Promise.reject(new Error("no connection"));
+    return Promise.resolve({});
+  });
+
+  const done = reportingContents(session, contents => replaceData(session, SWAPS, {}, contents));
+  await (failing.length > 0 ? expect(done).rejects.toThrow("no connection") : done);
+  return { steps, origins, printed: lines.join("\n") };
+}
+
+test("a restore downloads everything before it swaps, and marks the former files", async () => {
+  const { steps, origins, printed } = await restore();
+  expect(steps).toEqual(["fetch a", "fetch b", "swap a", "swap b"]);
+  expect(origins).toEqual({ kept_a: "the former files of rows_a", kept_b: "the former files of rows_b" });
+  expect(printed).not.toContain("has not finished");
+});
+
+test("if the second node fails, the first is swapped back", async () => {
+  const { steps, origins } = await restore(4);
+  expect(steps.slice(2)).toEqual(["swap a", "swap b", "swap a"]);
+  expect(origins.kept_b).toMatch(/^either/);
+});
+
+test.each([
+  [[2], /rows_a is unchanged\n.*kept_a holds the backup.*\n.*rows_b is unchanged\n.*kept_b may hold a part/],
+  [[3], /rows_a holds either.*\n.*Keep it.*\n.*rows_b is unchanged\n.*kept_b holds the backup/],
+  [[4], /rows_a is unchanged\n.*kept_a holds the backup.*\n.*rows_b holds either/],
+  [[4, 5], /rows_a holds either.*\n.*Keep it.*\n.*rows_b holds either/],
+])("if the steps %j fail, the restore says what each volume holds", async (failing, text) =>
+  expect((await restore(...failing)).printed).toMatch(text),
+);
