@@ -214,11 +214,10 @@ class Restore {
         const swaps = isOuter ? await this.swapFor(item, (await inspectData(session)).copies) : [];
         if (swaps.length > 0) await replaceData(session, swaps, options, contents);
         else {
-          contents.set(
-            name,
-            `may hold a part of ${titleOf(backup)}, which no service gets. Restore it again`,
+          const partial = `may hold a part of ${titleOf(backup)}, which no service gets. Restore it again`;
+          const hostname = await download(session, backup, name, to, options, () =>
+            contents.set(name, partial),
           );
-          const hostname = await download(session, backup, name, to, options);
           contents.set(name, `holds ${titleOf(backup)}`);
           places.set(backup.node, hostname);
           session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);

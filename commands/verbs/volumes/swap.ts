@@ -73,6 +73,7 @@ function recordOrigins(session: Session, origins: readonly Origin[]): Promise<vo
 /**
  * Imports a backup as `name`, and returns the hostname of its node.
  * @param to - A hostname, or empty to let the manager choose.
+ * @param onStart - Is called once the manager has accepted the import, before any file changes.
  */
 export function download(
   session: Session,
@@ -80,9 +81,11 @@ export function download(
   name: string,
   to: string,
   { prefix = "", without = [] }: RestoreOptions & { readonly without?: readonly string[] },
+  onStart: () => void,
 ): Promise<string> {
   return Manager.with(session, { action: "import", name, to }, async manager => {
     const node = nodeOf(session.cluster, (await manager.answer<{ to: string }>()).to);
+    onStart();
     reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
     session.report(`restoring ${backup.name} of ${backup.time} (${sizeOf(backup)})`);
     await Manager.request(session, { action: "fetch", backup, name, prefix, without }, node.name).catch(
@@ -106,8 +109,14 @@ export async function replaceData(
   contents: Contents,
 ): Promise<void> {
   for (const swap of swaps) {
-    track(contents, [swap], "downloading");
-    await download(session, swap.backup, swap.kept, swap.disk.hostname, { ...options, without: swap.inner });
+    await download(
+      session,
+      swap.backup,
+      swap.kept,
+      swap.disk.hostname,
+      { ...options, without: swap.inner },
+      () => track(contents, [swap], "downloading"),
+    );
     track(contents, [swap], "downloaded");
   }
 

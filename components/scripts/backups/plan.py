@@ -99,7 +99,7 @@ def current_outcomes(
     """Adds the successes that have no record: of a run that has just ended, or from before the records."""
     outcomes = read_outcomes(who)
     for job, history in histories:
-        if history.started or history.error or history.status or not history.last_started:
+        if history.started or history.error or not history.last_started:
             continue
         for name in job.definition.spec.data:
             if job.history.started:
