@@ -1,15 +1,16 @@
-import type { Disk } from "../../commands/remote/disk";
+import { Disk } from "../../commands/remote/disk";
 import { Manager } from "../../commands/remote/manager";
 import type { Session } from "../../commands/remote/session";
 import { reportingContents } from "../../commands/verbs/volumes/contents";
 import { replaceData, type Swap } from "../../commands/verbs/volumes/swap";
 
 const NODES = ["a", "b"].map(name => ({ name, hostname: name }));
+const SESSION = { cluster: { nodes: NODES } } as unknown as Session;
 const SWAPS = NODES.map((node): Swap => ({
   backup: { name: `rows_${node.name}`, time: "Monday", size: 1, node: node.name, id: "", repository: "" },
   name: `rows_${node.name}`,
   kept: `kept_${node.name}`,
-  disk: node as Disk,
+  disk: new Disk(SESSION, node.hostname),
   inner: [],
   outer: [],
 }));
@@ -21,10 +22,7 @@ async function restore(...failing: number[]) {
   const steps: string[] = [];
   const lines: string[] = [];
   const origins: Record<string, string | undefined> = {};
-  const session = {
-    cluster: { nodes: NODES },
-    report: (line: string) => lines.push(line),
-  } as unknown as Session;
+  const session = { ...SESSION, report: (line: string) => void lines.push(line) };
 
   jest.spyOn(Manager, "with").mockImplementation((_session, request, talk) => {
     const answer = () => Promise.resolve({ ...request, completed: [] });

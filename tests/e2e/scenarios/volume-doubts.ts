@@ -195,7 +195,7 @@ async function lostBackups(world: World, storage: Storage, pings: readonly Ping[
   await world.eventually(300, "an alert", async () => {
     await world.onControl("rm -f /run/digitalocean-swarm-backups/results.json");
     await startUnit(world, "minute");
-    assert.ok(pings.some(({ isFailure, body }) => isFailure && LOST.test(body)));
+    assert.match(pings.findLast(ping => ping.isFailure)?.body ?? "", LOST);
   });
   await storage.addBucket(storage.options.bucket);
   await fillAgain(1);
