@@ -124,8 +124,8 @@ export interface SwarmClusterArgs {
   readonly deleteData?: string[];
   /**
    * Makes `pulumi destroy` fail for the cluster, and for its ingress and stacks in the same program. Releases, scaling and
-   * replacing nodes still work. It takes effect after a successful `pulumi up`. To turn it off, remove it and run
-   * `pulumi up`. @default false
+   * replacing nodes still work. It takes effect after a successful `pulumi up`. It also keeps `removeVolumes` from deleting a
+   * volume that `deleteData` does not name. To turn it off, remove it and run `pulumi up`. @default false
    * @change applied
    */
   readonly deletionProtection?: boolean;

@@ -113,6 +113,7 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
         sshFrom: settings.network.firewall.sshFrom,
         httpPorts: openPorts(settings.network.firewall).apply(httpRanges),
         deployedStacks: () => deployedStacksOn(child.parent),
+        isProtected: settings.args.deletionProtection ?? false,
         unmatched: gates.preflight.then(({ unmatched }) => unmatched),
         withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
         onPermitted: command => gates.watchDeleteData(command),

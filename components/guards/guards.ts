@@ -11,6 +11,7 @@ import { lastCluster } from "../last-state/cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
+import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseFixedSettings } from "./fixed-settings";
 import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
@@ -44,6 +45,7 @@ export async function runPreflightChecks(
   ]);
   const found = new Findings(name, account, last, droplets);
   await refuseFixedSettings(wanted, found);
+  await refuseUnguardedRemovals(name, wanted);
   checkManagers(wanted, found, swarm);
   const missing = await missingVolumes(wanted, found);
   const volumes = await checkVolumes(wanted, found, missing);

@@ -10,7 +10,11 @@ import type { SwarmSettings } from "../swarm/resolve";
 export interface Wanted {
   /** Names the component in error messages, such as `SwarmCluster "prod"`. */
   readonly subject: string;
-  readonly args: { readonly ssh?: SshOptions; readonly deleteData?: readonly string[] };
+  readonly args: {
+    readonly ssh?: SshOptions;
+    readonly deleteData?: readonly string[];
+    readonly deletionProtection?: boolean;
+  };
   readonly region: pulumi.Input<string>;
   /** The nodes of all pools, the managers first. */
   readonly nodes: readonly WantedNode[];

@@ -7,7 +7,13 @@ import type { CommandOutputs } from "./swarm";
 interface LastStack {
   /** The Docker stack's name in the swarm. */
   readonly name: string;
+  /** The Pulumi name of the `SwarmStack`. */
+  readonly stem: string;
+  /** The SSH host key of its cluster's managers. */
+  readonly hostKey?: string;
   readonly removesVolumes: boolean;
+  /** Whether the stored script for its removal obeys `deletionProtection`. Up to version 0.7.0, it does not. */
+  readonly obeysProtection: boolean;
 }
 
 /** What Pulumi's state remembers of a stack's data. See stack/mounts.ts. */
@@ -56,7 +62,7 @@ const namesInProgram = oncePerRun(() => new Set<string>());
  * @param name - The Docker stack's name in the swarm.
  */
 export async function historyOf(stem: string, name: string): Promise<StackHistory> {
-  const present = namesInProgram().add(name);
+  namesInProgram().add(name);
   const state = await lastState();
   const last = stacksIn(state);
   const [copiedFor = "#0"] =
@@ -70,7 +76,7 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
     record: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !last.some(stack => stack.name === name),
-    removed: last.filter(stack => !present.has(stack.name)),
+    removed: undeclaredStacks(state),
     attempt: Number(copiedFor.split("#")[1]) + (deployedFor?.includes(copiedFor) ? 0 : 1),
     deployedFor,
     folders: Object.keys(settings?.versions?.folders ?? {}),
@@ -96,11 +102,23 @@ export async function deployedStacksOn(cluster: object): Promise<string[]> {
 
 /** Returns the Docker stacks in a state, including those whose deployment has failed. */
 export function stacksIn(state: LastState): LastStack[] {
-  return state.all<CommandOutputs>("Command").flatMap(({ urn, outputs }) => {
+  return state.all<CommandOutputs>("Command").flatMap(({ urn, name: command, outputs }) => {
     // Parses the delete command that stack/removal.ts generates.
     const [, name, volumes] = / bash -s (\S+) \d+ (keep|remove)-volumes /.exec(outputs.delete ?? "") ?? [];
-    return name && urn.includes(":SwarmStack$") ? [{ name, removesVolumes: volumes === "remove" }] : [];
+    if (!name || !urn.includes(":SwarmStack$")) return [];
+    return {
+      name,
+      stem: command.replace(/-stack-remove.*$/, ""),
+      hostKey: outputs.connection?.hostKey,
+      removesVolumes: volumes === "remove",
+      obeysProtection: String(outputs.stdin).includes("digitalocean-swarm.data.protected"),
+    };
   });
+}
+
+/** Returns the Docker stacks in a state that the program has not declared so far. */
+export function undeclaredStacks(state: LastState): LastStack[] {
+  return stacksIn(state).filter(({ name }) => !namesInProgram().has(name));
 }
 
 /** Returns the volumes and host paths that the last state records for any stack. */

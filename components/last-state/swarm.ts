@@ -8,7 +8,12 @@ export interface CommandOutputs {
   readonly delete: string;
   readonly stdin: string;
   readonly triggers: readonly string[];
-  readonly connection: { readonly host?: string; readonly port?: number; readonly user?: string };
+  readonly connection: {
+    readonly host?: string;
+    readonly port?: number;
+    readonly user?: string;
+    readonly hostKey?: string;
+  };
   readonly remotePath: string;
 }
 

@@ -1,21 +1,27 @@
-"""Stores `deleteData`, the list of data that may be deleted, in a label of the swarm. Runs before any node
-leaves.
+"""Stores `deleteData`, the list of data that may be deleted, and `deletionProtection` in labels of the swarm.
+Runs before any node leaves, and before any stack is removed.
 
-In: cluster: the swarm's ID. names: deleteData.
+In: cluster: the swarm's ID. names: deleteData. is_protected: deletionProtection.
 """
 
 import json
 
 from data.former import guard_earlier_versions
-from model.labels import DELETE_LABEL
+from model.labels import DELETE_LABEL, PROTECTED_LABEL
 from shared.progress import run_step
 from shared.settings import label_swarm
 from shared.swarm import require_manager_of
 
 
-def main(node: str, cluster: str, names: list[str]) -> None:
+def main(node: str, cluster: str, names: list[str], is_protected: bool) -> None:
     require_manager_of(node, cluster)
-    label_swarm(node, {DELETE_LABEL: json.dumps(names) if names else None})
+    label_swarm(
+        node,
+        {
+            DELETE_LABEL: json.dumps(names) if names else None,
+            PROTECTED_LABEL: "true" if is_protected else None,
+        },
+    )
     guard_earlier_versions()
 
 

@@ -19,11 +19,53 @@ remove_all() {
     said=$(xargs docker "$1" rm <<<"$left" 2>&1) || sleep 0.5
   done
 }
-# Only a node itself can remove its volumes, so a job does it there.
+# on_nodes JOB SCRIPT: runs a script on each active node, because only a node itself can list or remove its volumes.
+on_nodes() {
+  timeout "$LIMIT" docker service create --quiet --name "$1" --mode global-job --log-driver json-file \
+    --label "${OF_STACK#label=}" --label "digitalocean-swarm.owner=$OWNER" --label "digitalocean-swarm.removal=true" \
+    --mount type=bind,source=/,target=/host busybox:1.37 chroot /host sh -c "$2"
+}
+swarm_label() { docker info --format "{{index .Swarm.Cluster.Spec.Labels \"$1\"}}"; }
+# Prints the stack's volumes on all active nodes. Fails unless each node's list is complete.
+list_volumes() {
+  local tasks task log
+  on_nodes "${STACK}_list-volumes" "docker volume ls --quiet --filter $OF_STACK && echo :end" >/dev/null || return
+  tasks=$(docker service ps --quiet "${STACK}_list-volumes") || return
+  for task in $tasks; do
+    log=$(timeout "$LIMIT" docker service logs --raw "$task") && [[ $log == *:end ]] || return
+    echo "${log%:end}"
+  done
+}
+remove_jobs() { list service ls --filter label=digitalocean-swarm.removal | xargs -r docker service rm; }
+# The settings come from the swarm (see permit-deletion.py), because this script's arguments are those of an earlier `up`.
+refuse_protected_volumes() {
+  local is_protected all own permitted volumes volume refused=
+  is_protected=$(swarm_label digitalocean-swarm.data.protected)
+  [[ $is_protected == true ]] || return 0
+  all=$(list service ls | sort)
+  own=$(list service ls --filter "label=digitalocean-swarm.owner=$OWNER" | sort)
+  # The volumes stay with the services of another owner.
+  [[ $all == "$own" ]] || return 0
+
+  remove_jobs
+  if ! volumes=$(list_volumes | sort -u); then
+    remove_jobs
+    fail "not all nodes listed the stack's volumes for \`deletionProtection\`, so the stack was not removed. Check that they are up and can pull busybox:1.37, then try again"
+  fi
+  remove_jobs
+
+  permitted=$(swarm_label digitalocean-swarm.data.delete)
+  for volume in $volumes; do
+    [[ $permitted == *"\"$volume\""* ]] || refused+="${refused:+, }\"$volume\""
+  done
+  [[ ! $refused ]] || fail "\`removeVolumes\` would delete $refused, but the cluster has \`deletionProtection\`, so the stack was not removed.
+  - To keep the data, put the stack back without \`removeVolumes\`, and run \`pulumi up\`. You can then remove it.
+  - To delete the data, add $refused to the cluster's \`deleteData\` for one \`pulumi up\`"
+  # The check takes none of the removal's time.
+  SECONDS=0
+}
 remove_volumes() {
-  timeout "$LIMIT" docker service create --quiet --name "${STACK}_remove-volumes" --mode global-job --log-driver json-file \
-    --label "${OF_STACK#label=}" --label "digitalocean-swarm.owner=$OWNER" --mount type=bind,source=/,target=/host busybox:1.37 \
-    chroot /host sh -c "docker volume ls --quiet --filter $OF_STACK | xargs -r docker volume rm && docker volume ls --quiet | sed s/^/kept:/" ||
+  on_nodes "${STACK}_remove-volumes" "docker volume ls --quiet --filter $OF_STACK | xargs -r docker volume rm && docker volume ls --quiet | sed s/^/kept:/" ||
     fail "not all nodes removed the stack's volumes; see 'docker service ps --no-trunc ${STACK}_remove-volumes'"
   forget_volumes
   docker service rm "${STACK}_remove-volumes"
@@ -55,6 +97,7 @@ main() {
   # A deployment goes on when its `up` is interrupted.
   [[ ! -d swarm-stacks/$STACK ]] || flock --timeout "$LIMIT" "swarm-stacks/$STACK" true ||
     fail "another deployment of this stack has not ended; try again later"
+  [[ $VOLUMES == keep-volumes ]] || refuse_protected_volumes
   list service ls --filter "label=digitalocean-swarm.owner=$OWNER" | xargs -r docker service rm
   others=$(list service ls)
   if [[ $others ]]; then

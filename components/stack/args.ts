@@ -83,7 +83,7 @@ export interface SwarmStackArgs {
   readonly timeoutSeconds?: number;
   /**
    * Whether removing the stack also deletes its Docker volumes, with their data, on all active nodes. The nodes pull
-   * `busybox:1.37` to do the deletion.
+   * `busybox:1.37` to do the deletion. If the cluster has `deletionProtection`, its `deleteData` must name each volume.
    * @default false
    */
   readonly removeVolumes?: boolean;

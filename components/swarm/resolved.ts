@@ -43,6 +43,8 @@ interface ClusterFacts {
   readonly httpPorts: pulumi.Output<number[][]>;
   /** Returns the program's stacks on this cluster that have been deployed before. */
   readonly deployedStacks: () => Promise<string[]>;
+  /** Value of `deletionProtection`. */
+  readonly isProtected: boolean;
   /** The entries of `deleteData` that do not name a block volume. */
   readonly unmatched: Promise<string[]>;
   /** The names of the nodes that are configured to store Docker's volumes on a block volume. */

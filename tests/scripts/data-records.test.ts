@@ -135,7 +135,9 @@ test("deleteData is written to the swarm, and the leave.py of an earlier version
     .write("swarm-steps/0000002/leave.py", "new")
     .write("swarm-steps/0000002/data/former.py", "");
   for (const NAMES of [["shop_rows"], []]) {
-    expect(await host.run("permit-deletion", { CLUSTER: "the-cluster", NAMES })).toMatchObject({ code: 0 });
+    const input = { CLUSTER: "the-cluster", NAMES, IS_PROTECTED: NAMES.length > 0 };
+    expect(await host.run("permit-deletion", input)).toMatchObject({ code: 0 });
+    expect(host.engine.swarm.Spec.Labels?.[`${DATA}.protected`]).toBe(NAMES[0] && "true");
     expect(host.engine.swarm.Spec.Labels?.[`${DATA}.delete`]).toBe(NAMES[0] && '["shop_rows"]');
   }
   expect(readlinkSync(host.path("swarm-steps/0000001/leave.py"))).toBe(host.path(`${PLACE}/leave.py`));

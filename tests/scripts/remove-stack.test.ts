@@ -10,12 +10,13 @@ const TEMPLATES = ["rows-{{.Task.Slot}}", "{{.Service.Name}}-logs", "/srv/(shop"
 /** A docker command whose objects are files: `KIND/NAME`, with the owner in it. A file `stuck` has why none can be removed. */
 const DOCKER = `#!/bin/bash
 cd "$FAKE"
-[[ $* != *expected-stack* ]] || exit 0
+[[ $* != *expected-stack* && $* != *label=digitalocean-swarm.removal* ]] || exit 0
 case "$1 $2" in
+  "info --format") label=\${3##*.data.}; cat "\${label%%[^a-z]*}" 2>/dev/null; true ;;
   "stack ps") exit 1 ;;
   *" ls") for one in $(ls "$1" 2>/dev/null); do [[ $* != *owner=* || $* == *owner=$(<"$1/$one")* ]] && echo "$one"; done; true ;;
   "service create") echo "job" >>changes; [[ ! -e no-busybox ]] ;;
-  "service logs") printf '%s\\n' shop_rows rows-1 shop_web-logs kept:rows-old kept:blog_web-logs ;;
+  "service logs") cat listed 2>/dev/null || printf '%s\\n' shop_rows rows-1 shop_web-logs kept:rows-old kept:blog_web-logs ;;
   "service ps" | "inspect --format") echo web-0 ;;
   "node inspect") echo '{${TEMPLATES.map(key => `"${key}":"here"`).join()},"digitalocean-swarm.data.volume.shop_rows":"here","digitalocean-swarm.data.volume.shop_rows2":"here"}' ;;
   "node update") echo "forget $4" >>changes ;;
@@ -24,6 +25,7 @@ case "$1 $2" in
 esac`;
 const SERVICE = "remove service shop_web";
 const ALL = [SERVICE, "remove secret one", "remove config one", "remove network one"];
+const PROTECTED = { protected: "true", listed: "shop_rows\nshop_rows2\n:end\n" };
 
 test.each<[string, string, Record<string, string>, string[], RegExp]>([
   ["all of a stack goes, and its volumes stay", "keep", {}, ALL, /^$/],
@@ -67,6 +69,49 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
     { "no-busybox": "" },
     [...ALL, "job"],
     /error: not all nodes removed the stack's volumes/,
+  ],
+  ["protection allows a removal that keeps the volumes", "keep", PROTECTED, ALL, /^$/],
+  [
+    "protection outranks removeVolumes",
+    "remove",
+    PROTECTED,
+    ["job"],
+    /error: .* delete "shop_rows", "shop_rows2", but/,
+  ],
+  [
+    "deleteData must have each whole name",
+    "remove",
+    { ...PROTECTED, delete: '["shop_rows2"]' },
+    ["job"],
+    /error: .* delete "shop_rows", but/,
+  ],
+  [
+    "deleteData outranks protection",
+    "remove",
+    { ...PROTECTED, listed: "shop_a\n:end", delete: '["x", "shop_a"]' },
+    ["job", ...ALL, "job", "remove service shop_remove-volumes"],
+    /^$/,
+  ],
+  [
+    "a node without a log may have volumes",
+    "remove",
+    { ...PROTECTED, listed: "" },
+    ["job"],
+    /error: not all nodes listed/,
+  ],
+  [
+    "a node that cannot list its volumes may have some",
+    "remove",
+    { ...PROTECTED, "no-busybox": "" },
+    ["job"],
+    /error: not all nodes listed/,
+  ],
+  [
+    "protection allows a change of owner",
+    "remove",
+    { ...PROTECTED, "service/shop_db": "other" },
+    [SERVICE],
+    /keeps the services/,
   ],
 ])("%s", async (_, volumes, files, changes, said) => {
   const host = new FakeHost().write("bin/docker", DOCKER);

@@ -1,7 +1,8 @@
 import { SwarmCluster, type SwarmClusterArgs, SwarmIngress, SwarmStack } from "../../components";
 import { CLUSTER, ONE_NODE } from "./cluster";
 import { quiet, type Recording, startRecording, valueOf } from "./mocks";
-import { after } from "./next-up";
+import { after, guarded } from "./next-up";
+import { sentTo } from "./sent";
 import { faults, GOOD } from "./stack-config";
 import { BACKUP, VOLUME_BACKUPS } from "./validate-backup-cases";
 
@@ -14,7 +15,7 @@ async function up(args: Partial<SwarmClusterArgs>, last?: Recording, isLate = fa
   const { access } = new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...args });
   new SwarmIngress("ingress", { cluster: access, domain: "example.org" });
   if (isLate) await valueOf(access);
-  new SwarmStack("shop", { cluster: access, compose });
+  new SwarmStack("shop", { cluster: access, compose, removeVolumes: true });
   await quiet();
   return world;
 }
@@ -69,3 +70,38 @@ test.each([{}, { project: "11111111-1111-1111-1111-111111111111" }])(
     );
   },
 );
+
+test("the swarm is told when the protection changes", async () => {
+  const off = await up({});
+  const on = await up(ON, off);
+  expect([off, on].map(world => sentTo(world, "demo-delete-data").IS_PROTECTED)).toEqual(["false", "true"]);
+  expect(on.get("demo-delete-data").inputs.triggers).not.toEqual(off.get("demo-delete-data").inputs.triggers);
+});
+
+describe("a stack with `removeVolumes` whose stored script ignores the protection", () => {
+  function asReleased(world: Recording, more: object = {}): Recording {
+    for (const [urn, { outputs }] of Object.entries(world.state))
+      if (urn.includes("-stack-remove-")) Object.assign(outputs, { stdin: "remove_volumes" }, more);
+    return world;
+  }
+
+  test.each([{}, ON])(
+    "cannot be removed under protection, after %j, until an `up` has renewed the script",
+    async args => {
+      const last = asReleased(await up(args));
+      expect((await guarded(ON, after(last))).refusal).toMatch(/deployed shop with `removeVolumes`/);
+      expect((await guarded({}, after(last))).refusal).toBeUndefined();
+      expect((await guarded(ON, after(await up(ON, last)))).refusal).toBeUndefined();
+    },
+  );
+
+  test("may be constructed later if its own marker protects it", async () => {
+    const last = asReleased(await up(ON, undefined, true));
+    expect((await guarded(ON, after(last))).refusal).toBeUndefined();
+  });
+
+  test("can be removed from another cluster", async () => {
+    const last = asReleased(await up(ON), { connection: { hostKey: "ssh-ed25519 other" } });
+    expect((await guarded(ON, after(last))).refusal).toBeUndefined();
+  });
+});

@@ -27,6 +27,8 @@ RETIRING_LABEL = f"{PREFIX}retiring"
 KNOWN_LABEL = f"{PREFIX}known"
 # Swarm label: the cluster's `deleteData` argument, as JSON.
 DELETE_LABEL = f"{PREFIX}delete"
+# Swarm label: "true" while the cluster has `deletionProtection`. remove-stack.sh reads it.
+PROTECTED_LABEL = f"{PREFIX}protected"
 # Swarm label: the nodes that have left the swarm while Pulumi still has to remove them. See former.py.
 FORMER_LABEL = f"{PREFIX}former"
 # Swarm label, followed by a stack's name: the stack's volumes and paths that are new since the last recovery.

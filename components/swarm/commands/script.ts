@@ -100,7 +100,11 @@ export interface Inputs {
     readonly RECONCILE: string;
     readonly ROSTER: readonly RosterEntry[];
   } & Partial<SwarmWide>;
-  readonly "permit-deletion": { readonly CLUSTER: string; readonly NAMES: readonly string[] };
+  readonly "permit-deletion": {
+    readonly CLUSTER: string;
+    readonly NAMES: readonly string[];
+    readonly IS_PROTECTED: boolean;
+  };
   readonly "record-data": {
     readonly CLUSTER: string;
     readonly MEMBERS: readonly string[];

@@ -13,24 +13,31 @@ import { digest } from "../updates/software";
 import type { Member } from "./join";
 
 /**
- * Stores `deleteData` in the swarm, where the `leave` script reads it. The list cannot be passed to that script
- * directly: it runs when its Command is deleted, and so gets the inputs of an earlier `pulumi up`.
+ * Stores `deleteData` and `deletionProtection` in the swarm, for the scripts that remove a node or a stack. They cannot be
+ * passed directly: such a script runs when its Command is deleted, and so gets the inputs of an earlier `pulumi up`.
  */
 export function permitDeletion(
   context: SwarmContext,
   clusterId: pulumi.Output<string>,
   after: pulumi.Input<pulumi.Resource[]>,
 ): remote.Command {
-  const { deleteData: NAMES = [] } = context.args;
+  const { deleteData: NAMES = [], cluster } = context.args;
+  const IS_PROTECTED = cluster?.isProtected ?? false;
   return context.apply(
     {
       name: "delete-data",
       script: "permit-deletion",
       about: "swarm",
       on: context.firstManager,
-      stdin: clusterId.apply(CLUSTER => input({ CLUSTER, NAMES } satisfies Inputs["permit-deletion"])),
+      stdin: clusterId.apply(CLUSTER =>
+        input({ CLUSTER, NAMES, IS_PROTECTED } satisfies Inputs["permit-deletion"]),
+      ),
       seconds: 3 * BOUNDS.WAIT_SECONDS,
-      triggers: [String(context.settings.generation), ...NAMES],
+      triggers: [
+        String(context.settings.generation),
+        ...NAMES,
+        ...(IS_PROTECTED ? ["deletionProtection: true"] : []),
+      ],
     },
     { dependsOn: after },
   );
