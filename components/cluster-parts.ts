@@ -5,7 +5,7 @@ import type { ClusterGates } from "./cluster-gates";
 import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
 import { requireRunning } from "./guards/lost-managers";
 import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
-import { deployedStacksOn } from "./last-state/stacks";
+import { stacksOn } from "./last-state/stacks";
 import { lastSwarm } from "./last-state/swarm";
 import { openPorts } from "./network/firewall";
 import { Network } from "./network/network";
@@ -112,7 +112,7 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
         isNew: network.isNew,
         sshFrom: settings.network.firewall.sshFrom,
         httpPorts: openPorts(settings.network.firewall).apply(httpRanges),
-        deployedStacks: () => deployedStacksOn(child.parent),
+        stacks: () => stacksOn(child.parent),
         isProtected: settings.args.deletionProtection ?? false,
         unmatched: gates.preflight.then(({ unmatched }) => unmatched),
         withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),

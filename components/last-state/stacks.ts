@@ -91,13 +91,20 @@ export function registerStack(cluster: object, name: string, history: Promise<St
   stacksInProgram().push({ cluster, name, history });
 }
 
-/** Returns the stacks that the program has declared on a cluster so far, and that were ever deployed successfully. */
-export async function deployedStacksOn(cluster: object): Promise<string[]> {
-  const names = stacksInProgram().map(async stack => {
-    const { isNew, deployedFor, record } = await stack.history;
-    return stack.cluster === cluster && !isNew && (deployedFor ?? record?.wasDeployed) ? [stack.name] : [];
+/** The names of the stacks that the program has declared on a cluster so far. */
+export interface ClusterStacks {
+  readonly declared: string[];
+  /** Those that were ever deployed successfully. */
+  readonly deployed: string[];
+}
+
+export async function stacksOn(cluster: object): Promise<ClusterStacks> {
+  const stacks = stacksInProgram().filter(stack => stack.cluster === cluster);
+  const deployed = stacks.map(async ({ name, history }) => {
+    const { isNew, deployedFor, record } = await history;
+    return !isNew && (deployedFor ?? record?.wasDeployed) ? [name] : [];
   });
-  return (await Promise.all(names)).flat();
+  return { declared: stacks.map(({ name }) => name), deployed: (await Promise.all(deployed)).flat() };
 }
 
 /** Returns the Docker stacks in a state, including those whose deployment has failed. */

@@ -3,6 +3,7 @@ import type * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../account/findings";
+import type { ClusterStacks } from "../last-state/stacks";
 import type { Daemon } from "../nodes/daemon";
 import type { SshSettings } from "../ssh/resolve";
 import type { SwarmHosts } from "./args";
@@ -41,8 +42,8 @@ interface ClusterFacts {
   readonly sshFrom: pulumi.Input<readonly string[]>;
   /** The ranges of published ports that have a URL at the control endpoint. */
   readonly httpPorts: pulumi.Output<number[][]>;
-  /** Returns the program's stacks on this cluster that have been deployed before. */
-  readonly deployedStacks: () => Promise<string[]>;
+  /** Returns the program's stacks on this cluster. */
+  readonly stacks: () => Promise<ClusterStacks>;
   /** Value of `deletionProtection`. */
   readonly isProtected: boolean;
   /** The entries of `deleteData` that do not name a block volume. */

@@ -1,13 +1,18 @@
 """What the receiver of alerts hears."""
 
+import io
+import json
+import runpy
 import ssl
 import subprocess
 import time
 from types import SimpleNamespace
 
 import pytest
+from cluster import Cluster, request, service
 from test_checks import with_history
 
+from alerts import heartbeat, stacks
 from alerts.problems import advance, alerted, public_text
 from checks.swarm import check_swarm
 from checks.urls import certificate_problems
@@ -52,3 +57,84 @@ def test_a_certificate_is_reported_before_it_ends(tmp_path):
 )
 def test_when_a_run_is_stuck(cron, hours):
     assert Triggers(cron=cron).stuck_at(0) == hours * 3600
+
+
+class Leader:
+    """Runs the set-up and the heartbeat on a simulated swarm. Each returns its pings: F or s for success."""
+
+    def __init__(self, monkeypatch, take_over):
+        self.monkeypatch = monkeypatch
+        self.cluster = Cluster(1)
+        self.configs = {}
+        self.pings = ""
+        fakes = {
+            "client.state.ask": self.engine,
+            "data.inventory.take_inventory": lambda _: self.cluster,
+            "alerts.stacks.list_objects": lambda *_, label: [
+                config for config in self.configs.values() if label[0] in config["Spec"]["Labels"]
+            ],
+            "alerts.stacks.has_alerts": lambda: True,
+            "alerts.stacks.has_volume_backups": lambda: True,
+            "alerts.stacks.load_settings": lambda: SimpleNamespace(take_over=take_over),
+            "alerts.heartbeat.URL_FILE": SimpleNamespace(read_text=lambda: "url"),
+            "alerts.heartbeat.take_inventory": lambda _: self.cluster,
+            "alerts.heartbeat.post": self.receive,
+            "sys.argv": ["set_up", "n0"],
+        }
+        for name, fake in fakes.items():
+            monkeypatch.setattr(name, fake)
+        for name in (
+            "inspect_networks",
+            "inspect_quorum",
+            "volume_backups",
+            "check_swarm",
+            "task_problems",
+            "host_problems",
+        ):
+            monkeypatch.setattr(heartbeat, name, lambda *_, **__: {})
+
+    def engine(self, _method, _path, spec=None, **_):
+        if spec:
+            self.configs[spec["Name"]] = {"ID": spec["Name"], "Version": {"Index": 1}, "Spec": spec}
+        return list(self.configs.values())
+
+    def receive(self, _node, url, _text, **_):
+        self.pings += "F" if url.endswith("/fail") else "s"
+
+    def set_up(self, declared):
+        self.pings = ""
+        values = {"url": "url", "stacks": [], "declared": declared, "address": "", "ranges": []}
+        self.monkeypatch.setattr("sys.stdin", io.StringIO(json.dumps(values)))
+        runpy.run_module("alerts.set_up")
+        return self.pings
+
+    def minutes(self, count):
+        self.pings = ""
+        for _ in range(count):
+            heartbeat.report("n0")
+        return self.pings
+
+    def deploy(self, stack):
+        with stacks.deploying("n0", self.cluster.swarm, stack, [f"{stack}_web"], 600):
+            self.cluster.deploy(request({"web": service()}, stack))
+            return self.minutes(1)
+
+
+def test_a_takeover_sends_no_success_before_all_its_stacks_are_back(monkeypatch):
+    leader = Leader(monkeypatch, "cluster-1")
+    assert leader.set_up(["blog", "shop"]) + leader.deploy("blog") + leader.minutes(4) == "FFFFFF"
+    assert leader.deploy("shop") + leader.minutes(3) == "FFFs"
+    assert leader.set_up(["blog", "shop", "new"]) + leader.minutes(1) == "ss"
+
+
+def test_a_takeover_waits_for_stacks_that_the_program_declares_later(monkeypatch):
+    leader = Leader(monkeypatch, "cluster-1")
+    assert leader.set_up([]) + leader.minutes(1) + leader.deploy("blog") == "FFF"
+    for stack in ("shop", "wiki"):
+        stacks.expect_stack("n0", leader.cluster.swarm, stack)
+        assert leader.minutes(1) == "F"
+
+
+def test_a_first_cluster_gives_no_alert(monkeypatch):
+    leader = Leader(monkeypatch, "")
+    assert leader.set_up(["shop"]) + leader.minutes(3) + leader.deploy("shop") == "sssss"

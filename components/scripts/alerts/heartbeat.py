@@ -8,8 +8,15 @@ from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 from alerts import URL_FILE, URLS_CONFIG
-from alerts.problems import advance, alerted, failing_urls
-from alerts.stacks import missing_stacks, stack_records, starting_services
+from alerts.problems import advance, alerted, at_once, failing_urls
+from alerts.stacks import (
+    EMPTY_TAKEOVER,
+    awaited_stacks,
+    is_empty_takeover,
+    missing_stacks,
+    stack_records,
+    starting_services,
+)
 from checks.backups import BackupState, volume_backups
 from checks.hosts import host_problems
 from checks.swarm import check_swarm
@@ -51,18 +58,22 @@ def report(node: str) -> None:
         *host_problems(swarm),
         *urls.run(swarm, starting),
     ]
-    problems = advance(state.value, swarm, found)
+    awaited = at_once(swarm, awaited_stacks(swarm, records))
+    problems = {**advance(state.value, swarm, found), **awaited}
+    is_empty = is_empty_takeover(swarm, records)
     before, now = alerted(state.value), alerted(problems)
-    if before and now.keys() - before.keys():
-        # The receiver notifies only when the state changes.
+    if before and now.keys() - before.keys() - awaited.keys() and not is_empty:
+        # The receiver notifies only when the state changes. `pulumi up` has reported an awaited stack.
         post(node, url, "This is not a recovery: another problem follows.")
     if now:
         send_problems(node, url, (now[key] for key in sorted(now, key=lambda key: key in before)))
+    elif is_empty:
+        send_problems(node, url, [EMPTY_TAKEOVER])
     # Success is sent only after this write. If the swarm cannot store a finding, the silence gives an alert.
     state.write(problems)
     if saved.config:
         saved.write({**settings, "http_ports": sorted(urls.http_ports)})
-    if not now:
+    if not now and not is_empty:
         verdict = "No problem has lasted for three minutes yet." if problems else "Nothing is wrong."
         post(node, url, f"{verdict}\n{coverage(swarm, urls.checked, starting, backups)}")
 

@@ -1,6 +1,7 @@
 """Tells the swarm what should be there, and tests the URL with a first report.
 
-In: url. stacks: those that Pulumi has deployed successfully. address and ranges: see checks.urls.UrlCheck.
+In: url. stacks: those that Pulumi has deployed successfully. declared: all stacks of the program.
+address and ranges: see checks.urls.UrlCheck.
 """
 
 from collections.abc import Sequence
@@ -8,7 +9,7 @@ from collections.abc import Sequence
 from alerts import URLS_CONFIG
 from alerts.heartbeat import STATE, post, send_problems
 from alerts.problems import alerted, at_once
-from alerts.stacks import expect_stack, missing_stacks, stack_records
+from alerts.stacks import EMPTY_TAKEOVER, expect_stack, is_empty_takeover, missing_stacks, stack_records
 from checks.swarm import lost_data
 from client.state import State, find_config
 from data.inventory import take_inventory
@@ -16,14 +17,22 @@ from shared.engine import Json
 from shared.progress import retry, run_step
 
 
-def main(node: str, url: str, stacks: Sequence[str], address: str, ranges: Sequence[Sequence[int]]) -> None:
+def main(
+    node: str,
+    url: str,
+    stacks: Sequence[str],
+    declared: Sequence[str],
+    address: str,
+    ranges: Sequence[Sequence[int]],
+) -> None:
     def add(name: str, values: Json) -> Json:
         state = State(name, find_config(name))
         state.write({**state.value, **values})
         return {**state.value, **values}
 
     swarm = take_inventory(node).swarm
-    for stack in stacks:
+    is_takeover = is_empty_takeover(swarm, stack_records(node))
+    for stack in declared if is_takeover else stacks:
         expect_stack(node, swarm, stack)
     # A new swarm must not announce a recovery in the minutes that a problem usually has to last.
     found = at_once(swarm, [*missing_stacks(swarm, stack_records(node)), *lost_data(swarm)])
@@ -31,6 +40,8 @@ def main(node: str, url: str, stacks: Sequence[str], address: str, ranges: Seque
     retry(node, lambda: add(URLS_CONFIG, {"address": address, "ranges": ranges}))
     if problems:
         send_problems(node, url, problems.values())
+    elif is_takeover:
+        send_problems(node, url, [EMPTY_TAKEOVER])
     else:
         post(node, url, "Alerts are set up. The next check follows within a minute.")
 

@@ -10,14 +10,21 @@ from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 
 from alerts import URL_FILE
+from backups.settings import load_settings
 from checks.violation import Rule, Violation, redeploy_setting
 from client.inspect import list_objects
 from client.state import State, find_config
 from model.swarm import Swarm
 from shared.progress import retry
+from shared.timers import has_volume_backups
 
 # Its value is the stack's name.
 RECORD_LABEL = "digitalocean-swarm.expected-stack"
+EMPTY_TAKEOVER = (
+    "this cluster has taken over another's backups, and runs no application yet.\n  Run `pulumi up`, which"
+    " deploys the stacks or names their data. If the cluster is to stay empty, remove"
+    " `volumeBackups.takeOver`."
+)
 
 
 @dataclass(frozen=True)
@@ -80,6 +87,18 @@ def deploying(
 
 def starting_services(swarm: Swarm, records: Mapping[str, StackRecord]) -> set[str]:
     return {name for record in records.values() if swarm.now < record.until for name in record.new}
+
+
+def is_empty_takeover(swarm: Swarm, records: Mapping[str, StackRecord]) -> bool:
+    """Returns whether the cluster replaces another, and has nothing but an ingress so far. Pulumi's state
+    then remembers no stack, and a YAML or Python program declares its stacks only after the set-up."""
+    ingress = swarm.services_of(swarm.ingress.spec.stack) if swarm.ingress else {}
+    deployed = swarm.services.keys() - ingress.keys() - starting_services(swarm, records)
+    return not deployed and has_volume_backups() and bool(load_settings().take_over)
+
+
+def awaited_stacks(swarm: Swarm, records: Mapping[str, StackRecord]) -> list[Violation]:
+    return [missing for missing in missing_stacks(swarm, records) if records[missing.about].is_awaited]
 
 
 def missing_stacks(swarm: Swarm, records: Mapping[str, StackRecord]) -> Iterator[Violation]:

@@ -47,8 +47,8 @@ function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
     stdin(node) {
       if (!wanted || node.role !== "manager") return stdin();
       return pulumi.output(wanted).apply(async known => {
-        const stacks = (await cluster?.deployedStacks()) ?? [];
-        return stdin(known.url, node === first ? JSON.stringify({ ...known, stacks }) : "");
+        const { deployed: stacks = [], declared = [] } = (await cluster?.stacks()) ?? {};
+        return stdin(known.url, node === first ? JSON.stringify({ ...known, stacks, declared }) : "");
       });
     },
     version: wanted ? versionOf(args, wanted) : OFF,
