@@ -18,6 +18,7 @@ export interface Origin {
 export type Request =
   | { readonly action: "services" | "jobs" | "look" | "status" | "publish" | "report-loss" }
   | { readonly action: "record-origins"; readonly origins: readonly Origin[] }
+  | { readonly action: "dismiss"; readonly name: string }
   | { readonly action: "backup"; readonly may_wait: boolean }
   | { readonly action: "backups"; readonly names: readonly string[]; readonly prefix: string }
   | {
@@ -41,6 +42,7 @@ export type Request =
 const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> = {
   services: ["cli.services", "services"],
   jobs: ["cli.jobs", "jobs"],
+  dismiss: ["cli.jobs", "dismiss"],
   status: ["cli.status", "status"],
   run: ["cli.run", "run"],
   restart: ["cli.restart", "restart"],

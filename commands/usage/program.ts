@@ -69,6 +69,7 @@ program
   .summary("runs a job or a one-off now")
   .description("runs a job or a one-off now, prints its output, and exits with its status")
   .argument("<job>", "a job or a one-off of a compose file, such as dump or shop_migrate")
+  .option("--dismiss", "runs nothing, and ends the alert for the job's last failed run")
   .action(verb("run"));
 addVolumes(program);
 program

@@ -13,11 +13,32 @@ interface Message {
   readonly error?: string;
 }
 
-export async function main(source: Source, job: string): Promise<void> {
+export async function main(
+  source: Source,
+  job: string,
+  options: { readonly dismiss?: boolean },
+): Promise<void> {
   await withServices(await clusterToChange(source), (session, swarm) => {
     const name = serviceIn(swarm, job).Spec.Name;
+    if (options.dismiss)
+      return Manager.with(
+        session,
+        { action: "dismiss", name },
+        manager => reportDismissal(manager, name),
+        swarm.from,
+      );
     return Manager.with(session, { action: "run", name }, manager => follow(manager, name), swarm.from);
   });
+}
+
+async function reportDismissal(manager: Manager, name: string): Promise<number> {
+  const { dismissed } = await manager.answer<{ dismissed: string }>();
+  report(
+    dismissed
+      ? `the failure of ${name} in its run of ${dismissed} is dismissed; its alert ends within three minutes`
+      : `${name} has no failure to dismiss`,
+  );
+  return 0;
 }
 
 /** Prints the run's output, and returns its exit status. */

@@ -1,3 +1,4 @@
+import pytest
 from hypothesis import HealthCheck, settings
 
 # The same examples in every run, and no limit that depends on the machine's speed.
@@ -10,3 +11,17 @@ settings.register_profile(
     suppress_health_check=[HealthCheck.too_slow],
 )
 settings.load_profile("seeded")
+
+
+@pytest.fixture
+def configs(monkeypatch):
+    """Keeps the configs of client/state.py in memory, by name."""
+    stored = {}
+
+    def ask(_method, _path, spec=None, **_):
+        if spec:
+            stored[spec["Name"]] = {"ID": spec["Name"], "Version": {"Index": 1}, "Spec": spec}
+        return list(stored.values())
+
+    monkeypatch.setattr("client.state.ask", ask)
+    return stored

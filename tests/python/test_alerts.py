@@ -62,16 +62,14 @@ def test_when_a_run_is_stuck(cron, hours):
 class Leader:
     """Runs the set-up and the heartbeat on a simulated swarm. Each returns its pings: F or s for success."""
 
-    def __init__(self, monkeypatch, take_over):
+    def __init__(self, monkeypatch, configs, take_over):
         self.monkeypatch = monkeypatch
         self.cluster = Cluster(1)
-        self.configs = {}
         self.pings = ""
         fakes = {
-            "client.state.ask": self.engine,
             "data.inventory.take_inventory": lambda _: self.cluster,
             "alerts.stacks.list_objects": lambda *_, label: [
-                config for config in self.configs.values() if label[0] in config["Spec"]["Labels"]
+                config for config in configs.values() if label[0] in config["Spec"]["Labels"]
             ],
             "alerts.stacks.has_alerts": lambda: True,
             "alerts.stacks.has_volume_backups": lambda: True,
@@ -92,11 +90,6 @@ class Leader:
             "host_problems",
         ):
             monkeypatch.setattr(heartbeat, name, lambda *_, **__: {})
-
-    def engine(self, _method, _path, spec=None, **_):
-        if spec:
-            self.configs[spec["Name"]] = {"ID": spec["Name"], "Version": {"Index": 1}, "Spec": spec}
-        return list(self.configs.values())
 
     def receive(self, _node, url, _text, **_):
         self.pings += "F" if url.endswith("/fail") else "s"
@@ -120,21 +113,21 @@ class Leader:
             return self.minutes(1)
 
 
-def test_a_takeover_sends_no_success_before_all_its_stacks_are_back(monkeypatch):
-    leader = Leader(monkeypatch, "cluster-1")
+def test_a_takeover_sends_no_success_before_all_its_stacks_are_back(monkeypatch, configs):
+    leader = Leader(monkeypatch, configs, "cluster-1")
     assert leader.set_up(["blog", "shop"]) + leader.deploy("blog") + leader.minutes(4) == "FFFFFF"
     assert leader.deploy("shop") + leader.minutes(3) == "FFFs"
     assert leader.set_up(["blog", "shop", "new"]) + leader.minutes(1) == "ss"
 
 
-def test_a_takeover_waits_for_stacks_that_the_program_declares_later(monkeypatch):
-    leader = Leader(monkeypatch, "cluster-1")
+def test_a_takeover_waits_for_stacks_that_the_program_declares_later(monkeypatch, configs):
+    leader = Leader(monkeypatch, configs, "cluster-1")
     assert leader.set_up([]) + leader.minutes(1) + leader.deploy("blog") == "FFF"
     for stack in ("shop", "wiki"):
         stacks.expect_stack("n0", leader.cluster.swarm, stack)
         assert leader.minutes(1) == "F"
 
 
-def test_a_first_cluster_gives_no_alert(monkeypatch):
-    leader = Leader(monkeypatch, "")
+def test_a_first_cluster_gives_no_alert(monkeypatch, configs):
+    leader = Leader(monkeypatch, configs, "")
     assert leader.set_up(["shop"]) + leader.minutes(3) + leader.deploy("shop") == "sssss"

@@ -1,6 +1,8 @@
 """When jobs are due and started, and how they are planned."""
 
+import json
 import random
+from dataclasses import asdict
 from datetime import datetime, timezone
 from itertools import islice
 
@@ -8,7 +10,11 @@ import pytest
 from cluster import Cluster, request, said, service
 from cronsim import CronSim
 
+from checks.jobs import failed_jobs
+from cli.dialog import Refusal
+from cli.jobs import dismiss
 from client.parse import iso_time, parse_time
+from jobs.runs import job_of
 from model.cron import RANGES, due_times
 from model.jobs import History, Triggers
 
@@ -91,3 +97,25 @@ def test_the_data_of_a_job_is_pinned_and_protected_and_no_deployment_runs_it(sou
         assert said(cluster.deploy(file(source))) == ""
         assert cluster.services["shop_dump"].spec.is_pinned and not cluster.nodes_of("shop_dump")
     assert cluster.plan(file()).refusals
+
+
+def file_with_job(**triggers):
+    job = service(deploy={"labels": {"digitalocean-swarm.job": json.dumps(triggers)}})
+    return request({"load": job}, release={"load": {"lifecycle": "one-off"}})
+
+
+@pytest.mark.usefixtures("configs")
+def test_a_dismissal_covers_one_run_and_keeps_its_result(monkeypatch):
+    cluster = Cluster()
+    cluster.deploy(file_with_job())
+    monkeypatch.setattr("cli.jobs.inspect_swarm", lambda _: cluster.swarm)
+    dismiss("shop_load")
+    for started in (100, 200):
+        job_of(cluster.services, "shop_load").state.write(asdict(History(started=started).ended(1, "exit 1")))
+        [problem] = failed_jobs(cluster.swarm)
+        assert "run --dismiss shop_load" in problem.todo
+        dismiss("shop_load")
+        assert not list(failed_jobs(cluster.swarm))
+        assert job_of(cluster.services, "shop_load").history.error == "exit 1"
+    with pytest.raises(Refusal, match="the jobs are: shop_load"):
+        dismiss("shop_web")

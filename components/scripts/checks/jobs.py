@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from checks.violation import Rule, Violation
 from client.inspect import list_objects
 from client.parse import iso_time
-from jobs.runs import Job, ended_task, job_of, name_for, outcome_of, settled
+from jobs.runs import Job, ended_task, is_dismissed, job_of, name_for, outcome_of, settled
 from model.health import STARTING_SECONDS, last_error
 from model.jobs import History
 from model.service import Service
@@ -30,10 +30,11 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
         name, now = job.name, swarm.now
         logs = f"`digitalocean-swarm logs {name}` shows its output"
         due = next(job.triggers.after(history.handled), now)
-        if history.error:
+        if history.error and not is_dismissed(job, history.last_started):
             what = f"the job {name} failed in its run of {iso_time(history.last_started)}: {history.error}"
             again = f", and `digitalocean-swarm run {name}` runs it again" if job.triggers.manual else ""
-            yield Violation(Rule.JOB, name, what, logs + again)
+            dismiss = f"To accept the failure, run `digitalocean-swarm run --dismiss {name}`"
+            yield Violation(Rule.JOB, name, what, f"{logs}{again}. {dismiss}")
         if now - due > OVERDUE_SECONDS:
             todo = "`journalctl -u digitalocean-swarm-minute` on the leader shows the reason"
             yield Violation(Rule.RUNNING, name, f"the job {name} was not started at {iso_time(due)}", todo)

@@ -1,16 +1,29 @@
-"""Describes the jobs and where their logs are."""
+"""Describes the jobs and where their logs are, and dismisses their failures."""
 
 from checks.jobs import jobs_with_histories, removed_jobs
-from cli.dialog import COMMAND, reply
+from cli.dialog import COMMAND, Refusal, reply
 from client.inspect import inspect_swarm
 from client.parse import iso_time
-from jobs.runs import name_for
+from jobs.runs import dismiss_run, name_for
 from model.swarm import Swarm
 from shared.engine import Json
 
 
 def jobs() -> None:
     reply(describe_jobs(inspect_swarm(COMMAND)))
+
+
+def dismiss(name: str) -> None:
+    """Replies with the start of the dismissed run, which is empty if the last run has not failed."""
+    found = {job.name: (job, history) for job, history in jobs_with_histories(inspect_swarm(COMMAND))}
+    if name not in found:
+        raise Refusal(
+            f"--dismiss needs a job, and {name} is none; the jobs are: {', '.join(found) or 'none'}"
+        )
+    job, history = found[name]
+    if history.error:
+        dismiss_run(job, history.last_started)
+    reply({"dismissed": iso_time(history.last_started) if history.error else ""})
 
 
 def describe_jobs(swarm: Swarm) -> Json:

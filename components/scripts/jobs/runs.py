@@ -45,13 +45,26 @@ class Job:
 
 
 def name_for(job: str, kind: str) -> str:
-    """Returns the name of a job's `run`, `log` or `history`. Names have at most 63 characters."""
+    """Returns the name of a job's `run`, `log`, `history` or `dismiss`. Names have at most 63 characters."""
     return f"{job[:48]}-{kind}-{hash_of(job)[:6]}"
 
 
+def state_of(definition: Service, kind: str) -> State:
+    name = name_for(definition.name, kind)
+    return State(name, find_config(name), {STACK_LABEL: definition.spec.stack, JOB_LABEL: definition.name})
+
+
 def job_of(services: Mapping[str, Service], name: str) -> Job:
-    own, labels = name_for(name, "history"), {STACK_LABEL: services[name].spec.stack, JOB_LABEL: name}
-    return Job(services[name], State(own, find_config(own), labels), services.get(name_for(name, "run")))
+    return Job(services[name], state_of(services[name], "history"), services.get(name_for(name, "run")))
+
+
+def dismiss_run(job: Job, started: float) -> None:
+    """Ends the alert for one failed run. Its history stays, so backups still distrust what it wrote."""
+    state_of(job.definition, "dismiss").write({"started": started})
+
+
+def is_dismissed(job: Job, started: float) -> bool:
+    return state_of(job.definition, "dismiss").value == {"started": started}
 
 
 def inspect_jobs(who: str) -> Mapping[str, Service]:
