@@ -53,7 +53,11 @@ def test_a_reader_that_sees_an_empty_volume_is_moved():
     cluster, asked = Cluster(), request({"app": service("files"), "nginx": service("files:ro", replicas=2)})
     cluster.deploy(asked)
     cluster.as_released("shop_nginx", ["n0", "n1"])
-    assert list(summarize(cluster.deploy(asked))) == ["restart shop_nginx", "volumes on n0: shop_files"]
+    before = cluster.swarm
+    assert list(summarize(cluster.deploy(asked), before)) == [
+        "restart shop_nginx",
+        "volumes on n0: shop_files",
+    ]
     assert cluster.nodes_of("shop_nginx") == {"n0"}
 
 

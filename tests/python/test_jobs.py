@@ -14,6 +14,7 @@ from checks.jobs import failed_jobs
 from cli.dialog import Refusal
 from cli.jobs import dismiss
 from client.parse import iso_time, parse_time
+from deploy.plan.summary import summarize
 from jobs.runs import job_of
 from model.cron import RANGES, due_times
 from model.jobs import History, Triggers
@@ -119,3 +120,18 @@ def test_a_dismissal_covers_one_run_and_keeps_its_result(monkeypatch):
         assert job_of(cluster.services, "shop_load").history.error == "exit 1"
     with pytest.raises(Refusal, match="the jobs are: shop_load"):
         dismiss("shop_web")
+
+
+@pytest.mark.parametrize(
+    ("triggers", "line"),
+    [
+        ({"cron": HOURLY}, "no task changes"),
+        ({}, "shop_load, which then runs only manually"),
+        ({"cron": "0 3 * * *"}, "shop_load, which then runs at 0 3 * * * UTC"),
+        ({"cron": HOURLY, "concurrency": "queue"}, "change the triggers of shop_load"),
+    ],
+)
+def test_the_plan_names_changed_triggers(triggers, line):
+    cluster = Cluster()
+    cluster.deploy(file_with_job(cron=HOURLY))
+    assert line in next(summarize(cluster.plan(file_with_job(**triggers)), cluster.swarm))

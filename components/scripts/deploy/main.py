@@ -174,7 +174,7 @@ def without_backup(plan: Plan) -> list[str]:
 
 
 def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]) -> None:
-    for line in summarize(plan):
+    for line in summarize(plan, swarm):
         console.say(f"plan: {line}")
     if names := without_backup(plan):
         console.say(

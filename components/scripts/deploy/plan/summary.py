@@ -4,10 +4,12 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from deploy.plan.operations import Action, Plan, ServicePlan
+from model.jobs import Triggers
 from model.service import Lifecycle
+from model.swarm import Swarm
 
 
-def summarize(plan: Plan) -> Iterator[str]:
+def summarize(plan: Plan, swarm: Swarm) -> Iterator[str]:
     by_verb: dict[str, list[str]] = defaultdict(list)
     for service in plan.services.values():
         if service.action is Action.SCALE:
@@ -22,6 +24,7 @@ def summarize(plan: Plan) -> Iterator[str]:
         if by_verb[verb]
     ]
     yield from (f"{verb} {', '.join(by_verb[verb])}" for verb in verbs)
+    yield from changed_triggers(plan, swarm)
     if not verbs:
         yield "no task changes"
     new = {(record.node, record.name) for record in plan.records if record.is_new}
@@ -30,6 +33,16 @@ def summarize(plan: Plan) -> Iterator[str]:
         for node in nodes:
             by_node[node.name or node.hostname].append(f"{name} (new)" if (node, name) in new else name)
     yield from (f"volumes on {node}: {', '.join(names)}" for node, names in sorted(by_node.items()))
+
+
+def changed_triggers(plan: Plan, swarm: Swarm) -> Iterator[str]:
+    for name, service in plan.services.items():
+        running = swarm.services.get(name)
+        if running and running.spec.defines_job and service.spec.defines_job:
+            triggers = Triggers.of(service.spec)
+            if triggers != Triggers.of(running.spec):
+                when = f"at {triggers.schedule}" if triggers.cron else "only manually"
+                yield f"change the triggers of {name}, which then runs {when}"
 
 
 def verb_of(service: ServicePlan) -> str:
