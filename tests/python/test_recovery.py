@@ -23,8 +23,20 @@ def test_a_service_waits_until_its_data_is_found_or_given_up(facts, source, name
 
 def test_the_advised_imports_go_to_one_node_that_the_service_can_use():
     text = said(Cluster().plan(request({"db": service("rows", "logs", on="n1")}), before_recovery=HAD))
-    assert "import shop_rows n1 <" in text
-    assert "import shop_logs n1 <" in text
+    assert "import shop_logs, shop_rows:\n      digitalocean-swarm volumes import NAME n1 <" in text
+
+
+def test_many_volumes_get_the_advice_once_with_the_restore_of_all():
+    def refusal(keys):
+        had = frozenset(f"shop_{key}" for key in keys)
+        asked = request({"db": service(*keys)}, volumes={key: {} for key in keys})
+        [text] = Cluster(1).plan(asked, before_recovery=had).refusals
+        assert all(name in text for name in had)
+        return [line.strip() for line in text.splitlines()]
+
+    assert "digitalocean-swarm volumes restore shop_a" in refusal("a")
+    assert "digitalocean-swarm volumes restore" in refusal("abcde")
+    assert len(refusal("abcde")) == len(refusal("a"))
 
 
 @pytest.mark.parametrize(

@@ -125,7 +125,7 @@ async function lostDroplet(world: World, storage: Storage): Promise<void> {
   const config = (compose: object) => nextGeneration(configOf(storage, compose));
   await lose(world, "manager-0");
   const log = await world.upFails(config(recipe()), { refresh: true });
-  assert.match(log, /waits for shop_data.*\s+.*"A large database"/);
+  assert.match(log, /waits for shop_data[^]*backups of shop_data are `off`.*"A large database"/);
   assert.doesNotMatch(log, /volumes restore shop_data/);
   const printed = await command(world, "volumes restore");
   say(printed);

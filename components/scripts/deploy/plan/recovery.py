@@ -1,7 +1,8 @@
 """Refuses to start a service without the data that Pulumi's state or the bucket remembers."""
 
 import shlex
-from collections.abc import Collection, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from deploy.model.facts import Facts
 from deploy.plan.drafts import Draft
@@ -51,35 +52,60 @@ def is_on_block_volume(swarm: Swarm, draft: Draft, name: str) -> bool:
 def recovery_refusals(
     swarm: Swarm, drafts: Sequence[Draft], facts: Facts, lost: dict[str, Draft], placement: Placement
 ) -> Iterator[str]:
-    for name, draft in lost.items():
-        if name in swarm.may_be_deleted:
-            continue
-        # The import must be told the node, because the swarm does not know the service's constraints yet.
+    """Yields one refusal for all data that the stack waits for."""
+    awaited = {name: draft for name, draft in lost.items() if name not in swarm.may_be_deleted}
+    if not awaited:
+        return
+
+    # An import must be told the node, because the swarm does not know the service's constraints yet.
+    targets = {}
+    for name, draft in awaited.items():
         nodes = placement.locations.get(name) or swarm.fitting(draft.spec.own_constraints)
-        target = f" {nodes[0].hostname}" if nodes and len(swarm.nodes) > 1 else ""
-        word = shlex.quote(name)
+        targets[name] = f" {nodes[0].hostname}" if nodes and len(swarm.nodes) > 1 else ""
+    off = [
+        name
+        for name in awaited
+        if mode_of([draft.spec for draft in drafts if name in draft.spec.data], name) == OFF
+    ]
+    yield "\n    ".join([*waiting_services(awaited, facts), *ways_back(targets, off, facts)])
+
+
+def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str]:
+    groups = defaultdict(list)
+    for name, draft in awaited.items():
         why = (
             "which the bucket of `volumeBackups` remembers"
             if name in facts.in_bucket
             else "which it had before the swarm was recovered"
         )
-        lines = [f"services.{draft.key}: waits for {name}, {why}, and which no node has now."]
-        if mode_of([other.spec for other in drafts if name in other.spec.data], name) == OFF:
-            lines.append(f"Its backups are `off`, so load its dump: {DUMP_RECIPE}. Or import it:")
-        else:
-            lines.append("Restore its backup or import it, then run `pulumi up` again:")
-            lines.append(
-                "  digitalocean-swarm volumes restore" + ("" if is_template(name) else f" {word}{target}")
-            )
-        lines.append(f"  digitalocean-swarm volumes import {word}{target} <data.tar")
-        if name not in facts.in_bucket:
-            lines.append("If its old droplet still exists, power that on, and export the data first:")
-            lines.append(f"  digitalocean-swarm volumes export --stop --from DROPLET {word} >data.tar")
-        if is_path(name):
-            lines.append(
-                f"If a node has it, run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME'."
-            )
-        yield "\n    ".join([*lines, f"{give_up(name)} for one `pulumi up`. That deletes no backup"])
+        groups[draft.key, why].append(name)
+    for (key, why), names in groups.items():
+        yield f"services.{key}: waits for {', '.join(names)}, {why}, and which no node has now."
+
+
+def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> Iterator[str]:
+    """targets: for each volume or path, the argument that names its node, if one is needed."""
+    first, *others = targets
+    subject = "NAME" if others else first
+    word = shlex.quote(subject)
+
+    for name in off:
+        yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."
+    if len(off) < len(targets):
+        yield f"Restore {'all backups' if others else 'its backup'}, then run `pulumi up` again:"
+        arguments = "" if others or is_template(first) else f" {word}{targets[first]}"
+        yield f"  digitalocean-swarm volumes restore{arguments}"
+
+    for target in dict.fromkeys(targets.values()):
+        yield f"Or import {', '.join(name for name in targets if targets[name] == target)}:"
+        yield f"  digitalocean-swarm volumes import {word}{target} <data.tar"
+    if targets.keys() - facts.in_bucket:
+        yield "If its old droplet still exists, power that on, and export the data first:"
+        yield f"  digitalocean-swarm volumes export --stop --from DROPLET {word} >data.tar"
+
+    for name in filter(is_path, targets):
+        yield f"If a node has {name}, run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME'."
+    yield f"{give_up(subject)} for one `pulumi up`. That deletes no backup"
 
 
 def unchecked_data(names: Collection[str], facts: Facts) -> Iterator[str]:
