@@ -19,6 +19,7 @@ const DAY_MS = 86_400_000;
  * certificates 30 days before expiry, so its renewal must be failing.
  */
 const RENEWED_DAYS = 14;
+const OF_HOST: readonly UrlProblem["kind"][] = ["dns", "trust", "expiry"];
 
 /** A URL, and the service that must respond to it. */
 export interface Route {
@@ -150,6 +151,16 @@ export async function checkPort(
   }
 }
 
+/**
+ * Leaves out the problems that were already reported, as all paths of a host share its DNS records and certificate.
+ * @param reported - The descriptions of those problems. The new ones are added.
+ */
+export function unreported(problems: readonly UrlProblem[], reported: Set<string>): UrlProblem[] {
+  const fresh = problems.filter(({ kind, what }) => !OF_HOST.includes(kind) || !reported.has(what));
+  for (const { what } of fresh) reported.add(what);
+  return fresh;
+}
+
 /** Returns whether an HTTPS request gets the status 200, whatever the server's certificate. */
 export function respondsOk(host: string, path: string, address: string): Promise<boolean> {
   return get(host, path, address).then(
@@ -224,7 +235,7 @@ function responseProblems(route: Route, { response }: HttpResult): UrlProblem[] 
   if (id === undefined ? ids.length > 0 : !ids.includes(String(id)))
     return problem(
       `reaches another service than ${service}`,
-      "Narrow the rule of the other service's router",
+      `Check with \`digitalocean-swarm status\` that ${service} has a task: while it is scaled to 0, the next matching route gets its requests. If it has one, narrow the rule of the other service's router`,
     );
   // Traefik's own 502 and 504 have only the status text.
   const length = { 502: "11", 504: "15" }[statusCode];

@@ -4,9 +4,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
-import { hasEngine, known } from "../common/run";
+import { hasEngine, known, oncePerRun } from "../common/run";
 import { hasUrl } from "../network/ports";
-import { checkPort, checkUrl, type PortRoute, type Route, type UrlStatus } from "../network/url-check";
+import {
+  checkPort,
+  checkUrl,
+  type PortRoute,
+  type Route,
+  unreported,
+  type UrlStatus,
+} from "../network/url-check";
 import type { StackContext } from "./context";
 import { ingressOf } from "./own-ingress";
 
@@ -18,6 +25,9 @@ const RETRY_TIMEOUT_MS = 90_000;
 /** How long a program may take to listen on a published port. It only causes a warning. */
 const PORT_TIMEOUT_MS = 10_000;
 const PAUSE_MS = 1000;
+
+/** Several stacks may serve paths of one host. */
+const reported = oncePerRun(() => new Set<string>());
 
 /** The result of a stack's latest deployment. */
 export interface Deployed {
@@ -59,7 +69,7 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   const errors: string[] = [];
   for (const { url, service, problems } of all) {
     if (problems.length === 0) void pulumi.log.info(`${service} serves ${url}`, parent);
-    for (const { kind, what, todo } of problems)
+    for (const { kind, what, todo } of unreported(problems, reported()))
       if (kind === "answer" && required.has(url)) errors.push(`${what}. ${todo}`);
       else void pulumi.log.warn(`${what}. ${todo}`, parent);
   }

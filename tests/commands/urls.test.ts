@@ -119,6 +119,26 @@ test("status lists a URL, and fails only for what nobody can have meant", async 
   );
 });
 
+test("a host's problems are reported once, and each path's own", async () => {
+  pointsTo([]);
+  answer.status = 500;
+  const urls = await Promise.all(
+    ["a", "b"].map(page => checkUrl({ ...ROUTE, url: `https://example.net/${page}` }, address())),
+  );
+  expect(causesOfUrls(urls).map(({ what }) => what)).toEqual([
+    "https://example.net/a responds with 500",
+    "example.net has no DNS record yet",
+    "example.net has no certificate yet",
+    "https://example.net/b responds with 500",
+  ]);
+});
+
+test("if another service responds, the advice begins with the tasks", async () => {
+  answer.headers = { ...PROXIED, "x-route-id": "other" };
+  const status = await checkUrl(ROUTE, address());
+  expect(status.problems[0]?.todo).toMatch(/shop_web has a task.*If it has one, narrow/);
+});
+
 /** tests/python/test_urls.py gives the same cases to the alerts, for which a warning is no problem. */
 const CASES = JSON.parse(readFileSync(path.join(__dirname, "../url-cases.json"), "utf8")) as ({
   name: string;

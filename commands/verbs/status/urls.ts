@@ -1,7 +1,7 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
 import { ADDRESS_LABEL } from "../../../components/network/ingress";
 import { hasUrl } from "../../../components/network/ports";
-import { checkPort, checkUrl, type UrlStatus } from "../../../components/network/url-check";
+import { checkPort, checkUrl, unreported, type UrlStatus } from "../../../components/network/url-check";
 import { eachOf } from "../../common/process";
 import { table } from "../../common/table";
 import { span } from "../../inspect/facts";
@@ -37,9 +37,10 @@ export async function checkUrls(
  * certificate may come from a private CA.
  */
 export function causesOfUrls(urls: readonly UrlStatus[]): Cause[] {
+  const reported = new Set<string>();
   return urls.flatMap(({ service, problems, certificateExpires }) => {
     const leadsHere = problems.every(({ kind }) => kind !== "dns");
-    return problems.map(({ kind, what, todo }) => ({
+    return unreported(problems, reported).map(({ kind, what, todo }) => ({
       about: service,
       what,
       todo,
