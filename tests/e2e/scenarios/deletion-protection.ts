@@ -1,11 +1,14 @@
 import * as assert from "node:assert/strict";
+import { rm } from "node:fs/promises";
+import * as path from "node:path";
 
+import { releasedProgram } from "../../upgrade/released-program";
 import { ask } from "../account-api";
-import { command, hasFile, keeper, pulumi, write } from "../data";
+import { command, containerOf, hasFile, keeper, pulumi, write } from "../data";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../https";
-import { awaiting } from "../images/images";
+import { awaiting, provideBusybox } from "../images/images";
 import { DOMAIN, fileOf, server } from "../ingress/app";
-import { ofItsOwnCluster, type Scenario } from "../scenario";
+import { needsCommit, ofItsOwnCluster, type Scenario } from "../scenario";
 import { lose } from "../swarm";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
@@ -81,15 +84,66 @@ async function run(world: World): Promise<void> {
   await ask(world, "DELETE", `domains/${DOMAIN}`);
 }
 
+async function protectedRemoval(world: World): Promise<void> {
+  needsCommit("b64a5605");
+  provideBusybox(world);
+  const stack = (more: object = {}) => ({
+    compose: JSON.stringify({ services: { db: keeper("pages", more) }, volumes: { pages: null } }),
+    removeVolumes: true,
+  });
+  const open = { managers: managers(1), workers: {}, stacks: { wiki: stack(), blog: stack() } };
+  const removed = { ...open, deletionProtection: true, stacks: { blog: stack() } };
+  const listed = (kind: string) => world.onControl(`docker ${kind} ls --format '{{.Name}}'`);
+
+  const dir = path.join(world.dir, "released");
+  await world.upgrade(releasedProgram("b64a5605", dir), open).finally(() => rm(dir, { recursive: true }));
+  await write(world, "wiki_db");
+  const container = await containerOf(world, "wiki_db");
+  assert.match(await world.upFails(removed), /an earlier version of this package deployed wiki/);
+  await world.up(open);
+
+  // The first attempt turns the protection on, and the second only repeats it.
+  for (let i = 0; i < 2; i++) assert.match(await world.upFails(removed), /would delete "wiki_pages", but/);
+  assert.equal(await listed("service"), "blog_db\nwiki_db");
+  await world.up({ ...removed, stacks: { wiki: { ...stack(), removeVolumes: false }, blog: stack() } });
+  assert.deepEqual(await containerOf(world, "wiki_db"), container);
+  await hasFile(world, "wiki_db");
+
+  await world.upFails({ ...removed, stacks: { blog: stack({ command: "false" }) } });
+  await assert.rejects(
+    pulumi(world, ["up", "--yes", "--skip-preview", "--continue-on-error"]),
+    (error: Error) => {
+      assert.match(error.message, /stack blog: error/);
+      assert.doesNotMatch(error.message, /registration isn't pending/);
+      return true;
+    },
+  );
+  await assert.rejects(pulumi(world, ["destroy", "--yes"]), /swarm-deletionProtection" cannot be deleted/);
+
+  await world.up({ ...removed, stacks: {}, deleteData: ["blog_pages"] });
+  assert.deepEqual([await listed("service"), await listed("volume")], ["", "wiki_pages"]);
+  await world.up({ ...open, stacks: {} });
+}
+
+function withProtection(name: string, steps: Scenario["run"]): Scenario {
+  return ofItsOwnCluster(name, world =>
+    steps(world).catch(async (error: unknown) => {
+      // The cleanup after a failure must be able to destroy the cluster.
+      if (world.hasRun) await pulumi(world, ["state", "unprotect", "--all", "--yes"]);
+      throw error;
+    }),
+  );
+}
+
 export const DELETION_PROTECTION: Scenario = {
-  ...ofItsOwnCluster(
+  ...withProtection(
     "with `deletionProtection`, destroy fails and the site stays up, while edits and recovery work",
-    world =>
-      run(world).catch(async (error: unknown) => {
-        // The cleanup after a failure must be able to destroy the cluster.
-        await pulumi(world, ["state", "unprotect", "--all", "--yes"]);
-        throw error;
-      }),
+    run,
   ),
   alone: true,
 };
+
+export const PROTECTED_REMOVAL = withProtection(
+  "protected removal: `removeVolumes` deletes only what `deleteData` names",
+  protectedRemoval,
+);

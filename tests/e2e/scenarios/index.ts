@@ -9,7 +9,7 @@ import { CHANGES } from "./changes";
 import { CHANGING_COMMANDS, COMMANDS } from "./commands";
 import { CONSOLE } from "./console";
 import { DATA } from "./data";
-import { DELETION_PROTECTION } from "./deletion-protection";
+import { DELETION_PROTECTION, PROTECTED_REMOVAL } from "./deletion-protection";
 import { DESTROY } from "./destroy";
 import { DEVELOPMENT_FILES } from "./development-files";
 import { SURVIVED } from "./disasters";
@@ -170,6 +170,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   PREPARED_IMAGE,
   DESTROY,
   [DELETION_PROTECTION],
+  [PROTECTED_REMOVAL],
   FIRST_BOOTS,
   PLANES,
   LIFETIME,

@@ -178,6 +178,31 @@ async function withoutDomain(receiver: Receiver, url: string, storage: Storage):
   });
   await world.up(nextGeneration({ ...cluster, ...stacks({}) }));
   assert.match(await receiver.staysQuiet(), /no URL and no service/);
+
+  await world.destroy();
+  pings.length = 0;
+  const load = sleeper({ command: "false", triggers: { manual: true } });
+  await takeOver(receiver, config({}, "", { load }));
+  await command(world, "run load", 1);
+  await receiver.alerts(/the job shop_load failed/, status =>
+    command(world, advised(status, /(run --dismiss \w+)/)),
+  );
+  await receiver.status(0);
+}
+
+async function takeOver(receiver: Receiver, config: { readonly volumeBackups: object }): Promise<void> {
+  const { world, pings } = receiver;
+  const owner = advised(await world.upFails(config), /takeOver` to (cluster-\w+)/);
+  const next = { ...config, volumeBackups: { ...config.volumeBackups, takeOver: owner } };
+  assert.match(await world.upFails(next), /waits for shop_rows/);
+  await receiver.alerts(/the stack shop is missing, or waits/, async () => {
+    await command(world, "volumes restore");
+    assert.deepEqual(
+      pings.filter(({ isFailure }) => !isFailure),
+      [],
+    );
+    await world.up(next);
+  });
 }
 
 async function withDomain(receiver: Receiver, url: string, outside: Outside): Promise<void> {
