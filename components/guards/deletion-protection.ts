@@ -72,6 +72,8 @@ async function mark(stem: string, parent: pulumi.Resource, resources?: Resources
 class Marker extends pulumi.ComponentResource {
   public constructor(name: string, opts: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:DeletionProtection", name, {}, opts);
+    // With `--continue-on-error`, Pulumi skips the marker after a failure, and this call ends the update with an error. Keep
+    // it: Pulumi 3.259 would go on to delete a removed stack that the marker still depends on, which corrupts the state.
     this.registerOutputs({ isOn: opts.protect });
   }
 }

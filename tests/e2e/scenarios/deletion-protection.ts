@@ -110,13 +110,10 @@ async function protectedRemoval(world: World): Promise<void> {
   await hasFile(world, "wiki_db");
 
   await world.upFails({ ...removed, stacks: { blog: stack({ command: "false" }) } });
+  // One stack fails while another is removed. The state must stay valid, and protected.
   await assert.rejects(
     pulumi(world, ["up", "--yes", "--skip-preview", "--continue-on-error"]),
-    (error: Error) => {
-      assert.match(error.message, /stack blog: error/);
-      assert.doesNotMatch(error.message, /registration isn't pending/);
-      return true;
-    },
+    /stack blog: error/,
   );
   await assert.rejects(pulumi(world, ["destroy", "--yes"]), /swarm-deletionProtection" cannot be deleted/);
 
