@@ -1,4 +1,5 @@
 /** The data and services of a swarm, as reported by components/scripts/volumes on a manager. */
+import type { Finding } from "./finding";
 
 /** A volume or a path on one node. */
 export interface Copy {
@@ -49,7 +50,7 @@ export interface CheckedService {
   readonly keepsFiles: boolean;
   /** The paths in the service's containers where a named volume or a host path is mounted. */
   readonly namedPaths: readonly string[];
-  /** The paths in the service's containers whose files need not be kept: tmpfs mounts, and volumes marked as disposable. */
+  /** The paths in the service's containers whose files need not be kept: tmpfs mounts, and what a label names. */
   readonly disposablePaths: readonly string[];
 }
 
@@ -61,4 +62,17 @@ export interface DataView {
   /** The volumes and paths that only a global service writes to. */
   readonly notBackedUp?: readonly { readonly name: string; readonly service: string }[];
   readonly services: readonly CheckedService[];
+}
+
+/** A container whose files matter. Its other fields are in components/scripts/files/subjects.py. */
+export interface Subject {
+  readonly node_id: string;
+  readonly node: string;
+}
+
+/** What containers have written outside their named volumes. */
+export interface FilesView {
+  readonly warnings: readonly Finding[];
+  /** What was not checked, and why. */
+  readonly unchecked: readonly string[];
 }

@@ -7,7 +7,7 @@ import { type Cluster, managerNames } from "../pulumi/cluster";
 import { Manager } from "../remote/manager";
 import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
-import type { DataView } from "./data";
+import type { DataView, FilesView, Subject } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
 import type { Finding } from "./finding";
 
@@ -67,6 +67,9 @@ export interface JobList {
 export interface SwarmView extends ServiceList, JobList {
   readonly clusterId: string;
   readonly data: DataView;
+  /** The manager checks the files of its own containers, and lists those of the other nodes. */
+  readonly files?: FilesView;
+  readonly otherContainers?: readonly Subject[];
   /** The URLs of the services that should have a task. */
   readonly routes: readonly Route[];
   /** Their published ports, if the swarm has no ingress. */

@@ -35,7 +35,8 @@ export type Request =
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
-  | { readonly action: "import"; readonly name: string; readonly to: string }
+  | { readonly action: "import"; readonly name: string; readonly to: string; readonly is_upload?: boolean }
+  | { readonly action: "files"; readonly subjects: readonly object[]; readonly with_anonymous: boolean }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
 /** The module below components/scripts, and the function in it. */
@@ -46,6 +47,7 @@ const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> =
   status: ["cli.status", "status"],
   run: ["cli.run", "run"],
   restart: ["cli.restart", "restart"],
+  files: ["cli.files", "files"],
   look: ["volumes.look", "look"],
   move: ["volumes.move", "move"],
   forget: ["volumes.move", "forget"],

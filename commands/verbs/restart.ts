@@ -1,9 +1,14 @@
 /** `restart`: replaces the tasks of a service. See components/scripts/cli/restart.py. */
 import { EXIT_PROBLEM, print, report } from "../common/print";
+import { CommandFailed } from "../common/process";
+import type { Subject } from "../inspect/data";
+import { inspectFiles } from "../inspect/files";
 import { serviceIn, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
+import { managerNames } from "../pulumi/cluster";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
+import type { Session } from "../remote/session";
 
 interface Outcome {
   readonly error?: string;
@@ -13,9 +18,14 @@ interface Outcome {
 export async function main(source: Source, service: string): Promise<void> {
   await withServices(await clusterToChange(source), async (session, swarm) => {
     const name = serviceIn(swarm, service).Spec.Name;
-    const { error, hasHealthCheck } = await Manager.request<Outcome>(
+    const { error, hasHealthCheck } = await Manager.with(
       session,
       { action: "restart", name },
+      async manager => {
+        const { containers } = await manager.answer<{ containers: Subject[] }>();
+        await refuseToDropFiles(session, name, containers);
+        return manager.answer<Outcome>("go");
+      },
       swarm.from,
     );
     if (error) report(`error: ${error}`);
@@ -25,4 +35,20 @@ export async function main(source: Source, service: string): Promise<void> {
       );
     return error ? EXIT_PROBLEM : 0;
   });
+}
+
+/** Unlike `docker compose restart`, a swarm replaces the containers and their anonymous volumes. */
+async function refuseToDropFiles(session: Session, name: string, containers: Subject[]): Promise<void> {
+  const { warnings, unchecked } = await inspectFiles(session, containers, true);
+  for (const line of unchecked) report(`note: ${line}`);
+  if (warnings.length === 0) return;
+
+  const [manager] = managerNames(session.cluster);
+  throw new CommandFailed(
+    [
+      `${name} was not restarted, because it would lose files.`,
+      ...warnings.map(({ what, todo }) => `  ${what}.\n    ${todo}.`),
+      `To restart it now without them, run \`digitalocean-swarm ssh ${manager} docker service update --force ${name}\``,
+    ].join("\n"),
+  );
 }

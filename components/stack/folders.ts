@@ -41,6 +41,7 @@ export function foldersForManager(
 ): object {
   const all = Object.entries(folders);
   return {
+    folders: Object.keys(folders),
     filled: all
       .filter(([, { hasFiles }]) => hasFiles)
       .map(([key, { at, path, absolutePath, isSource }]) => ({

@@ -85,7 +85,7 @@ test("anonymous volumes with files are listed, and the one finding of their path
     /TASK\na{12} +web-0 +shop_db +\/state +current\nb{12} +web-0 +shop_db +\/state +earlier\n\n/,
   );
   expect(report.findings.map(({ todo }) => todo)).toEqual([
-    expect.stringMatching(/export a{12} .*import shop_db-state web-0 .*add `- db-state:\/state`/),
+    expect.stringMatching(/add `- db-state:\/state`.*then copies .*export a{12} /),
   ]);
 });
 

@@ -13,7 +13,16 @@ import deploy.plan
 MODULES = [
     importlib.import_module(f"deploy.plan.{info.name}") for info in pkgutil.iter_modules(deploy.plan.__path__)
 ]
-IO = ("deploy.inspect", "deploy.apply", "client.", "data.", "drain.", "shared.engine", "shared.progress")
+IO = (
+    "deploy.inspect",
+    "deploy.apply",
+    "client.",
+    "data.",
+    "drain.",
+    "files.",
+    "shared.engine",
+    "shared.progress",
+)
 STANDARD_IO = ("os", "pathlib", "random", "socket", "subprocess", "sys", "time")
 
 

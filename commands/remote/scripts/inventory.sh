@@ -2,14 +2,15 @@
 
 # Prints a line for each non-empty anonymous volume of a task's container: its name, the container's ID and state, the
 # service, and the path in the container. Empty folders do not count as content, because Docker creates them for nested
-# mounts.
+# mounts. Neither do files that a deployment has copied into a named volume: see scripts/files/layers.py.
 anonymous_volumes() {
-  local name folder details
-  local -r mounts='{{range .Mounts}}{{if and (eq .Type "volume") .RW}}{{printf "%s\t%s\t%.12s\t%s\t%s\t%s\n" .Name .Source $.ID $.State.Status (index $.Config.Labels "com.docker.swarm.service.name") .Destination}}{{end}}{{end}}'
+  local name folder hostname_file details
+  local -r mounts='{{range .Mounts}}{{if and (eq .Type "volume") .RW}}{{printf "%s\t%s\t/%s\t%.12s\t%s\t%s\t%s\n" .Name .Source $.HostnamePath $.ID $.State.Status (index $.Config.Labels "com.docker.swarm.service.name") .Destination}}{{end}}{{end}}'
   # Errors are ignored, because a container may be removed between listing and inspecting it.
   timeout 25 docker ps --all --quiet --filter label=com.docker.swarm.service.name |
     { xargs -r timeout 25 docker inspect --format "$mounts" 2>/dev/null || true; } |
-    while IFS=$'\t' read -r name folder details; do
+    while IFS=$'\t' read -r name folder hostname_file details; do
+      if grep -qsFx -- "${details##*$'\t'}" "${hostname_file%/*}/digitalocean-swarm-copied"; then continue; fi
       if [[ $name =~ ^[0-9a-f]{64}$ && $(timeout 5 find "$folder" \( -type f -o -type l \) -print -quit 2>/dev/null) ]]; then
         printf '%s\t%s\n' "$name" "$details"
       fi

@@ -48,13 +48,13 @@ export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[
       /[^\w.-]/g,
       "-",
     );
-    const mount = stack
-      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\``
-      : `run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
+    const keep = stack
+      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to. This saves them now: ${save}`
+      : `run ${save} and \`digitalocean-swarm volumes import ${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
     return {
       about: service,
       what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,
-      todo: `To keep them, run ${save} and \`digitalocean-swarm volumes import ${stack ? `${stack}_` : ""}${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then ${mount}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
+      todo: `To keep them, ${keep}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
     };
   });
 }

@@ -2,8 +2,9 @@
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { table } from "../../common/table";
-import type { Copy } from "../../inspect/data";
+import type { Copy, FilesView } from "../../inspect/data";
 import { backupOf, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import { mergeFiles } from "../../inspect/files";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
@@ -60,6 +61,8 @@ export interface StatusReport {
   readonly data: readonly (Copy & { readonly disk: string })[];
   /** The anonymous volumes that belong to tasks and contain files. */
   readonly anonymous: readonly AnonymousVolume[];
+  /** Databases and uploads outside volumes. They do not affect `healthy`. */
+  readonly files: FilesView;
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
@@ -78,6 +81,7 @@ export function reportOn(
   account?: AccountView,
   ports: readonly PortStatus[] = [],
   urls: readonly UrlStatus[] = [],
+  filesElsewhere?: FilesView,
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => statusOf(node, swarm, inspection));
@@ -98,6 +102,7 @@ export function reportOn(
       disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
     })),
     anonymous: anonymousOf(cluster, inspection),
+    files: mergeFiles([swarm?.files, filesElsewhere]),
     ...(swarm
       ? {
           raft: swarm.raft,
@@ -152,7 +157,7 @@ function statusOf(
 
 /** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
 export function textOf(report: StatusReport, now = new Date()): string {
-  const { nodes, findings } = report;
+  const { nodes, findings, files } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
   const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
   const rows = nodes.map(node => [
@@ -195,9 +200,13 @@ export function textOf(report: StatusReport, now = new Date()): string {
     ...(report.unasked
       ? [`Could not check for changes made in DigitalOcean's console: ${report.unasked}.`, ""]
       : []),
+    ...files.unchecked.flatMap(line => [`Note: ${line}.`, ""]),
+    ...(files.warnings.length > 0
+      ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
+      : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...(findings.length === 0
-      ? [`Nothing ${notes.length > 0 ? "else " : ""}is wrong.`]
+      ? [`Nothing ${notes.length + files.warnings.length > 0 ? "else " : ""}is wrong.`]
       : [
           findings.length === 1 ? "One thing is wrong:" : `${findings.length} things are wrong:`,
           ...findings.map(paragraphOf),

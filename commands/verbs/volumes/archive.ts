@@ -116,6 +116,7 @@ export async function importData(
     throw new CommandFailed(`"${name}" is neither a path nor a volume's name, such as shop_rows`);
   const request = {
     action: "import",
+    is_upload: true,
     name,
     to: to === undefined ? "" : nodeOf(cluster, to).hostname,
   } as const;

@@ -11,10 +11,11 @@ from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
 from model.backups import how_to_restore
 from model.health import task_counts
-from model.labels import MEMORY
+from model.labels import INCOMING, MEMORY
 from model.quorum import REMOVE_VOTER, Quorum
 from model.records import missing_data, writers_on
 from model.swarm import Swarm, titles
+from shared.service_labels import COPYING_LABEL
 
 # The ingress network is reported if more than this fraction of its addresses is in use.
 MOST_ADDRESSES = 0.8
@@ -89,7 +90,12 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
             else f"{how_to_restore(swarm, name)}, or add it to `deleteData` to start with an empty volume"
         )
         names = ", ".join(service.name for service in waiting)
-        yield Violation(Rule.DATA, name, f"{names} waits for {name}, whose node is gone", todo)
+        what = f"{names} waits for {name}, whose node is gone"
+        is_incoming = any(node.records.get(name) == INCOMING for node in swarm.nodes)
+        if is_incoming and any(service.spec.label(COPYING_LABEL) for service in waiting):
+            what = f"{names} waits for the copy of its files into {name}"
+            todo = "Run `pulumi up`, unless it still runs. Prune no container before that: one has the files"
+        yield Violation(Rule.DATA, name, what, todo)
 
 
 def data_in_use(swarm: Swarm) -> Iterator[Violation]:

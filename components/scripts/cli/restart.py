@@ -7,8 +7,9 @@ import fcntl
 import os
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import asdict
 
-from cli.dialog import COMMAND, Refusal, reply
+from cli.dialog import COMMAND, Refusal, read_line, reply
 from client.inspect import inspect_swarm
 from client.listening import record_listening
 from client.update import restore_service, update_service
@@ -18,6 +19,7 @@ from deploy.apply.monitor import Monitor
 from deploy.apply.report import REASONS, most_relevant_task, reason_of_service, reason_of_task
 from deploy.plan.operations import Action, ServicePlan
 from deploy.plan.order import extra_seconds
+from files.subjects import subjects_of
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -35,6 +37,10 @@ def restart(name: str) -> None:
     lock_stack(service.spec.stack)
     if obstacle := next(obstacles(swarm, service), ""):
         raise Refusal(f"{name} was not restarted: {obstacle}")
+    reply({"containers": [asdict(subject) for subject in subjects_of(swarm, [service]) if subject.is_live]})
+    if read_line() != "go":
+        return
+
     monitor = Monitor(COMMAND, service.spec.stack)
     old = monitor.services[name]
     has_listened = record_listening(COMMAND, [old]).get(name)

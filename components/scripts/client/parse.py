@@ -27,6 +27,9 @@ def parse_swarm(
         parse_services(services, tasks),
         may_be_deleted=frozenset(json.loads(labels.get(DELETE_LABEL, "[]"))),
         data_path_port=settings.get("DataPathPort") or Swarm.data_path_port,
+        task_history=settings["Spec"]
+        .get("Orchestration", {})
+        .get("TaskHistoryRetentionLimit", Swarm.task_history),
         created_at=settings["CreatedAt"],
         now=time.time(),
     )
@@ -96,6 +99,7 @@ def parse_task(task: Json, is_per_node: bool = False) -> Task:
         error=status.get("Err", ""),
         container_id=(status.get("ContainerStatus") or {}).get("ContainerID", ""),
         exit_code=(status.get("ContainerStatus") or {}).get("ExitCode", 0),
+        pid=(status.get("ContainerStatus") or {}).get("PID", 0),
         job_iteration=index_of(task.get("JobIteration")),
     )
 

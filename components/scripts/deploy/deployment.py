@@ -13,12 +13,14 @@ from client.unavailable import update_unavailable_routes
 from data.inventory import take_inventory
 from deploy.apply import notes, report
 from deploy.apply.client import StackClient
+from deploy.apply.covered import after_copies, copy_into_volumes, has_moved_files, with_volumes
 from deploy.apply.failures import Failure
 from deploy.apply.interruptions import interrupted, pull_images
 from deploy.apply.jobs import remove_unused_job_configs
 from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
+from deploy.apply.owners import forget_imports, set_owners
 from deploy.apply.records import forget_unused_records, pin_running_services
 from deploy.apply.rollback import Rollback, running_one_offs
 from deploy.apply.slow_stops import report_slow_stops
@@ -27,10 +29,13 @@ from deploy.inspect.urls import Urls
 from deploy.model.facts import Facts, ImageConfig
 from deploy.plan.networks import unused_networks
 from deploy.plan.operations import Plan
+from deploy.plan.owners import new_owners
 from deploy.plan.pre_start import postponed_steps
 from deploy.verify.hidden_files import HiddenFiles
+from deploy.verify.permissions import report_permissions
 from deploy.verify.routes import RouteCheck
 from deploy.verify.statuses import StatusCheck
+from deploy.verify.written_files import WrittenFiles
 from model.health import is_failing
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -69,6 +74,7 @@ class Deployment:
         self.were_silent = {
             problem.about for problem in silent_servers(swarm, self.monitor.services.values())
         }
+        self.written_files = WrittenFiles(self.console, swarm, plan, self.monitor)
         self.stages = Stages(client, self.monitor, plan, self.hand_over_if_asked)
         self.route_check = RouteCheck(self.console, self.request, swarm, plan)
         urls = Urls(self.request, swarm, self.route_check.proxy)
@@ -92,6 +98,9 @@ class Deployment:
             errors = [str(error)]
         for line in notes.half_initialized(self.monitor, self.plan):
             self.console.warn(line)
+        report_permissions(
+            self.console, self.monitor, self.images, [failure.service for failure in self.failures]
+        )
         if errors:
             self.give_up(errors)
 
@@ -101,6 +110,7 @@ class Deployment:
         self.report_limits()
         self.stages.label_servers()
         self.clean_up(self.plan.removals, kept=())
+        self.written_files.report()
         record_listening(self.client.who, self.monitor.services.values())
         if errors := self.status_check.remaining_errors(self.monitor, self.hand_over_if_asked):
             self.console.fail("\n".join(["the stack was deployed, but does not work.", *errors]))
@@ -138,7 +148,22 @@ class Deployment:
         for network in self.plan.networks_to_create:
             self.client.create_network(network)
         self.client.create_contents(self.plan.contents, self.swarm.external_contents)
+        self.written_files.save_from_deleted()
+        self.prepare_volumes()
         return self.await_services()
+
+    def prepare_volumes(self) -> None:
+        owners = new_owners(self.request, self.swarm, self.plan, self.images)
+        set_owners(self.client, self.monitor, owners, self.hand_over_if_asked)
+
+        for name in sorted({source.service for source in self.plan.copies}):
+            new = self.plan.services[name].spec
+            sources = [source for source in self.plan.copies if source.service == name]
+            if name in self.fallback:
+                self.fallback = {**self.fallback, name: with_volumes(self.fallback[name], new, sources)}
+            copy_into_volumes(self.client, new, sources)
+        if owners or self.plan.copies:
+            self.monitor.poll()
 
     def await_services(self) -> list[str]:
         self.failures = self.stages.run()
@@ -218,8 +243,11 @@ class Deployment:
         planned = self.plan.services.values()
         FAILED_ONE_OFFS.add(service.name for service in planned if service.lifecycle is Lifecycle.ONE_OFF)
         lines = [*errors, *map(report.left_running, sorted(running))]
-        lines += self.roll_back(protected) if self.request.rollback else ["Nothing was rolled back."]
+        moved = {name for name, spec in self.fallback.items() if has_moved_files(spec)}
+        lines += self.roll_back(protected | moved) if self.request.rollback else ["Nothing was rolled back."]
         self.clean_up([], kept=protected | UNFINISHED.read())
+        self.written_files.report()
+        lines += after_copies(self.plan.copies, self.monitor.services, moved)
         if self.request.rollback:
             lines += self.status_check.after_rollback(self.hand_over_if_asked)
         lines += report.repeated_steps(BEGUN_STEPS.read(), self.monitor.services)
@@ -268,6 +296,7 @@ class Deployment:
         wait_until(who, self.stages.seconds, "the tasks of removed services to stop", have_stopped)
         if self.swarm.ingress:
             update_unavailable_routes(who)
+        forget_imports(who, self.swarm, {volume for _, volume in monitor.mounted})
         self.client.remove_unused_contents()
         remove_unused_job_configs(self.client, monitor.services)
         specs = [ServiceSpec(service["Spec"]) for service in list_objects(who, "services")]

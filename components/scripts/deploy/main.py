@@ -18,6 +18,7 @@ from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
+from deploy.apply.covered import resume_copies
 from deploy.apply.jobs import job_refusals, with_logins
 from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
@@ -27,6 +28,7 @@ from deploy.apply.report import routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
 from deploy.inspect.backups import with_bucket_facts
+from deploy.inspect.covered import read_covered
 from deploy.inspect.images import look_up_tags, read_images
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
@@ -99,7 +101,9 @@ class Preparation:
         self.request = request = client.request
         self.before_recovery = track_mounts(client.who, request)
         self.swarm_lock = SwarmLock(client.console, 2 * request.seconds)
-        running = poll_stack(client.who, request.name)[0].services
+        stack = poll_stack(client.who, request.name)[0]
+        resume_copies(client, stack)
+        running = stack.services
         self.listening = record_listening(client.who, running.values())
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
 
@@ -141,6 +145,9 @@ class Preparation:
             facts, plan = known, plan_deployment(request, swarm, known, fallback)
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
+            plan = plan_deployment(request, swarm, facts, fallback)
+        if not plan.refusals and (covered := read_covered(who, request, swarm, plan)):
+            facts = replace(facts, covered=covered)
             plan = plan_deployment(request, swarm, facts, fallback)
         if plan.waits_for_data and has_alerts():
             expect_stack(who, swarm, request.name)

@@ -23,6 +23,8 @@ ALL_VOLUMES = "volumes"
 REPORTED_LABEL = f"{PREFIX}reported"
 # Node label: the node was removed from the Pulumi program, and is about to leave the swarm.
 RETIRING_LABEL = f"{PREFIX}retiring"
+# Node label, followed by a volume's name: the volume was imported, and no service has mounted it yet.
+IMPORTED_LABEL = f"{PREFIX}imported."
 # Swarm label: set once LASTING_LABEL is up to date on all nodes.
 KNOWN_LABEL = f"{PREFIX}known"
 # Swarm label: the cluster's `deleteData` argument, as JSON.

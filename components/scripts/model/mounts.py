@@ -66,6 +66,11 @@ def is_inside(name: str, folder: str) -> bool:
     return name.startswith(f"{folder}/")
 
 
+def covers(folder: str, path: str) -> bool:
+    """Returns whether a path is the folder, or is inside it."""
+    return folder in ("/", path) or is_inside(path, folder)
+
+
 def overlaps(first: str, second: str) -> bool:
     """Returns whether two names are the same, or one is a host path inside the other."""
     return first == second or is_inside(first, second) or is_inside(second, first)

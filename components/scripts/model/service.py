@@ -81,6 +81,8 @@ class Task:
     container_id: str = ""
     job_iteration: Optional[int] = None
     exit_code: int = 0
+    # The ID of the container's first process on its node, while it runs.
+    pid: int = 0
 
     @property
     def has_container(self) -> bool:

@@ -1,6 +1,7 @@
 """Typed views of the Engine API's service specs. They preserve every field, including fields that this module
 does not know."""
 
+import posixpath
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
@@ -19,6 +20,7 @@ from model.mounts import (
 )
 from shared.engine import Json
 from shared.service_labels import (
+    IGNORE_FILES_LABEL,
     IMAGE_CHECK_LABEL,
     JOB_LABEL,
     LISTENS_LABEL,
@@ -99,6 +101,11 @@ class Mount:
     is_in_memory: bool
     # The volume's settings, if the stack declares the volume. None for external volumes and other mounts.
     declaration: Optional[VolumeDeclaration]
+
+    @property
+    def path(self) -> str:
+        """The normalized target."""
+        return posixpath.normpath(self.target)
 
 
 @dataclass(frozen=True)
@@ -213,6 +220,18 @@ class ServiceSpec:
 
     def label(self, key: str) -> str:
         return self.labels.get(key, "")
+
+    def listed(self, key: str) -> list[str]:
+        """Returns the names or paths in a user's label, which may be under `labels` or `deploy.labels`."""
+        values = (self.label(key), (self.template.container.get("Labels") or {}).get(key, ""))
+        entries = (entry.strip() for value in values for entry in value.split(","))
+        return [posixpath.normpath(entry) for entry in entries if entry]
+
+    @property
+    def ignored_paths(self) -> list[str]:
+        """The paths in its containers whose files may be lost."""
+        mounts = (mount for mount in self.template.mounts if mount.is_disposable or mount.kind == "tmpfs")
+        return [*self.listed(IGNORE_FILES_LABEL), *(mount.path for mount in mounts)]
 
     @property
     def stack(self) -> str:

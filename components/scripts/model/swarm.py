@@ -129,6 +129,8 @@ class Swarm:
     # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
     data_path_port: int = 4789
+    # How many tasks of a replica the swarm keeps, with their containers. Negative for all.
+    task_history: int = 5
     # When the swarm was created, in the engine's timestamp format.
     created_at: str = ""
     # The Unix time of the inspection.

@@ -72,5 +72,5 @@ how_to_free() {
     return
   done
   local -r prune='docker container prune --force --filter label=com.docker.swarm.task.id; docker image prune --force; docker system df'
-  echo "This removes stopped tasks and untagged images, keeps all volumes, and shows what is left: \`digitalocean-swarm ssh $1 '$prune'\`. If your data needs the space, raise the pool's \`size\`, and run \`digitalocean-swarm replace $1\`"
+  echo "This removes untagged images and stopped tasks with their files, keeps all volumes, and shows what is left: \`digitalocean-swarm ssh $1 '$prune'\`. If your data needs the space, raise the pool's \`size\`, and run \`digitalocean-swarm replace $1\`"
 }

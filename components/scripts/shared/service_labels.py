@@ -35,6 +35,12 @@ PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"
 STEP_LABEL = "digitalocean-swarm.step-of"
 # Set by users: the volumes and paths that the service may stop mounting, separated by commas.
 UNMOUNT_LABEL = "digitalocean-swarm.unmount"
+# Set by users: the paths in the service's containers whose files may be lost, separated by commas.
+IGNORE_FILES_LABEL = "digitalocean-swarm.ignore-files"
+# Set by users: `PATH:TARGET`, separated by commas. The new volume at TARGET gets the container's PATH.
+MOVE_FILES_LABEL = "digitalocean-swarm.move-files"
+# While the service waits for copies of its files: their sources as JSON. See deploy/apply/covered.py.
+COPYING_LABEL = "digitalocean-swarm.copying"
 # Set by users to `false`: the service need not listen on a port, although it has done so.
 LISTENS_LABEL = "digitalocean-swarm.listens"
 

@@ -6,7 +6,7 @@ from typing import Optional
 from cli.dialog import COMMAND, Refusal, expect, reply
 from data.inventory import take_inventory
 from data.pins import pin_services
-from model.labels import INCOMING, MOVED, key_of
+from model.labels import IMPORTED_LABEL, INCOMING, MOVED, key_of
 from model.mounts import ANONYMOUS, is_path
 from model.records import missing_data, node_for_missing
 from model.swarm import Node, Swarm
@@ -92,9 +92,9 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
     return node, found
 
 
-def receive(name: str, to: str) -> None:
+def receive(name: str, to: str, is_upload: bool = False) -> None:
     """Chooses the node for an import, and records the data in that node's labels once the CLI has copied all
-    of it. Services that wait for the data then start."""
+    of it. Services that wait for the data then start. is_upload: false for a restored backup."""
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
@@ -126,6 +126,10 @@ def receive(name: str, to: str) -> None:
         reply({"completed": completed})
         expect("done")
         inventory.record_import(target, name)
+        if not is_path(name):
+            inventory.label(
+                target, IMPORTED_LABEL + name, "true" if is_upload and not swarm.users(name) else None
+            )
         pin_services(inventory)
         restart([service for group in groups for service in group.due])
         reply({})

@@ -1,18 +1,17 @@
 """Reports where data is, and how many tasks each service runs. Changes nothing."""
 
-import posixpath
 from collections.abc import Sequence
 
 from checks.backups import BackupState, volume_backups
 from cli.dialog import COMMAND, reply
 from data.contents import read_origins, spare_copies
 from data.inventory import take_inventory
+from files.subjects import keeps_files
 from model import records
 from model.backups import not_backed_up
 from model.health import task_counts
 from model.labels import INCOMING, MEMORY, MOVED
-from model.mounts import has_disposable_label
-from model.service import Lifecycle, Service
+from model.service import Service
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, patterns_of
 from shared.engine import Json
@@ -75,12 +74,11 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
 def describe_service(swarm: Swarm, service: Service) -> Json:
     spec = service.spec
     running, desired = task_counts(swarm, service)
-    mounts = [(posixpath.normpath(mount.target), mount) for mount in spec.template.mounts]
     return {
         "name": spec.name,
         "running": running,
         "desired": desired,
-        "keepsFiles": service.lifecycle is not Lifecycle.ONE_OFF and not has_disposable_label(spec.body),
-        "namedPaths": [path for path, mount in mounts if mount.source],
-        "disposablePaths": [path for path, mount in mounts if mount.is_disposable or mount.kind == "tmpfs"],
+        "keepsFiles": keeps_files(service),
+        "namedPaths": [mount.path for mount in spec.template.mounts if mount.source],
+        "disposablePaths": spec.ignored_paths,
     }

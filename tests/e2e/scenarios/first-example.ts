@@ -32,7 +32,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
           assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
           assert.doesNotMatch(
             await reader.run("pulumi preview --expect-no-changes 2>&1"),
-            /warning: services/,
+            /warning: services|no named volume protects/,
           );
           await drill(example, storage);
         }),

@@ -85,6 +85,7 @@ import { VOLUME_SNAPSHOTS } from "./volume-snapshots";
 import { WALKS } from "./walks";
 import { WORKFLOW } from "./workflow";
 import { WORSE_OFF } from "./worse-off";
+import { WRITTEN_FILES } from "./written-files";
 
 /** Splits scenarios into groups of `size`, so that several labs can share them. */
 const inParts = (scenarios: readonly Scenario[], size: number) =>
@@ -130,6 +131,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   STACK_CHANGES,
   SPECS,
   LOCAL_PATHS,
+  WRITTEN_FILES,
   LIKE_COMPOSE,
   SITE,
   ...inParts(UPGRADE, 1),

@@ -108,6 +108,7 @@ async function brokenThenGood(gallery: Gallery): Promise<void> {
 
   const log = await stack.deploy(...gallery.release(2));
   await gallery.serves("2 upload");
+  assert.doesNotMatch(log, /no named volume protects|did not get|cannot (read|write)/);
   for (const text of ["interrupt", "start-first", "healthcheck", "embedded database"])
     assert.match(log, new RegExp(`warning: .*${text}`));
 }

@@ -53,4 +53,5 @@ def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
         durations={key: value for key, value in check.items() if isinstance(value, int)},
         environment=config.get("Env") or [],
         working_dir=config.get("WorkingDir") or "",
+        user=config.get("User") or "",
     )

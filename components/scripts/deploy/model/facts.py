@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from model.covered import Covered
 from model.exposure import Exposure
 
 
@@ -26,6 +27,7 @@ class ImageConfig:
     durations: Mapping[str, int] = field(default_factory=dict)
     environment: Sequence[str] = ()
     working_dir: str = ""
+    user: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,3 +69,5 @@ class Facts:
     listening: Mapping[str, bool] = field(default_factory=dict)
     # `SERVICE:VERSION` for the `pre_start` steps that have begun since the last successful deployment.
     begun_steps: frozenset[str] = frozenset()
+    # The files that new volumes would cover. Like `paths`, they are read after the first plan.
+    covered: Sequence[Covered] = ()

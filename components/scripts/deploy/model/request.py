@@ -83,6 +83,8 @@ class Request:
     rollback: bool = True
     registries: Sequence[Login] = ()
     release: Mapping[str, Release] = field(default_factory=dict)
+    # The keys of the volumes that replace local folders.
+    folders: Sequence[str] = ()
     filled: Sequence[FilledFolder] = ()
     nested: Sequence[NestedFolder] = ()
     uploaded: Sequence[UploadedMount] = ()

@@ -5,7 +5,6 @@ stays on the node. It is refused if the same edit adds an empty volume: the serv
 probably renamed, and the renamed service would start without its data.
 """
 
-import re
 import shlex
 from collections.abc import Iterator, Sequence
 from typing import Optional
@@ -13,7 +12,7 @@ from typing import Optional
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
-from model.mounts import DISPOSABLE_LABEL, is_path
+from model.mounts import DISPOSABLE_LABEL, covers, is_path
 from model.service import Service
 from model.spec import Mount, ServiceSpec
 from model.swarm import Node, Swarm
@@ -40,10 +39,9 @@ def is_protected(swarm: Swarm, name: str) -> bool:
 
 
 def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
-    """Returns the volumes and paths that UNMOUNT_LABEL allows the service to stop mounting. The label may be
-    under `labels` or `deploy.labels`, and may name a volume by its compose key."""
-    values = (spec.label(UNMOUNT_LABEL), spec.template.container["Labels"].get(UNMOUNT_LABEL, ""))
-    names = {re.sub(r"(?<=.)/+$", "", name.strip()) for value in values for name in value.split(",")}
+    """Returns the volumes and paths that UNMOUNT_LABEL allows the service to stop mounting. The label may
+    name a volume by its compose key."""
+    names = set(spec.listed(UNMOUNT_LABEL))
     return frozenset(names | {request.scoped(name) for name in names})
 
 
@@ -156,7 +154,8 @@ def continuity_warnings(draft: Draft) -> Iterator[Notice]:
                 f"{at} no longer finds its files of {mount.name} at {mount.target}, as the mount has changed"
             )
     for mount in spec.template.mounts if spec.may_have_data else []:
-        if mount.kind == "volume" and not mount.source and not mount.is_read_only:
+        is_ignored = any(covers(path, mount.path) for path in spec.ignored_paths)
+        if mount.kind == "volume" and not (mount.source or mount.is_read_only or is_ignored):
             yield Notice(
                 f"{at} has a volume without a name at {mount.target}, which each update empties. Name the"
                 f" volume. If it is a cache, give the service the label {DISPOSABLE_LABEL}=true"

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Action, Notice, Plan
-from model.mounts import DISPOSABLE_LABEL, is_disposable, is_inside
+from model.mounts import DISPOSABLE_LABEL, covers, is_disposable, is_inside
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -30,10 +30,10 @@ def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
 def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -> Iterator[Notice]:
     """Yields a warning for each VOLUME path of the image that may get data, and has no mount."""
     key = spec.name.removeprefix(f"{spec.stack}_")
-    mounts = {posixpath.normpath(mount.target): mount for mount in spec.template.mounts}
+    mounts = {mount.path: mount for mount in spec.template.mounts}
     for path in sorted({posixpath.normpath(path) for path in image.paths} - mounts.keys()):
         below = {target: mount for target, mount in sorted(mounts.items()) if is_inside(target, path)}
-        if stays_empty(path, below, spec, image):
+        if stays_empty(path, below, spec, image) or any(covers(other, path) for other in spec.ignored_paths):
             continue
 
         volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
@@ -62,4 +62,4 @@ def stays_empty(path: str, mounts_below: Iterable[str], spec: ServiceSpec, image
     # https://github.com/docker-library/docs/blob/master/postgres/README.md#pgdata
     variables = dict(entry.partition("=")[::2] for entry in (*image.environment, *spec.template.environment))
     data = posixpath.normpath(variables.get("PGDATA", ""))
-    return any(data == target or is_inside(data, target) for target in mounts_below)
+    return any(covers(target, data) for target in mounts_below)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
+from model.covered import Source
 from model.exposure import Exposure
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -172,6 +173,10 @@ class Plan:
     # The host paths whose location is unknown, and must be searched for on the nodes. After the search, the
     # deployment is planned again.
     paths_to_search: frozenset[str] = frozenset()
+    # The paths of running containers that get a volume. They are read, and the deployment is planned again.
+    sources_to_read: Sequence[Source] = ()
+    # Those whose files are copied into their volumes.
+    copies: Sequence[Source] = ()
     # The volumes and paths that would start empty. The bucket is asked whether it has their backups.
     new_data: frozenset[str] = frozenset()
     # Whether the stack is refused because its data must be restored first.

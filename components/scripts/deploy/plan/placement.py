@@ -9,7 +9,7 @@
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
@@ -52,7 +52,7 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
     specs = {draft.name: draft.spec for draft in drafts}
     obstacles = Obstacles(request, swarm, facts.searches, specs, staying_services(request, swarm, drafts))
     capacity = capacity_for(swarm, requirements)
-    scheduler = Scheduler(request, swarm, drafts, obstacles, capacity, finder.shared_memory, facts.paths)
+    scheduler = Scheduler(request, swarm, drafts, obstacles, capacity, finder.shared_memory, facts)
     # Groups whose volumes already exist are placed first, so that groups with new volumes go to the nodes
     # that have room left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
@@ -105,10 +105,11 @@ class Scheduler:
         obstacles: Obstacles,
         capacity: Capacity,
         in_memory: set[str],
-        paths: Mapping[str, frozenset[str]],
+        facts: Facts,
     ) -> None:
         self.services = request.compose["services"]
-        self.paths = paths
+        self.paths = facts.paths
+        self.sources = [found.source for found in facts.covered]
         self.swarm = swarm
         self.obstacles = obstacles
         self.in_memory = in_memory
@@ -155,6 +156,10 @@ class Scheduler:
             return None
         specs = group.concurrent_specs
         nodes = self.with_paths(group, self.obstacles.with_room(group, self.obstacles.common_nodes(group)))
+        # A volume is created beside the container whose files it gets.
+        names = {copy.name for copy in group.copies}
+        origins = {source.node_id for source in self.sources if source.volume in names}
+        nodes = [node for node in nodes if node.id in origins] or nodes
         # A group that shares only tmpfs volumes has no data on disk, so its services stay on their current
         # node.
         is_data = any(copy.name not in self.in_memory for copy in group.copies)

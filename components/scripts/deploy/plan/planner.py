@@ -11,6 +11,7 @@ from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import isolate, plan_isolation
 from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
+from deploy.plan.covered import label_refusals, plan_copies, sources_to_read
 from deploy.plan.drafts import Draft, draft_services, settings_warnings, written_specs
 from deploy.plan.folders import folder_refusals, keep_volumes
 from deploy.plan.networks import plan_networks
@@ -72,6 +73,7 @@ def plan_deployment(
     removals = sorted(spec.name for spec in left if request.prune or spec.is_step)
     serving = [draft for draft in drafts if is_expected_to_serve(services[draft.name])]
     lost, new = lost_data(swarm, drafts, facts), new_data(swarm, drafts, facts)
+    copies, uncopied = plan_copies(swarm, facts.covered, placement)
     refusals = [
         *recovery_refusals(swarm, drafts, facts, lost, placement),
         *unchecked_data(new - swarm.may_be_deleted, facts),
@@ -86,6 +88,8 @@ def plan_deployment(
         *ownership_refusals(request, swarm, drafts, facts.claims),
         *(refusal for refusals, _ in shared for refusal in refusals),
         *placement.refusals,
+        *label_refusals(drafts),
+        *uncopied,
         *blocked_one_offs(request, swarm, services, placement),
     ]
     warnings = [
@@ -117,6 +121,8 @@ def plan_deployment(
         records=placement.records,
         locations=dict(placement.locations),
         paths_to_search=frozenset(placement.paths_to_search),
+        sources_to_read=list(sources_to_read(swarm, drafts)),
+        copies=copies,
         new_data=new,
         waits_for_data=bool(lost.keys() - swarm.may_be_deleted),
         alias_removals=isolation.removals,

@@ -27,6 +27,8 @@ def summarize(plan: Plan, swarm: Swarm) -> Iterator[str]:
     yield from changed_triggers(plan, swarm)
     if not verbs:
         yield "no task changes"
+    for source in plan.copies:
+        yield f"stop {source.service}, and copy its {source.path} into {source.volume}"
     new = {(record.node, record.name) for record in plan.records if record.is_new}
     by_node: dict[str, list[str]] = defaultdict(list)
     for name, nodes in sorted(plan.locations.items()):

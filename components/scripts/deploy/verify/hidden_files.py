@@ -17,7 +17,7 @@ from deploy.console import Console
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Role, ServicePlan
 from model.exposure import key_of
-from model.mounts import is_inside
+from model.mounts import covers
 from model.spec import Mount, ServiceSpec
 from shared.engine import EngineError, ask
 from shared.service_labels import PRE_START_LABEL
@@ -133,7 +133,7 @@ class HiddenFiles:
 
 
 def volume_at(mounts: Sequence[Mount], path: str) -> Optional[str]:
-    covering = [mount for mount in mounts if is_inside(f"{path}/", posixpath.normpath(mount.target))]
+    covering = [mount for mount in mounts if covers(mount.path, path)]
     return max(covering, key=lambda mount: len(mount.target)).name if covering else None
 
 

@@ -1,0 +1,134 @@
+"""Copies a container's files into the volume that is about to cover them, before any other change.
+
+One update gives the service's old version the mount, and pins it to the volume, whose record says that it is
+incomplete. So the old task stops, and no new one can start until the record changes. Scaling to 0 would
+delete the container. The same update lists the copies in a label, from which the next deployment resumes.
+"""
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict
+from functools import partial
+from typing import Optional
+
+from client.containers import NOT_FOUND, local_node_id
+from client.update import update_service
+from deploy.apply.client import StackClient
+from files import FilesError
+from files.root import as_root
+from files.transfer import fill_volume
+from model.covered import Source
+from model.labels import INCOMING, key_of, pin_to_mark
+from model.service import Service
+from model.spec import NO_NODE, ServiceSpec, parse_mount
+from model.swarm import Swarm
+from shared.engine import EngineError, Json, ask
+from shared.progress import wait_until
+from shared.service_labels import COPYING_LABEL
+from shared.swarm import change_node, with_labels
+from shared.words import printable
+
+COPY_SECONDS = 3600
+
+
+def with_volumes(old: ServiceSpec, new: ServiceSpec, sources: Sequence[Source]) -> ServiceSpec:
+    """Returns a service's old version with the new mounts. It stays stopped if its files have moved."""
+    targets = {source.target for source in sources}
+    mounts: list[Json] = [
+        *(
+            mount
+            for mount in old.template.container.get("Mounts") or []
+            if parse_mount(mount).path not in targets
+        ),
+        *(mount for mount in new.template.container["Mounts"] if parse_mount(mount).path in targets),
+    ]
+    constraints = [
+        *old.template.constraints,
+        *(pin_to_mark(source.volume, new.pins[source.volume]) for source in sources),
+        *(NO_NODE for source in sources if source.is_moved),
+    ]
+    spec = old.with_template(old.template.with_container(Mounts=mounts))
+    return spec.with_constraints(list(dict.fromkeys(constraints)))
+
+
+def has_moved_files(old: ServiceSpec) -> bool:
+    return NO_NODE in old.template.constraints and not old.mode.is_global
+
+
+def after_copies(copies: Sequence[Source], services: Mapping[str, Service], moved: set[str]) -> Iterator[str]:
+    """Says what a failed deployment does not undo."""
+    for source in copies:
+        if source.service in services and source.volume in services[source.service].spec.mounted:
+            yield f"{source.service} keeps {source.volume}, which has its files now. Keep that mount."
+    for name in sorted(moved):
+        yield (
+            f"The old version of {name} stays stopped, because it would not find its moved files. Deploy a"
+            " version that uses their new path."
+        )
+
+
+def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[Source]) -> None:
+    def stop(old: ServiceSpec) -> ServiceSpec:
+        at_once = {**old.update_config, "Order": "stop-first", "Parallelism": 0, "FailureAction": "pause"}
+        label = {COPYING_LABEL: json.dumps([asdict(source) for source in sources])}
+        return with_volumes(old, new, sources).changed(UpdateConfig=at_once).with_labels(label)
+
+    set_records(client.who, {source.volume: INCOMING for source in sources})
+    finish(client, update_service(client.who, new.name, stop), sources)
+
+
+def resume_copies(client: StackClient, swarm: Swarm) -> None:
+    """Finishes the copies of a deployment that was killed, or that ran out of disk space."""
+    for service in swarm.services.values():
+        listed = [Source(**fields) for fields in json.loads(service.spec.label(COPYING_LABEL) or "[]")]
+        here = swarm.node(local_node_id()) if listed else None
+        if sources := [source for source in listed if here and here.records.get(source.volume) == INCOMING]:
+            finish(client, service.spec, sources)
+
+
+def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) -> None:
+    for volume in sorted({source.volume for source in sources}):
+        of_volume = [source for source in sources if source.volume == volume]
+        container = of_volume[0].container
+        paths = printable(", ".join(source.path for source in of_volume))
+        labels = next(mount.labels for mount in spec.template.mounts if mount.source == volume)
+        if is_deleted(container):
+            set_records(client.who, {volume: None})
+            client.console.fail(
+                f"the container {container[:12]} was deleted before {paths} was copied into {volume}. Run"
+                " `pulumi up` again, which says how to import that volume or to start without it"
+            )
+
+        client.console.say(f"copies {paths} of {spec.name} into {volume}")
+        try:
+            await_stop(client, spec, container)
+            as_root(partial(fill_volume, volume, labels, of_volume, COPY_SECONDS))
+        except FilesError as error:
+            client.console.fail(
+                f"{paths} could not be copied into {volume}: {printable(str(error))}.\n{spec.name} stays"
+                f" stopped, and its files are in the container {container[:12]}, so do not prune containers."
+                " Fix that cause, and run `pulumi up` again, which repeats the copy"
+            )
+        set_records(client.who, {volume: spec.pins[volume]})
+
+
+def await_stop(client: StackClient, spec: ServiceSpec, container: str) -> None:
+    def has_stopped() -> bool:
+        return not ask("GET", f"/containers/{container}/json")["State"]["Running"]
+
+    seconds = client.request.seconds + spec.template.stop_seconds
+    if not wait_until(client.who, seconds, f"{spec.name} to stop", has_stopped):
+        raise FilesError("its container has not stopped")
+
+
+def is_deleted(container: str) -> bool:
+    try:
+        ask("GET", f"/containers/{container}/json")
+    except EngineError as error:
+        return error.status == NOT_FOUND
+    return False
+
+
+def set_records(who: str, values: Mapping[str, Optional[str]]) -> None:
+    labels = {key_of(volume): value for volume, value in values.items()}
+    change_node(who, local_node_id(), lambda spec: with_labels(spec, labels))

@@ -1,0 +1,78 @@
+"""Makes new volumes writable for their services. A task does that, because it reaches any node, and knows
+the users of its image."""
+
+import re
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
+from pathlib import Path
+
+from client.containers import local_node_id
+from deploy.apply.client import StackClient
+from deploy.apply.helpers import run_helpers
+from deploy.apply.monitor import Monitor
+from deploy.plan.owners import Owner
+from files import FilesError
+from files.root import as_root
+from files.transfer import run_script
+from model.labels import IMPORTED_LABEL
+from model.service import State, Task
+from model.swarm import Swarm
+from shared.engine import Json
+from shared.swarm import change_node, with_labels
+
+SCRIPT = Path(__file__).with_name("own-volume.sh")
+TARGET = "/.digitalocean-swarm-volume"
+
+
+def set_owners(
+    client: StackClient, monitor: Monitor, owners: Sequence[Owner], before_poll: Callable[[], None]
+) -> None:
+    helpers = [(owner.spec, container_for(owner)) for owner in owners]
+    results = run_helpers(client, monitor, helpers, "new volumes to get their owners", before_poll)
+    for owner, tasks in zip(owners, results):
+        # If the image cannot be pulled, the service itself fails with that reason.
+        errors = [retry_on_host(client, owner, task) for task in tasks if task.state is State.FAILED]
+        if error := next(filter(None, errors), ""):
+            client.console.warn(
+                f"{owner.spec.name} may be unable to write to {owner.mount.source}, which could not be given"
+                f" to the user {owner.user}: {error}. Create {owner.mount.path} for that user in the image,"
+                " or run `sudo chown -R UID:GID` on the volume's folder"
+            )
+
+
+def container_for(owner: Owner) -> Json:
+    mounts = owner.spec.template.container["Mounts"]
+    mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
+    covered = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
+    return {
+        "Command": ["sh", "-c", SCRIPT.read_text(), "sh", *arguments_of(owner, TARGET, covered)],
+        "User": "0:0",
+        "Healthcheck": {"Test": ["NONE"]},
+        "Mounts": [{**mount, "Target": TARGET}],
+    }
+
+
+def arguments_of(owner: Owner, folder: str, covered: str) -> list[str]:
+    return [folder, owner.user, covered, "imported" if owner.is_imported else "new"]
+
+
+def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
+    """Uses this node's shell for an image that has none. Returns the error that remains."""
+    if task.node_id != local_node_id() or not re.fullmatch(r"\d+(:\d+)?", owner.user):
+        return task.error
+    folder = client.call("GET", f"/volumes/{owner.mount.source}")["Mountpoint"]
+    try:
+        as_root(
+            partial(run_script, SCRIPT.read_text(), client.request.seconds, *arguments_of(owner, folder, ""))
+        )
+    except FilesError as error:
+        return str(error)
+    return ""
+
+
+def forget_imports(who: str, swarm: Swarm, volumes: Collection[str]) -> None:
+    """From now on, the files of these volumes count as deployed, and keep their owners."""
+    keys = {IMPORTED_LABEL + volume for volume in volumes}
+    for node in swarm.nodes:
+        if found := keys & node.labels.keys():
+            change_node(who, node.id, lambda spec: with_labels(spec, dict.fromkeys(found)))

@@ -1,0 +1,141 @@
+"""Keeps the files that a running service has written where it now gets an empty volume.
+
+They are copied if exactly one container has them, on the manager that deploys. Otherwise the deployment is
+refused, with the commands that copy them.
+"""
+
+import posixpath
+import shlex
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+
+from deploy.plan.drafts import Draft
+from deploy.plan.placement import Placement
+from model.covered import Covered, Source
+from model.mounts import covers, has_disposable_label, is_path
+from model.service import Lifecycle
+from model.spec import Mount, ServiceSpec
+from model.swarm import Swarm
+from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
+from shared.words import on_node
+
+
+def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
+    """Yields the paths of running containers at which their services get another volume."""
+    for draft in drafts:
+        running, spec = draft.running, draft.spec
+        if not running or draft.lifecycle is Lifecycle.ONE_OFF or has_disposable_label(spec.body):
+            continue
+        for task in swarm.active_tasks(running):
+            lasting = [old.path for old in task.template.mounts if old.source or old.kind != "volume"]
+            for mount in writable_volumes(spec):
+                moved = [path for path, target in moves_of(spec) if target == mount.path]
+                for path in moved or [mount.path]:
+                    is_new = mount.source not in task.template.written
+                    if is_new and not any(covers(other, path) for other in (*lasting, *spec.ignored_paths)):
+                        place = (task.node_id, task.container_id, path, mount.path)
+                        yield Source(mount.source, draft.name, *place, is_moved=path != mount.path)
+
+
+def writable_volumes(spec: ServiceSpec) -> list[Mount]:
+    mounts = (mount for mount in spec.template.mounts if not (mount.is_read_only or mount.is_disposable))
+    return [mount for mount in mounts if mount.name and not is_path(mount.name)]
+
+
+def moves_of(spec: ServiceSpec) -> list[tuple[str, str]]:
+    pairs = (entry.partition(":") for entry in spec.listed(MOVE_FILES_LABEL))
+    return [(posixpath.normpath(old.strip()), posixpath.normpath(new.strip())) for old, _, new in pairs]
+
+
+def label_refusals(drafts: Sequence[Draft]) -> Iterator[str]:
+    for draft in drafts:
+        targets = {mount.path for mount in writable_volumes(draft.spec)}
+        if not all(is_path(path) and target in targets for path, target in moves_of(draft.spec)):
+            yield (
+                f"services.{draft.key}: `{MOVE_FILES_LABEL}` needs an absolute path, a colon, and the target"
+                " of one of the service's writable volumes, as in /app/db.sqlite3:/database"
+            )
+        if not all(map(is_path, draft.spec.listed(IGNORE_FILES_LABEL))):
+            yield f"services.{draft.key}: `{IGNORE_FILES_LABEL}` needs absolute paths, separated by commas"
+
+
+def plan_copies(
+    swarm: Swarm, covered: Sequence[Covered], placement: Placement
+) -> tuple[list[Source], list[str]]:
+    """Returns the copies to make, and a refusal for each volume that cannot get its files."""
+    specs = {spec.name: spec for spec in placement.specs.values()}
+    by_volume: dict[str, list[Covered]] = defaultdict(list)
+    for found in covered:
+        by_volume[found.source.volume].append(found)
+
+    copies: list[Source] = []
+    refusals = []
+    size = sum(found.content.size for found in covered if found.content)
+    for everything in by_volume.values():
+        needed = [found for found in everything if not (found.content and found.content.is_expendable)]
+        obstacle = next(obstacles(swarm, needed or everything, specs, placement, size), "")
+        if not obstacle:
+            copies += [found.source for found in needed or everything]
+        elif needed:
+            refusals.append(refusal(swarm, needed, obstacle))
+    return copies, refusals
+
+
+def obstacles(
+    swarm: Swarm,
+    covered: Sequence[Covered],
+    specs: Mapping[str, ServiceSpec],
+    placement: Placement,
+    size: int,
+) -> Iterator[str]:
+    sources = [found.source for found in covered]
+    first = sources[0]
+    spec = specs[first.service]
+    mount = next(mount for mount in spec.template.mounts if mount.path == first.target)
+
+    yield from (found.error for found in covered if found.error)
+    if len({source.container for source in sources}) > 1:
+        yield "several containers have files of their own"
+    names = {posixpath.basename(source.path) for source in sources if source.is_file}
+    if len(sources) > max(1, len(names)):
+        yield "the files of several paths would be mixed"
+    if users := swarm.users(first.volume):
+        yield f"{users[0].name} already mounts the volume"
+    if mount.subpath or "{{" in first.volume or (mount.declaration and mount.declaration.options):
+        yield "the volume has a subpath, a template or driver options"
+    nodes = [node.id for node in placement.locations.get(first.volume, [])]
+    if first.volume not in spec.pins or nodes != [first.node_id]:
+        yield f"{first.service} is not pinned to the container's node"
+    if swarm.task_history in (0, 1):
+        yield "the swarm keeps no stopped containers (`docker swarm update --task-history-limit 5`)"
+    if size > covered[0].room:
+        yield f"the disk has no room for another {size // 2**20 + 1} MiB"
+
+
+def refusal(swarm: Swarm, covered: Sequence[Covered], obstacle: str) -> str:
+    sources = [found.source for found in covered]
+    places = " and ".join(sorted({f"{source.path} of {source.service}" for source in sources}))
+    paths = ",".join(sorted({source.path for source in sources}))
+    lines = [
+        f"{sources[0].volume} would start without the files in {places}. They cannot be copied"
+        f" automatically, because {obstacle}.",
+        f"To keep them, run {'one of these commands' if sources[1:] else 'this command'}, and then"
+        " `pulumi up`. The container stays paused until that replaces it, so that no write is lost:",
+        *(f"  {import_command(swarm, source)}" for source in sources),
+        *(["docs/data.md shows how to merge the files of several containers."] if sources[1:] else []),
+        f"To start without them, add `{IGNORE_FILES_LABEL}: {paths}` to the service's `deploy.labels`",
+    ]
+    return "\n    ".join(lines)
+
+
+def import_command(swarm: Swarm, source: Source) -> str:
+    node = next(node.name or node.hostname for node in swarm.nodes if node.id == source.node_id)
+    container = source.container[:12]
+    send = shlex.join(["docker", "cp", f"{container}:{source.path}/.", "-"])
+    if source.is_file:
+        # `docker cp` cannot take a database together with its journal.
+        folder, name = map(shlex.quote, posixpath.split(source.path))
+        root = f"/proc/$(docker inspect -f {{{{.State.Pid}}}} {container})/root"
+        send = "sudo sh -c " + shlex.quote(f"cd {root}{folder} && tar -c --no-recursion . {name}*")
+    receive = f"digitalocean-swarm volumes import {shlex.quote(source.volume)} {node}"
+    return f"{on_node(node, f'docker pause {container} >&2; {send}')} | {receive}"

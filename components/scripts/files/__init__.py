@@ -1,0 +1,9 @@
+"""Finds and saves the files that containers have written outside their named volumes.
+
+`layers`, `scan`, `transfer` and `access` read Docker's folders, so they run as root on the container's node.
+`kinds` and `advice` do no I/O.
+"""
+
+
+class FilesError(Exception):
+    """A container's files could not be read or copied."""

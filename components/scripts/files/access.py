@@ -1,0 +1,59 @@
+"""Finds out which of its mounts a running container's program cannot use."""
+
+import os
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import islice
+from pathlib import Path
+
+from files.layers import BATCH, ContainerFiles
+
+
+@dataclass(frozen=True)
+class Access:
+    # The program's `UID:GID`, which an entrypoint may have changed.
+    user: str
+    unreadable: Sequence[str]
+    # The folders on the node, by their paths in the container.
+    unwritable: dict[str, str]
+
+
+def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[str]) -> Access:
+    files = ContainerFiles(container)
+    status = status_of_program(files)
+    uid = int(status["Uid"][-1])
+    groups = [int(group) for group in (status["Gid"][-1], *status["Groups"])]
+
+    def may(permission: int, on_node: str) -> bool:
+        found = os.lstat(on_node)
+        shift = 6 if found.st_uid == uid else 3 if found.st_gid in groups else 0
+        return uid == 0 or bool(found.st_mode >> shift & permission)
+
+    def is_writable(folder: str) -> bool:
+        """An entrypoint may have prepared only a subfolder."""
+        with os.scandir(folder) as entries:
+            inner = [entry.path for entry in islice(entries, BATCH) if not entry.is_symlink()]
+        return any(may(os.W_OK, path) for path in (folder, *inner))
+
+    folders = {path: files.mounts[path]["Source"] for path in volumes if path in files.mounts}
+    return Access(
+        f"{uid}:{groups[0]}",
+        [path for path in files_to_read if not may(os.R_OK, files.root + files.resolve(path))],
+        {path: folder for path, folder in folders.items() if not is_writable(folder)},
+    )
+
+
+def status_of_program(files: ContainerFiles) -> dict[str, list[str]]:
+    """Returns the fields of proc_pid_status(5) for the first process that is not Docker's init."""
+    if files.details["HostConfig"].get("Init"):
+        for pid in sorted(int(name) for name in os.listdir(f"{files.root}/proc") if name.isdigit()):
+            with suppress(FileNotFoundError, ProcessLookupError):
+                if (status := read_status(f"{files.root}/proc/{pid}"))["PPid"] == ["1"]:
+                    return status
+    return read_status(f"/proc/{files.pid}")
+
+
+def read_status(process: str) -> dict[str, list[str]]:
+    lines = Path(process, "status").read_text(errors="replace").splitlines()
+    return {key: value.split() for key, _, value in (line.partition(":") for line in lines)}

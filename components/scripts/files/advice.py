@@ -1,0 +1,98 @@
+"""Says what a scan has found, and how to keep it. Deployments, `status` and `restart` use the same words."""
+
+import posixpath
+import re
+import shlex
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+
+from files.kinds import Kind
+from files.scan import Finding, Scan, protected_path
+from files.subjects import Subject
+from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
+from shared.words import on_node, printable
+
+
+def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
+    """Yields a problem and its fix for each place of a service: for its running and its stopped tasks."""
+    places: dict[tuple[str, bool, str], list[tuple[Subject, Finding]]] = defaultdict(list)
+    for scan in scans:
+        for finding in scan.findings:
+            place = protected_path(finding) if finding.kind is Kind.DATABASE else finding.folder
+            places[scan.subject.service, scan.subject.is_live, place].append((scan.subject, finding))
+
+    for found in places.values():
+        subject, finding = found[0]
+        subjects = list({subject.container: subject for subject, _ in found}.values())
+        what, todo = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
+        yield subject, printable(what), printable(todo)
+
+
+def at_risk(subject: Subject, finding: Finding) -> tuple[str, str]:
+    return (
+        f"{subject.service} has {finding.kind.value} ({finding.path}) that no named volume protects. Each"
+        " release, restart or crash starts without these files",
+        f"{how_to_keep(subject, finding)}. If they do not matter, add"
+        f" `{IGNORE_FILES_LABEL}: {protected_path(finding)}` to the service's `deploy.labels`",
+    )
+
+
+def how_to_keep(subject: Subject, finding: Finding) -> str:
+    copies = "`pulumi up` then copies the files into the volume, or stops and says how to"
+    if protected_path(finding) == finding.folder:
+        frozen = ". Releases then no longer update the image's own files there" * finding.has_image_files
+        return f"To keep them, {add_mount(subject.key, finding.folder)}. {copies}{frozen}"
+
+    reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
+    if finding.kind is not Kind.DATABASE:
+        return (
+            f"{reason}. So make the program write to /uploads, and {add_mount(subject.key, '/uploads')}."
+            f" This saves today's files: {download(subject, finding.folder)}"
+        )
+    return (
+        f"{reason}. So in one release, make the program use /database/{posixpath.basename(finding.path)},"
+        f" {add_mount(subject.key, '/database')}, and add `{MOVE_FILES_LABEL}: {finding.path}:/database` to"
+        f" the service's `deploy.labels`. {copies}"
+    )
+
+
+def add_mount(key: str, folder: str) -> str:
+    volume = slug(key + folder)
+    return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
+
+
+def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str]:
+    newest, *older = subjects
+    limits = [subject.tasks_left for subject in subjects if subject.tasks_left is not None]
+    until = "until containers are pruned or the service is removed"
+    if limits:
+        until = f"until the service has had {min(limits)} more releases, restarts or crashes, or {until}"
+    others = ", ".join(subject.container[:12] for subject in older)
+    return (
+        f"a stopped container of {newest.service} has {finding.kind.value} ({finding.path}) that its"
+        f" successor did not get. The files stay {until}",
+        f"This saves them: {download(newest, finding.folder)}"
+        + (f". These containers have such files too: {others}" if older else ""),
+    )
+
+
+def download(subject: Subject, folder: str) -> str:
+    command = shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}", "-"])
+    return f"`{on_node(subject.node, command)} >{archive_name(subject, folder)}`"
+
+
+def archive_name(subject: Subject, folder: str) -> str:
+    return f"{slug(subject.service + folder)[:100]}-{subject.container[:12]}.tar"
+
+
+def slug(text: str) -> str:
+    return re.sub(r"[^\w.-]", "-", text, flags=re.ASCII)
+
+
+def unchecked(scans: Iterable[Scan]) -> Iterator[str]:
+    services: dict[str, set[str]] = defaultdict(set)
+    for scan in scans:
+        if scan.error:
+            services[scan.error].add(scan.subject.service)
+    for error, names in services.items():
+        yield printable(f"not all files outside volumes were checked in {', '.join(sorted(names))}: {error}")

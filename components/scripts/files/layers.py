@@ -1,0 +1,153 @@
+"""Reads a container's files from the folders of its overlay file system, whether it runs or not.
+
+`docker diff` would need no root, but it has no time limit, reads the whole image on containerd's image store,
+and does not return a file's content.
+"""
+
+import os
+import re
+import subprocess
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+from itertools import islice
+from pathlib import Path
+
+from client.parse import parse_time
+from files import FilesError
+from model.mounts import ANONYMOUS, covers
+from shared.engine import ask
+
+# The file that lists a container's paths that were copied into volumes. It is in Docker's folder for that
+# container, and so is deleted with it. commands/remote/scripts/inventory.sh reads it too.
+COPIED = "digitalocean-swarm-copied"
+# How many entries of a folder are read before the other folders get their turn.
+BATCH = 100
+MOST_LINKS = 40
+CTR_SECONDS = 2
+
+# A path in the container, and its entry on the node.
+Entry = tuple[str, "os.DirEntry[str]"]
+
+
+class ContainerFiles:
+    def __init__(self, container_id: str) -> None:
+        self.id = container_id
+        self.details = ask("GET", f"/containers/{container_id}/json")
+        self.pid: int = self.details["State"].get("Pid") or 0
+        self.working_dir: str = self.details["Config"].get("WorkingDir") or "/"
+        self.mounts = {mount["Destination"]: mount for mount in self.details.get("Mounts") or []}
+
+    @property
+    def root(self) -> str:
+        """The files as a running container sees them."""
+        return f"/proc/{self.pid}/root"
+
+    @property
+    def anonymous_volumes(self) -> dict[str, str]:
+        """Their folders on the node, by their paths in the container."""
+        return {
+            path: mount["Source"]
+            for path, mount in self.mounts.items()
+            if mount["RW"] and ANONYMOUS.fullmatch(mount.get("Name", ""))
+        }
+
+    @cached_property
+    def layers(self) -> Sequence[str]:
+        """The folder with the written files, followed by those of the image."""
+        classic = (self.details.get("GraphDriver") or {}).get("Data") or {}
+        if "UpperDir" in classic:
+            return [classic["UpperDir"], *classic["LowerDir"].split(":")]
+
+        options = dict(re.findall(r"\b(upper|lower)dir=([^,\s]+)", self.root_mount()))
+        if len(options) < 2:
+            raise FilesError("Docker's storage driver is not based on overlayfs")
+        # containerd shortens a long list to relative paths.
+        snapshots = Path(options["upper"]).parents[1]
+        return [options["upper"], *(str(snapshots / lower) for lower in options["lower"].split(":"))]
+
+    def root_mount(self) -> str:
+        if self.pid:
+            lines = Path(f"/proc/{self.pid}/mountinfo").read_text(errors="replace").splitlines()
+            return next((line for line in lines if line.split()[4] == "/"), "")
+
+        containerd = ask("GET", "/info").get("Containerd") or {}
+        address = containerd.get("Address", "/run/containerd/containerd.sock")
+        namespace = containerd.get("Namespaces", {}).get("Containers", "moby")
+        # This only prints the command that would mount it.
+        command = ["ctr", "--address", address, "--namespace", namespace, "snapshots", "mounts", "/", self.id]
+        process = subprocess.run(command, capture_output=True, text=True, timeout=CTR_SECONDS)
+        if process.returncode:
+            raise FilesError(process.stderr.strip())
+        return process.stdout
+
+    def resolve(self, path: str) -> str:
+        """Follows symbolic links as the running container would, and so never leaves it."""
+        resolved = "/"
+        parts = deque(path.split("/"))
+        links = 0
+        while parts:
+            candidate = os.path.normpath(os.path.join(resolved, parts.popleft()))
+            if not os.path.islink(self.root + candidate):
+                resolved = candidate
+                continue
+            links += 1
+            if links > MOST_LINKS:
+                raise FilesError(f"{path} is a loop of symbolic links")
+            parts.extendleft(reversed(os.path.join(resolved, os.readlink(self.root + candidate)).split("/")))
+            resolved = "/"
+        return resolved
+
+    def written(self, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:
+        """Yields the entries below a folder that are in the writable layer or in an anonymous volume."""
+        mount = max((path for path in self.mounts if covers(path, folder)), key=len, default="")
+        base = self.anonymous_volumes.get(mount) if mount else self.layers[0]
+        if base:
+            on_node = base + folder.removeprefix(mount)
+            yield from walk(on_node, folder, lambda path: path in self.mounts or skip(path))
+
+    def is_changed(self, path: str, entry: "os.DirEntry[str]") -> bool:
+        """False for a file of the image that Docker has only copied: into a volume, or for a `chown`."""
+        created = parse_time(self.details["Created"])
+        return entry.stat(follow_symlinks=False).st_mtime >= created or not any(
+            os.path.lexists(layer + path) for layer in self.layers[1:]
+        )
+
+    def image_files(self, folder: str) -> Iterator[str]:
+        """Yields the image's files below a folder, without placeholders such as `.gitkeep`."""
+        for layer in self.layers[1:]:
+            for path, entry in walk(layer + folder, folder, lambda _: False):
+                if entry.is_file(follow_symlinks=False) and not entry.name.startswith("."):
+                    yield path
+
+    @property
+    def copied_list(self) -> Path:
+        return Path(self.details["HostnamePath"]).with_name(COPIED)
+
+    def copied(self) -> list[str]:
+        is_listed = self.details.get("HostnamePath") and self.copied_list.exists()
+        return self.copied_list.read_text().splitlines() if is_listed else []
+
+
+def walk(on_node: str, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:
+    """Yields the entries below a folder, the shallow ones first. It follows no link, and a huge folder does
+    not keep it from the others."""
+
+    def entries(on_node: str, folder: str) -> Iterator[Entry]:
+        # The container may delete its files at any time.
+        with suppress(FileNotFoundError, NotADirectoryError):
+            if not os.path.islink(on_node):
+                yield from ((f"{folder}/{entry.name}", entry) for entry in list(os.scandir(on_node)))
+
+    folders = deque([entries(on_node, folder.rstrip("/"))])
+    while folders:
+        current = folders.popleft()
+        batch = list(islice(current, BATCH))
+        for path, entry in batch:
+            if not skip(path):
+                yield path, entry
+                if entry.is_dir(follow_symlinks=False):
+                    folders.append(entries(entry.path, path))
+        if len(batch) == BATCH:
+            folders.append(current)

@@ -1,0 +1,174 @@
+"""Searches containers for databases and uploads that no named volume protects."""
+
+import os
+import subprocess
+import time
+from collections import deque
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from itertools import islice
+from posixpath import dirname
+
+from client.containers import NOT_FOUND
+from files import FilesError
+from files.kinds import HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
+from files.layers import BATCH, ContainerFiles
+from files.subjects import Subject
+from model.mounts import covers
+from shared.engine import EngineError
+
+# The time limit for all containers of a node.
+SECONDS = 2
+MOST_FINDINGS = 10
+# A picture is an asset if code was written near it within this time, as by Django's `collectstatic`.
+ASSET_SECONDS = 30
+# Folders of the file system hierarchy that are too general for a mount, even if the image has them empty.
+GENERAL_FOLDERS = ("/home", "/mnt", "/opt", "/root", "/srv", "/usr", "/var", "/var/lib", "/var/www")
+
+
+@dataclass(frozen=True)
+class Finding:
+    kind: Kind
+    # The database, or one of the files.
+    path: str
+    # Where a volume would protect it.
+    folder: str
+    # Whether a volume there would also cover files of the image, which releases would then not update.
+    has_image_files: bool = False
+    # Whether the folder contains the working directory.
+    has_program: bool = False
+
+
+@dataclass
+class Scan:
+    subject: Subject
+    findings: list[Finding] = field(default_factory=list)
+    # Why some files were not checked.
+    error: str = ""
+
+
+def scan(subjects: Sequence[Subject], with_anonymous: bool = False, seconds: float = SECONDS) -> list[Scan]:
+    """The containers take turns, so that one with many files does not use up the time of the others."""
+    deadline = time.monotonic() + seconds
+    scanners = [Scanner(subject, with_anonymous) for subject in subjects]
+    pending = deque(sorted(scanners, key=lambda scanner: not scanner.result.subject.is_live))
+    while pending and time.monotonic() < deadline:
+        scanner = pending.popleft()
+        if len(list(islice(scanner.steps, BATCH))) == BATCH:
+            pending.append(scanner)
+
+    for scanner in pending:
+        scanner.result.error = f"the limit of {seconds:g} s was reached"
+        scanner.conclude()
+    return [scanner.result for scanner in scanners]
+
+
+class Scanner:
+    """Searches one container, one file for each item of `steps`."""
+
+    def __init__(self, subject: Subject, with_anonymous: bool) -> None:
+        self.result = Scan(subject)
+        self.with_anonymous = with_anonymous
+        self.databases: set[str] = set()
+        # By folder: the time and the path of the newest file that may be an upload.
+        self.uploads: dict[str, tuple[float, str]] = {}
+        # By folder: when code was first and last written in or below it.
+        self.code: dict[str, tuple[float, float]] = {}
+        self.steps = self.search()
+
+    def search(self) -> Iterator[None]:
+        try:
+            self.files = ContainerFiles(self.result.subject.container)
+            self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.ignored, *self.files.copied()}
+            self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
+            for folder in ["/", *(self.files.anonymous_volumes if self.with_anonymous else ())]:
+                if not any(covers(path, folder) for path in self.skipped):
+                    yield from self.search_folder(folder)
+        except EngineError as error:
+            # The swarm still lists a task whose container was pruned.
+            self.result.error = "" if error.status == NOT_FOUND else str(error)
+        except (FilesError, OSError, subprocess.SubprocessError) as error:
+            self.result.error = str(error)
+        self.conclude()
+
+    def search_folder(self, folder: str) -> Iterator[None]:
+        for path, entry in self.files.written(folder, self.is_skipped):
+            yield
+            if not entry.is_file(follow_symlinks=False):
+                continue
+            with suppress(FileNotFoundError):
+                if folder == "/":
+                    self.read(path, entry)
+                elif self.files.is_changed(path, entry):
+                    self.result.findings.append(Finding(Kind.ANONYMOUS, path, folder))
+                    return
+
+    def is_skipped(self, path: str) -> bool:
+        if path in self.skipped:
+            return True
+        return is_expendable(path.rpartition("/")[2]) and not covers(path, self.files.working_dir)
+
+    def read(self, path: str, entry: "os.DirEntry[str]") -> None:
+        file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+        try:
+            kind = kind_of(path, os.read(file, HEADER_BYTES))
+        finally:
+            os.close(file)
+        if kind is None or not self.files.is_changed(path, entry):
+            return
+
+        moment = entry.stat(follow_symlinks=False).st_ctime
+        if kind is Kind.DATABASE:
+            self.databases.add(path.removesuffix("-wal"))
+        elif kind is Kind.UPLOAD:
+            self.uploads[dirname(path)] = max(self.uploads.get(dirname(path), (0, "")), (moment, path))
+        else:
+            for folder in self.folders_above(path):
+                first, last = self.code.get(folder, (moment, moment))
+                self.code[folder] = (min(first, moment), max(last, moment))
+
+    def conclude(self) -> None:
+        uploads = [path for moment, path in self.uploads.values() if not self.is_asset(path, moment)]
+        findings = self.result.findings
+        for kind, paths in ((Kind.DATABASE, sorted(self.databases)), (Kind.UPLOAD, uploads)):
+            for path in paths:
+                if any(covers(protected_path(finding), path) for finding in findings):
+                    continue
+                if len(findings) == MOST_FINDINGS:
+                    self.result.error = f"only {MOST_FINDINGS} places are reported"
+                    return
+                findings.append(self.finding_for(kind, path))
+
+    def is_asset(self, path: str, moment: float) -> bool:
+        periods = [self.code[folder] for folder in self.folders_above(path) if folder in self.code]
+        return any(first - ASSET_SECONDS <= moment <= last + ASSET_SECONDS for first, last in periods)
+
+    def folders_above(self, path: str) -> Iterator[str]:
+        """Yields the folders that a volume could cover, from the inside out."""
+        folder = dirname(path)
+        while folder not in GENERAL_FOLDERS and not covers(folder, self.files.working_dir):
+            yield folder
+            folder = dirname(folder)
+
+    def finding_for(self, kind: Kind, path: str) -> Finding:
+        folder = dirname(path)
+        if folder == "/" or self.has_image_files(folder):
+            return Finding(kind, path, folder, True, has_program=covers(folder, self.files.working_dir))
+
+        # Uploads are often sorted into subfolders, such as one for each month.
+        for outer in self.folders_above(folder) if kind is Kind.UPLOAD else ():
+            has_mount = any(covers(outer, mount) for mount in self.files.mounts)
+            if has_mount or outer in self.code or self.has_image_files(outer):
+                break
+            folder = outer
+        return Finding(kind, path, folder)
+
+    def has_image_files(self, folder: str) -> bool:
+        return any(path not in self.databases for path in self.files.image_files(folder))
+
+
+def protected_path(finding: Finding) -> str:
+    """Returns the path that the advice for a finding saves."""
+    must_move = finding.has_program or (finding.has_image_files and finding.kind is Kind.DATABASE)
+    return finding.path if must_move else finding.folder

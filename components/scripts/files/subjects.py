@@ -1,0 +1,63 @@
+"""Chooses the containers whose files matter. The manager does that, and their nodes then read them."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import Optional
+
+from model.exposure import key_of
+from model.mounts import has_disposable_label
+from model.service import Lifecycle, Service, State, Task
+from model.swarm import Swarm
+
+
+@dataclass(frozen=True)
+class Subject:
+    """A container, and what the swarm knows of it."""
+
+    container: str
+    node_id: str
+    node: str
+    service: str
+    # The service's name in its compose file.
+    key: str
+    # The paths whose files may be lost.
+    ignored: Sequence[str]
+    is_live: bool
+    # After how many further tasks of its replica the swarm deletes it. None if the swarm keeps all tasks.
+    tasks_left: Optional[int]
+
+
+def keeps_files(service: Service) -> bool:
+    return service.lifecycle is not Lifecycle.ONE_OFF and not has_disposable_label(service.spec.body)
+
+
+def subjects_of(swarm: Swarm, services: Iterable[Service]) -> list[Subject]:
+    """Returns the running and the stopped containers of the stacks' servers, each service's newest first."""
+    return [
+        Subject(
+            task.container_id,
+            node.id,
+            node.name or node.hostname,
+            service.name,
+            key_of(service.name, service.spec.stack),
+            service.spec.ignored_paths,
+            is_live=task.has_process and task.is_wanted,
+            tasks_left=tasks_left(swarm, service, task),
+        )
+        for service in services
+        if service.spec.stack and not service.spec.is_run and keeps_files(service)
+        for task in reversed(service.tasks)
+        if task.has_container
+        and task.desired_state is not State.REMOVE
+        and (node := swarm.node(task.node_id))
+    ]
+
+
+def tasks_left(swarm: Swarm, service: Service, task: Task) -> Optional[int]:
+    """https://github.com/moby/swarmkit/blob/master/manager/orchestrator/taskreaper/task_reaper.go"""
+    attempts = (service.spec.template.body.get("RestartPolicy") or {}).get("MaxAttempts")
+    limit: int = attempts + 1 if attempts else swarm.task_history
+    newer = sum(
+        other.replica == task.replica and other.created_at > task.created_at for other in service.tasks
+    )
+    return None if limit < 0 else max(1, limit - newer)

@@ -1,0 +1,81 @@
+/** Files that containers write outside their volumes, and the owners of new volumes. */
+import * as assert from "node:assert/strict";
+
+import { command } from "../data";
+import { DirectStack, sideBySide } from "../direct-stack";
+import { say } from "../make-world";
+import type { Scenario } from "../scenario";
+import type { World } from "../world";
+import * as copies from "../written/copies";
+import { buildNotes, Notes } from "../written/notes";
+import * as owners from "../written/owners";
+import { managers, workers } from "./configs";
+
+/** The deployment then needs sudo to read Docker's folders. */
+const ONE_DROPLET = { managers: managers(1), workers: {}, ssh: { user: "deploy" } };
+
+export const WRITTEN_FILES: readonly Scenario[] = [
+  {
+    name: "files: on one droplet, no file is dropped without a word, and services can use their mounts",
+    async run(world) {
+      await world.ensure(ONE_DROPLET);
+      await buildNotes(world);
+      await sideBySide(world, {
+        advice: copies.followedAdvice,
+        failed: copies.failedRelease,
+        beside: copies.databaseBesideCode,
+        late: copies.lateVolume,
+        replicas: copies.twoReplicas,
+        anonymous: copies.anonymousVolume,
+        outgoing: copies.outgoingContainers,
+        unwritable: owners.unwritableUploads,
+        imported: owners.importedUploads,
+        named: owners.userOfImage,
+        bare: owners.imageWithoutShell,
+        key: owners.unreadableKey,
+      });
+      assert.doesNotMatch(await command(world, "status"), /files can be lost|were checked/);
+      await world.onControl("docker service ls --quiet | xargs docker service rm");
+      await manyFiles(world);
+      await copies.killedUp(world);
+      await copies.killedScript(world);
+    },
+  },
+  {
+    name: "files: with a worker, the files are copied or the deployment stops first",
+    async run(world) {
+      await world.ensure({ ...ONE_DROPLET, workers: workers(1) });
+      await buildNotes(world);
+      await sideBySide(world, {
+        folder: copies.onWorker,
+        file: stack => copies.onWorker(stack, "/app/db"),
+        placed: copies.besideItsContainer,
+        nothing: copies.nothingToCover,
+        uploads: owners.unwritableUploads,
+        user: owners.userOfImage,
+      });
+    },
+  },
+];
+
+async function manyFiles(world: World): Promise<void> {
+  const stack = new DirectStack(world, "many");
+  const file = new Notes(stack).next();
+  const timedStatus = async () => {
+    const start = Date.now();
+    assert.match(await command(world, "status"), /many_web has a database \(\/app\/state\/notes\)/);
+    return Date.now() - start;
+  };
+  await stack.deploy(file);
+  const before = await timedStatus();
+  await stack.exec("web", "mkdir many && seq 100000 | split --lines 1 --suffix-length 4 - many/");
+  say(`     status takes ${before} ms, and ${await timedStatus()} ms with 100,000 files`);
+
+  const container = await stack.container("web");
+  const labels = ["digitalocean-swarm.ignore-files=/app/state/, /app/many"];
+  assert.doesNotMatch(
+    await stack.deploy(new Notes(stack, undefined, { labels }).next()),
+    /database|were checked/,
+  );
+  assert.deepEqual(await stack.container("web"), container);
+}

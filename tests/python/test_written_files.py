@@ -1,0 +1,109 @@
+"""What counts as a database or as uploads in a container's layers, and what is advised for it."""
+
+import os
+import sqlite3
+from dataclasses import replace
+
+import pytest
+
+from files import layers
+from files.advice import unchecked, warnings_of
+from files.scan import scan
+from files.subjects import Subject
+
+PNG = b"\x89PNG\r\n\x1a\n"
+SQLITE = None
+SUBJECT = Subject("c0ffee", "n0", "manager-0", "shop_web", "web", [], True, 5)
+
+
+def save(folder, files):
+    for name, content in files.items():
+        path = folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        if content is SQLITE:
+            sqlite3.connect(path).execute("CREATE TABLE a (b)").connection.close()
+        else:
+            path.write_bytes(content)
+
+
+@pytest.fixture
+def found(tmp_path, monkeypatch):
+    details = {
+        "Created": "2020-01-01T00:00:00Z",
+        "State": {},
+        "Config": {"WorkingDir": "/app"},
+        "Mounts": [{"Destination": "/mounted", "RW": True, "Name": "shop_data"}],
+        "GraphDriver": {"Data": {"UpperDir": f"{tmp_path}/upper", "LowerDir": f"{tmp_path}/lower"}},
+    }
+    monkeypatch.setattr(layers, "ask", lambda *_: details)
+    save(tmp_path / "lower", {"app/main.py": b"", "app/a/.gitkeep": b"", "app/b/logo.png": PNG})
+
+    def run(written, seconds=600, **fields):
+        save(tmp_path / "upper", written)
+        scans = scan([replace(SUBJECT, **fields)], seconds=seconds)
+        return [*(f"{what}. {todo}" for _, what, todo in warnings_of(scans)), *unchecked(scans)]
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("written", "advice"),
+    [
+        ({"app/a/x": SQLITE}, "`- web-app-a:/app/a`"),
+        ({"var/lib/x/y": SQLITE, "var/lib/x/z/1": PNG}, "`- web-var-lib-x:/var/lib/x`"),
+        ({"app/x": SQLITE}, "move-files: /app/x:/database`"),
+        ({"app/b/x": SQLITE}, "move-files: /app/b/x:/database`"),
+        ({"app/a/2026/12/x": PNG, "app/a/2027/01/y.docx": b"PK"}, "`- web-app-a:/app/a`"),
+        ({"app/b/c/x": b"%PDF-1.7"}, "`- web-app-b-c:/app/b/c`"),
+        ({"app/b/x": PNG}, "no longer update the image's own files"),
+        ({"app/x": PNG}, "make the program write to /uploads"),
+        ({"app/s/css/a.css": b"", "app/s/img/a.png": PNG, "app/m/a.png": PNG}, "`- web-app-m:/app/m`"),
+    ],
+)
+def test_each_place_gets_one_warning_with_a_mount_that_covers_no_code(found, written, advice):
+    [warning] = found(written)
+    assert advice in warning
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        {"tmp/x": SQLITE, "app/.next/cache/images/x": PNG, "root/.cache/x.db": SQLITE},
+        {"app/__pycache__/a.pyc": b"", "app/error.log": b"x", "app/celerybeat-schedule": SQLITE},
+        {"app/db.sqlite3": b"no database"},
+        {"app/staticfiles/css/a.css": b"", "app/staticfiles/images/favicons/a.png": PNG},
+        {"mounted/x": SQLITE},
+    ],
+)
+def test_what_a_program_can_do_without_gives_no_warning(found, written):
+    assert found(written) == []
+
+
+def test_a_file_of_the_image_counts_only_once_it_has_changed(found, tmp_path):
+    assert found({"app/b/logo.png": PNG})
+    os.utime(tmp_path / "upper/app/b/logo.png", (0, 0))
+    assert found({}) == []
+
+
+def test_only_the_ignored_path_is_silenced(found):
+    [warning] = found({"app/a/x": SQLITE, "app/ab/x": SQLITE}, ignored=["/app/a"])
+    assert "/app/ab/x" in warning
+
+
+def test_links_and_pipes_are_not_read(found, tmp_path):
+    save(tmp_path, {"host/x": SQLITE, "upper/empty": b""})
+    (tmp_path / "upper/folder").symlink_to(tmp_path / "host")
+    (tmp_path / "upper/file").symlink_to(tmp_path / "host/x")
+    os.mkfifo(tmp_path / "upper/pipe")
+    assert found({}) == []
+
+
+def test_a_file_name_stays_text(found):
+    [warning] = found({"app/$(x)/a\nerror: \x1b": PNG}, is_live=False)
+    assert warning.isprintable()
+    assert """'"'"'c0ffee:/app/$(x)'"'"'""" in warning
+
+
+def test_the_time_limit_is_reported(found):
+    [note] = found({"app/x": SQLITE}, seconds=0)
+    assert "not all files outside volumes were checked in shop_web" in note
