@@ -7,13 +7,13 @@ import { inspected } from "./swarm";
 
 const AT_A_TIME = 24;
 /** The time limit for one node, including its login. */
-const SECONDS = 15;
+const SECONDS = 20;
 
-/** @param withAnonymous - Whether any file in an anonymous volume counts too. */
+/** @param isThorough - Whether to search for longer, and in anonymous volumes too. */
 export async function inspectFiles(
   session: Session,
   subjects: readonly Subject[],
-  withAnonymous = false,
+  isThorough = false,
 ): Promise<FilesView> {
   const nodeIds = [...new Set(subjects.map(subject => subject.node_id))];
   const views = await eachOf(nodeIds, AT_A_TIME, async (nodeId): Promise<FilesView> => {
@@ -22,7 +22,7 @@ export async function inspectFiles(
     if (!node) return uncheckedOn(onNode, "it is no node of this Pulumi stack");
 
     const timeout = AbortSignal.timeout(SECONDS * 1000);
-    const request = { action: "files", subjects: onNode, with_anonymous: withAnonymous } as const;
+    const request = { action: "files", subjects: onNode, is_thorough: isThorough } as const;
     const result = await inspected(
       Manager.request<FilesView>({ ...session, ssh: session.ssh.until(timeout) }, request, node.name),
     );

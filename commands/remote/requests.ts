@@ -36,7 +36,7 @@ export type Request =
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
   | { readonly action: "import"; readonly name: string; readonly to: string; readonly is_upload?: boolean }
-  | { readonly action: "files"; readonly subjects: readonly object[]; readonly with_anonymous: boolean }
+  | { readonly action: "files"; readonly subjects: readonly object[]; readonly is_thorough: boolean }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
 /** The module below components/scripts, and the function in it. */

@@ -26,7 +26,7 @@ def plan_with_files(after, room=100, is_expendable=False):
 
 
 def test_the_volume_is_created_beside_the_container():
-    plan = plan_with_files({"web": service("notes"), "nginx": service("notes:ro")})
+    plan = plan_with_files({"web": service("notes")})
     assert [(copy.service, copy.path) for copy in plan.copies] == [("shop_web", "/mnt/notes")]
     assert [node.id for node in plan.locations["shop_notes"]] == ["n2"]
 

@@ -2,10 +2,12 @@
 
 import os
 import sqlite3
+import time
 from dataclasses import replace
 
 import pytest
 
+from client.parse import iso_time
 from files import layers
 from files.advice import unchecked, warnings_of
 from files.scan import scan
@@ -29,7 +31,7 @@ def save(folder, files):
 @pytest.fixture
 def found(tmp_path, monkeypatch):
     details = {
-        "Created": "2020-01-01T00:00:00Z",
+        "Created": iso_time(time.time() - 10),
         "State": {},
         "Config": {"WorkingDir": "/app"},
         "Mounts": [{"Destination": "/mounted", "RW": True, "Name": "shop_data"}],
@@ -40,7 +42,8 @@ def found(tmp_path, monkeypatch):
 
     def run(written, seconds=600, **fields):
         save(tmp_path / "upper", written)
-        scans = scan([replace(SUBJECT, **fields)], seconds=seconds)
+        monkeypatch.setattr("files.scan.SECONDS", seconds)
+        scans = scan([replace(SUBJECT, **fields)])
         return [*(f"{what}. {todo}" for _, what, todo in warnings_of(scans)), *unchecked(scans)]
 
     return run
@@ -51,6 +54,7 @@ def found(tmp_path, monkeypatch):
     [
         ({"app/a/x": SQLITE}, "`- web-app-a:/app/a`"),
         ({"var/lib/x/y": SQLITE, "var/lib/x/z/1": PNG}, "`- web-var-lib-x:/var/lib/x`"),
+        ({"srv/audit-log/x": SQLITE}, "`- web-srv-audit-log:/srv/audit-log`"),
         ({"app/x": SQLITE}, "move-files: /app/x:/database`"),
         ({"app/b/x": SQLITE}, "move-files: /app/b/x:/database`"),
         ({"app/a/2026/12/x": PNG, "app/a/2027/01/y.docx": b"PK"}, "`- web-app-a:/app/a`"),

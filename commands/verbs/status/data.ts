@@ -49,7 +49,7 @@ export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[
       "-",
     );
     const keep = stack
-      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to. This saves them now: ${save}`
+      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to copy them. This saves them now: ${save}`
       : `run ${save} and \`digitalocean-swarm volumes import ${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
     return {
       about: service,

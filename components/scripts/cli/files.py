@@ -9,12 +9,12 @@ from files.subjects import Subject
 from shared.engine import Json
 
 
-def files(subjects: Sequence[Json], with_anonymous: bool) -> None:
-    reply(describe_files([Subject(**fields) for fields in subjects], with_anonymous))
+def files(subjects: Sequence[Json], is_thorough: bool) -> None:
+    reply(describe_files([Subject(**fields) for fields in subjects], is_thorough))
 
 
-def describe_files(subjects: Sequence[Subject], with_anonymous: bool = False) -> Json:
-    scans = scan(subjects, with_anonymous)
+def describe_files(subjects: Sequence[Subject], is_thorough: bool = False) -> Json:
+    scans = scan(subjects, is_thorough)
     return {
         "warnings": [
             {"about": subject.service, "what": what, "todo": todo}

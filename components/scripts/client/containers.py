@@ -84,6 +84,16 @@ def container_of(task: Task) -> Optional[Container]:
     )
 
 
+def is_deleted(container_id: str) -> bool:
+    try:
+        ask("GET", f"/containers/{container_id}/json")
+    except EngineError as error:
+        if error.status != NOT_FOUND:
+            raise
+        return True
+    return False
+
+
 def defines_health_check(config: Json) -> bool:
     """Returns whether the config of a container or an image has a health check."""
     return ((config.get("Healthcheck") or {}).get("Test") or ["NONE"]) != ["NONE"]

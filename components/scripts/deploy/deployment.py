@@ -13,7 +13,14 @@ from client.unavailable import update_unavailable_routes
 from data.inventory import take_inventory
 from deploy.apply import notes, report
 from deploy.apply.client import StackClient
-from deploy.apply.covered import after_copies, copy_into_volumes, has_moved_files, with_volumes
+from deploy.apply.covered import (
+    after_copies,
+    copy_into_volumes,
+    has_moved_files,
+    kept_sources,
+    require_same_containers,
+    with_volumes,
+)
 from deploy.apply.failures import Failure
 from deploy.apply.interruptions import interrupted, pull_images
 from deploy.apply.jobs import remove_unused_job_configs
@@ -148,7 +155,8 @@ class Deployment:
         for network in self.plan.networks_to_create:
             self.client.create_network(network)
         self.client.create_contents(self.plan.contents, self.swarm.external_contents)
-        self.written_files.save_from_deleted()
+        if errors := self.written_files.save_from_deleted():
+            return errors
         self.prepare_volumes()
         return self.await_services()
 
@@ -156,12 +164,14 @@ class Deployment:
         owners = new_owners(self.request, self.swarm, self.plan, self.images)
         set_owners(self.client, self.monitor, owners, self.hand_over_if_asked)
 
-        for name in sorted({source.service for source in self.plan.copies}):
+        for name in sorted({source.service for source in self.plan.sources_to_read}):
             new = self.plan.services[name].spec
-            sources = [source for source in self.plan.copies if source.service == name]
-            if name in self.fallback:
-                self.fallback = {**self.fallback, name: with_volumes(self.fallback[name], new, sources)}
-            copy_into_volumes(self.client, new, sources)
+            if copies := [source for source in self.plan.copies if source.service == name]:
+                self.monitor.poll()
+                require_same_containers(self.monitor.swarm, copies)
+                copy_into_volumes(self.client, new, copies)
+            if name in self.fallback and (kept := kept_sources(self.swarm, self.plan, name)):
+                self.fallback = {**self.fallback, name: with_volumes(self.fallback[name], new, kept)}
         if owners or self.plan.copies:
             self.monitor.poll()
 

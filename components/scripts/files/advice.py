@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
 from files.kinds import Kind
-from files.scan import Finding, Scan, protected_path
+from files.scan import Finding, Scan
 from files.subjects import Subject
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import on_node, printable
@@ -18,8 +18,7 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
     places: dict[tuple[str, bool, str], list[tuple[Subject, Finding]]] = defaultdict(list)
     for scan in scans:
         for finding in scan.findings:
-            place = protected_path(finding) if finding.kind is Kind.DATABASE else finding.folder
-            places[scan.subject.service, scan.subject.is_live, place].append((scan.subject, finding))
+            places[scan.subject.service, scan.subject.is_live, finding.place].append((scan.subject, finding))
 
     for found in places.values():
         subject, finding = found[0]
@@ -33,15 +32,16 @@ def at_risk(subject: Subject, finding: Finding) -> tuple[str, str]:
         f"{subject.service} has {finding.kind.value} ({finding.path}) that no named volume protects. Each"
         " release, restart or crash starts without these files",
         f"{how_to_keep(subject, finding)}. If they do not matter, add"
-        f" `{IGNORE_FILES_LABEL}: {protected_path(finding)}` to the service's `deploy.labels`",
+        f" `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`",
     )
 
 
 def how_to_keep(subject: Subject, finding: Finding) -> str:
-    copies = "`pulumi up` then copies the files into the volume, or stops and says how to"
-    if protected_path(finding) == finding.folder:
+    copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
+    if not finding.must_move:
         frozen = ". Releases then no longer update the image's own files there" * finding.has_image_files
-        return f"To keep them, {add_mount(subject.key, finding.folder)}. {copies}{frozen}"
+        mount = add_mount(subject.key, finding.folder, finding.kind is Kind.ANONYMOUS)
+        return f"To keep them, {mount}. {copies}{frozen}"
 
     reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
     if finding.kind is not Kind.DATABASE:
@@ -52,12 +52,13 @@ def how_to_keep(subject: Subject, finding: Finding) -> str:
     return (
         f"{reason}. So in one release, make the program use /database/{posixpath.basename(finding.path)},"
         f" {add_mount(subject.key, '/database')}, and add `{MOVE_FILES_LABEL}: {finding.path}:/database` to"
-        f" the service's `deploy.labels`. {copies}"
+        f" the service's `deploy.labels`, with commas between several databases. {copies}"
     )
 
 
-def add_mount(key: str, folder: str) -> str:
-    volume = slug(key + folder)
+def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
+    """An anonymous volume gets the name that the other warnings about it propose."""
+    volume = slug(f"{key}-{posixpath.basename(folder)}" if is_anonymous else key + folder)
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
@@ -66,7 +67,8 @@ def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str
     limits = [subject.tasks_left for subject in subjects if subject.tasks_left is not None]
     until = "until containers are pruned or the service is removed"
     if limits:
-        until = f"until the service has had {min(limits)} more releases, restarts or crashes, or {until}"
+        times = "once more" if min(limits) == 1 else f"{min(limits)} more times"
+        until = f"until a release, restart or crash has replaced the task {times}, or {until}"
     others = ", ".join(subject.container[:12] for subject in older)
     return (
         f"a stopped container of {newest.service} has {finding.kind.value} ({finding.path}) that its"

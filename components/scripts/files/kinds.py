@@ -36,8 +36,8 @@ CODE_EXTENSIONS = (".css", ".js", ".mjs", ".php", ".py", ".rb")
 
 # The names of files and folders that a program can do without.
 EXPENDABLE_NAMES = (
-    r"(.*[._-])?(caches?|te?mp|logs?)",
-    r".*\.log\.\d+(\.gz)?",
+    r"(.*[._-])?(caches?|te?mp)",
+    r"logs?|.*\.log(\.\d+)?(\.gz)?",
     r".*\.(pyc|pid|lock)",
     r"__pycache__|node_modules|site-packages|\.npm|\.pki",
     r"celerybeat-schedule.*",

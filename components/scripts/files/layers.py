@@ -39,6 +39,10 @@ class ContainerFiles:
         self.working_dir: str = self.details["Config"].get("WorkingDir") or "/"
         self.mounts = {mount["Destination"]: mount for mount in self.details.get("Mounts") or []}
 
+    @cached_property
+    def created_at(self) -> float:
+        return parse_time(self.details["Created"])
+
     @property
     def root(self) -> str:
         """The files as a running container sees them."""
@@ -109,8 +113,7 @@ class ContainerFiles:
 
     def is_changed(self, path: str, entry: "os.DirEntry[str]") -> bool:
         """False for a file of the image that Docker has only copied: into a volume, or for a `chown`."""
-        created = parse_time(self.details["Created"])
-        return entry.stat(follow_symlinks=False).st_mtime >= created or not any(
+        return entry.stat(follow_symlinks=False).st_mtime >= self.created_at or not any(
             os.path.lexists(layer + path) for layer in self.layers[1:]
         )
 

@@ -12,7 +12,7 @@ from posixpath import dirname
 
 from client.containers import NOT_FOUND
 from files import FilesError
-from files.kinds import HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
+from files.kinds import CODE_EXTENSIONS, HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
 from files.layers import BATCH, ContainerFiles
 from files.subjects import Subject
 from model.mounts import covers
@@ -20,9 +20,12 @@ from shared.engine import EngineError
 
 # The time limit for all containers of a node.
 SECONDS = 2
+THOROUGH_SECONDS = 10
 MOST_FINDINGS = 10
 # A picture is an asset if code was written near it within this time, as by Django's `collectstatic`.
 ASSET_SECONDS = 30
+# That applies only for this long after a container was created.
+START_SECONDS = 600
 # Folders of the file system hierarchy that are too general for a mount, even if the image has them empty.
 GENERAL_FOLDERS = ("/home", "/mnt", "/opt", "/root", "/srv", "/usr", "/var", "/var/lib", "/var/www")
 
@@ -36,8 +39,17 @@ class Finding:
     folder: str
     # Whether a volume there would also cover files of the image, which releases would then not update.
     has_image_files: bool = False
-    # Whether the folder contains the working directory.
+    # Whether the folder contains code, or the working directory.
     has_program: bool = False
+
+    @property
+    def must_move(self) -> bool:
+        return self.has_program or (self.has_image_files and self.kind is Kind.DATABASE)
+
+    @property
+    def place(self) -> str:
+        """The path that stands for the finding, as in the label that silences it."""
+        return self.path if self.must_move and self.kind is Kind.DATABASE else self.folder
 
 
 @dataclass
@@ -48,10 +60,12 @@ class Scan:
     error: str = ""
 
 
-def scan(subjects: Sequence[Subject], with_anonymous: bool = False, seconds: float = SECONDS) -> list[Scan]:
-    """The containers take turns, so that one with many files does not use up the time of the others."""
+def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
+    """The containers take turns, so that one with many files does not use up the time of the others.
+    is_thorough: whether the containers are about to be dropped. Anonymous volumes then count too."""
+    seconds = THOROUGH_SECONDS if is_thorough else SECONDS
     deadline = time.monotonic() + seconds
-    scanners = [Scanner(subject, with_anonymous) for subject in subjects]
+    scanners = [Scanner(subject, is_thorough) for subject in subjects]
     pending = deque(sorted(scanners, key=lambda scanner: not scanner.result.subject.is_live))
     while pending and time.monotonic() < deadline:
         scanner = pending.popleft()
@@ -67,9 +81,9 @@ def scan(subjects: Sequence[Subject], with_anonymous: bool = False, seconds: flo
 class Scanner:
     """Searches one container, one file for each item of `steps`."""
 
-    def __init__(self, subject: Subject, with_anonymous: bool) -> None:
+    def __init__(self, subject: Subject, is_thorough: bool) -> None:
         self.result = Scan(subject)
-        self.with_anonymous = with_anonymous
+        self.is_thorough = is_thorough
         self.databases: set[str] = set()
         # By folder: the time and the path of the newest file that may be an upload.
         self.uploads: dict[str, tuple[float, str]] = {}
@@ -82,7 +96,7 @@ class Scanner:
             self.files = ContainerFiles(self.result.subject.container)
             self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.ignored, *self.files.copied()}
             self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
-            for folder in ["/", *(self.files.anonymous_volumes if self.with_anonymous else ())]:
+            for folder in [*(self.files.anonymous_volumes if self.is_thorough else ()), "/"]:
                 if not any(covers(path, folder) for path in self.skipped):
                     yield from self.search_folder(folder)
         except EngineError as error:
@@ -123,7 +137,7 @@ class Scanner:
             self.databases.add(path.removesuffix("-wal"))
         elif kind is Kind.UPLOAD:
             self.uploads[dirname(path)] = max(self.uploads.get(dirname(path), (0, "")), (moment, path))
-        else:
+        elif moment < self.files.created_at + START_SECONDS:
             for folder in self.folders_above(path):
                 first, last = self.code.get(folder, (moment, moment))
                 self.code[folder] = (min(first, moment), max(last, moment))
@@ -133,7 +147,7 @@ class Scanner:
         findings = self.result.findings
         for kind, paths in ((Kind.DATABASE, sorted(self.databases)), (Kind.UPLOAD, uploads)):
             for path in paths:
-                if any(covers(protected_path(finding), path) for finding in findings):
+                if any(covers(finding.folder, path) and not finding.must_move for finding in findings):
                     continue
                 if len(findings) == MOST_FINDINGS:
                     self.result.error = f"only {MOST_FINDINGS} places are reported"
@@ -154,7 +168,11 @@ class Scanner:
     def finding_for(self, kind: Kind, path: str) -> Finding:
         folder = dirname(path)
         if folder == "/" or self.has_image_files(folder):
-            return Finding(kind, path, folder, True, has_program=covers(folder, self.files.working_dir))
+            has_code = any(
+                name.endswith(CODE_EXTENSIONS) for name in islice(self.files.image_files(folder), BATCH)
+            )
+            has_program = has_code or covers(folder, self.files.working_dir)
+            return Finding(kind, path, folder, has_image_files=True, has_program=has_program)
 
         # Uploads are often sorted into subfolders, such as one for each month.
         for outer in self.folders_above(folder) if kind is Kind.UPLOAD else ():
@@ -166,9 +184,3 @@ class Scanner:
 
     def has_image_files(self, folder: str) -> bool:
         return any(path not in self.databases for path in self.files.image_files(folder))
-
-
-def protected_path(finding: Finding) -> str:
-    """Returns the path that the advice for a finding saves."""
-    must_move = finding.has_program or (finding.has_image_files and finding.kind is Kind.DATABASE)
-    return finding.path if must_move else finding.folder

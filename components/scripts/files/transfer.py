@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import stat
 import subprocess
 import time
 from collections.abc import Mapping, Sequence
@@ -10,10 +11,10 @@ from pathlib import Path
 from typing import Optional
 from urllib.parse import quote
 
-from client.containers import NOT_FOUND
+from client.containers import NOT_FOUND, is_deleted
 from files import FilesError
 from files.kinds import JOURNALS, is_expendable
-from files.layers import ContainerFiles, walk
+from files.layers import ContainerFiles
 from model.covered import Content, Source
 from model.mounts import covers, is_inside
 from shared.engine import EngineError, ask
@@ -24,36 +25,33 @@ SPARE_BYTES = 128 * 2**20
 
 
 def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Content]:
-    """Describes what a running container has written at a path. None if that is nothing."""
+    """Describes what a container has written at a path. None if that is nothing."""
+    if is_deleted(container):
+        return None
     files = ContainerFiles(container)
-    if not files.pid:
-        raise FilesError("the container has just stopped")
     path = files.resolve(path)
-    if os.path.isfile(files.root + path):
-        return Content(path, os.path.getsize(files.root + path), is_file=True)
+    ignored = [*ignored, *files.copied()]
+    if path in ignored:
+        return None
+    for _, entry in files.written(os.path.dirname(path), lambda other: other != path):
+        if entry.is_file(follow_symlinks=False):
+            return Content(path, entry.stat().st_size, is_file=True)
 
-    is_written = False
-    for folder in [path, *(inner for inner in files.anonymous_volumes if is_inside(inner, path))]:
-        for inner, entry in files.written(folder, lambda inner: inner in ignored):
-            with suppress(FileNotFoundError):
-                if entry.is_file(follow_symlinks=False) and files.is_changed(inner, entry):
-                    is_written = True
-                    if not any(map(is_expendable, inner.removeprefix(path).split("/"))):
-                        return Content(path, size_of(files, path))
-    return Content(path, size_of(files, path), is_expendable=True) if is_written else None
-
-
-def size_of(files: ContainerFiles, folder: str) -> int:
     deadline = time.monotonic() + MEASURE_SECONDS
-    skipped = {"/proc", "/sys", *lasting_mounts(files)}
     size = 0
-    for _, entry in walk(files.root + folder, folder, lambda path: path in skipped):
-        with suppress(FileNotFoundError):
-            status = entry.stat(follow_symlinks=False)
-            size += max(status.st_size, status.st_blocks * 512)
-        if time.monotonic() > deadline:
-            raise FilesError(f"measuring {folder} took more than {MEASURE_SECONDS} s")
-    return size
+    is_written = is_needed = False
+    for folder in [path, *(inner for inner in files.anonymous_volumes if is_inside(inner, path))]:
+        for inner, entry in files.written(folder, lambda _: False):
+            if time.monotonic() > deadline:
+                raise FilesError(f"measuring {path} took more than {MEASURE_SECONDS} s")
+            with suppress(FileNotFoundError):
+                status = entry.stat(follow_symlinks=False)
+                size += max(status.st_size, status.st_blocks * 512)
+                counts = stat.S_ISREG(status.st_mode) and not any(covers(other, inner) for other in ignored)
+                if counts and not is_needed and files.is_changed(inner, entry):
+                    is_written = True
+                    is_needed = not any(map(is_expendable, inner.removeprefix(path).split("/")))
+    return Content(path, size, is_expendable=not is_needed) if is_written else None
 
 
 def lasting_mounts(files: ContainerFiles) -> set[str]:
@@ -121,13 +119,13 @@ def extract(source: str, target: Path, seconds: float, *options: str) -> None:
 
 
 def save_archive(container: str, folder: str, archive: Path, seconds: float) -> None:
-    """Writes a running container's folder to a tar file that only root can read."""
+    """Writes a container's folder to a tar file that only root can read."""
     archive.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    if size_of(ContainerFiles(container), folder) > shutil.disk_usage(archive.parent).free / 2:
-        raise FilesError("they would take more than half of the free disk space")
+    # It may take half of the free space, which `ulimit` counts in KiB.
+    script = f'ulimit -c 0 -f {shutil.disk_usage(archive.parent).free // 2048}; docker cp "$1" - >"$2"'
     partial = archive.with_suffix(".partial")
     try:
-        run_script('docker cp "$1" - >"$2"', seconds, f"{container}:{folder}", str(partial))
+        run_script(script, seconds, f"{container}:{folder}", str(partial))
         partial.rename(archive)
     finally:
         partial.unlink(missing_ok=True)

@@ -40,3 +40,5 @@ class Covered:
     error: str = ""
     # The bytes that are free for the volume.
     room: int = 0
+    # What is wrong with the label that moves it, and how to correct that.
+    fix: str = ""

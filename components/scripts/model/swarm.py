@@ -208,6 +208,11 @@ class Swarm:
         """Returns the tasks of a service whose containers run on a node that is up."""
         return [task for task in service.tasks if task.has_process and self.is_up(task.node_id)]
 
+    def latest_containers(self, service: Service) -> Sequence[Task]:
+        """Returns the active tasks, and the last task of each replica that the swarm does not restart."""
+        stopped = (task for task in service.stopped_replicas if task.has_container and not task.has_process)
+        return [*self.active_tasks(service), *(task for task in stopped if self.is_up(task.node_id))]
+
     def running_since(self, node_id: str) -> float:
         """Returns when the oldest running task of a node started, or the current time if it has none."""
         return self._running_since.get(node_id, self.now)

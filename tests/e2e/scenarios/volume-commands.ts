@@ -17,12 +17,13 @@ import {
   withStacks,
   write,
 } from "../data";
-import { deployDirectly } from "../direct-stack";
+import { advised, deployDirectly } from "../direct-stack";
 import { must } from "../faults/fault";
 import { deployAsReleased, LAST_RELEASE } from "../released-scripts";
 import { needsCommit, type Scenario } from "../scenario";
 import { stacks } from "../with-stacks";
 import type { World } from "../world";
+import { paste } from "../written/notes";
 import { managers, workers } from "./configs";
 
 const CLUSTER = { managers: managers(1), workers: workers(2), ...stacks({}) };
@@ -265,6 +266,7 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
       volumes: mounts,
       environment: { TEXT },
       ...writing("/state"),
+      ...on("node.role==worker"),
     });
     const services = {
       db,
@@ -289,14 +291,13 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
   assert.equal(await fileIn((await exported(world, former)).archive, "file"), "first");
 
   const said = await command(world, "status", 1);
-  const [, name = "", importing = "", line = ""] =
-    /volumes export (\w+) >data.tar.*(volumes import .*) <data.tar.*add `- (\S+)`/.exec(said) ??
-    assert.fail(said);
+  const [, line = "", name = ""] = /add `- (\S+)`.*volumes export (\w+) >data.tar/.exec(said) ?? assert.fail(said);
   assert.match(
     await command(world, `volumes export --stop ${name}`, 2),
     /would start again with an empty one/,
   );
-  await command(world, importing, 0, { input: (await exported(world, name)).archive });
+  const refusal = await deploy(world, "app", file("third", [line]), { code: 1 });
+  await paste(world, advised(refusal, /^ +(digitalocean-swarm ssh .*)/m));
   await deploy(world, "app", file("third", [line]));
   assert.equal(await inContainer(world, "app_db", "cat /state/file"), "second");
   const { findings } = JSON.parse((await swarm(world, ["status", "--json"])).stdout) as StatusReport;

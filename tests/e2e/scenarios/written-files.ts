@@ -25,6 +25,8 @@ export const WRITTEN_FILES: readonly Scenario[] = [
         failed: copies.failedRelease,
         beside: copies.databaseBesideCode,
         late: copies.lateVolume,
+        inner: copies.imageVolumeInVolume,
+        stopped: copies.stoppedService,
         replicas: copies.twoReplicas,
         anonymous: copies.anonymousVolume,
         outgoing: copies.outgoingContainers,

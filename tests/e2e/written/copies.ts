@@ -125,6 +125,29 @@ export async function lateVolume(stack: DirectStack): Promise<void> {
   );
 }
 
+/** As with postgres:17 and a volume at /var/lib/postgresql. */
+export async function imageVolumeInVolume(stack: DirectStack): Promise<void> {
+  await stack.world.onControl(
+    "docker create --name inner lab/workload:1 && docker commit --change 'VOLUME /outer/notes' inner inner:1",
+  );
+  const file = (...volumes: string[]) => ({
+    ...server({ image: "inner:1", volumes }),
+    volumes: { outer: null, notes: null },
+  });
+  await stack.deploy(file("outer:/outer"));
+  await stack.exec("web", "echo mine >/outer/notes/1");
+  await stack.deploy(file("outer:/outer", "notes:/outer/notes"));
+  assert.equal(await stack.exec("web", "cat /outer/notes/1"), "mine");
+}
+
+export async function stoppedService(stack: DirectStack): Promise<void> {
+  await stack.deploy(server({ deploy: { restart_policy: { condition: "none" } } }));
+  await stack.exec("web", "mkdir /notes; echo mine >/notes/1");
+  await stack.world.onControl(`docker kill ${(await stack.container("web")).id}`);
+  await stack.deploy(server(MOUNT));
+  assert.equal(await stack.exec("web", "cat /notes/1"), "mine");
+}
+
 export async function twoReplicas(stack: DirectStack): Promise<void> {
   const deploy = { replicas: 2 };
   await stack.deploy(server({ deploy }));
@@ -153,7 +176,7 @@ export async function outgoingContainers(stack: DirectStack): Promise<void> {
   await stack.deploy(server());
   await upload("first");
   const log = await stack.deploy(server({ environment: { RELEASE: 2 } }));
-  assert.match(log, /a stopped container .* what look like uploads .* 4 more releases/);
+  assert.match(log, /a stopped container .* what look like uploads .* 4 more times/);
   assert.match(await saved(log), /^a\/2027\/first$/m);
 
   await upload("second");
@@ -168,6 +191,10 @@ export async function onWorker(stack: DirectStack, database?: string): Promise<v
   notes.follow(await paste(stack.world, "digitalocean-swarm status || true"));
   const log = await stack.refuses(notes.next(), /only containers on the first manager/);
   await paste(stack.world, advised(log, /^ +(digitalocean-swarm ssh .*)/m));
+  if (!database) {
+    await stack.fails(notes.next(BROKEN));
+    await notes.write();
+  }
   await twoMoreReleases(notes);
 }
 

@@ -11,14 +11,15 @@ from dataclasses import asdict
 from functools import partial
 from typing import Optional
 
-from client.containers import NOT_FOUND, local_node_id
+from client.containers import is_deleted, local_node_id
 from client.update import update_service
 from deploy.apply.client import StackClient
+from deploy.plan.operations import Plan
 from files import FilesError
 from files.root import as_root
 from files.transfer import fill_volume
 from model.covered import Source
-from model.labels import INCOMING, key_of, pin_to_mark
+from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_mark
 from model.service import Service
 from model.spec import NO_NODE, ServiceSpec, parse_mount
 from model.swarm import Swarm
@@ -51,6 +52,31 @@ def with_volumes(old: ServiceSpec, new: ServiceSpec, sources: Sequence[Source]) 
     return spec.with_constraints(list(dict.fromkeys(constraints)))
 
 
+def kept_sources(swarm: Swarm, plan: Plan, service: str) -> list[Source]:
+    """Returns the paths whose new mounts a rollback keeps: those that are copied, also by the user."""
+    imported = [
+        source
+        for source in plan.sources_to_read
+        if any(
+            node.id == source.node_id and IMPORTED_LABEL + source.volume in node.labels
+            for node in swarm.nodes
+        )
+        if source.volume in plan.services[source.service].spec.pins
+    ]
+    return [source for source in (*plan.copies, *imported) if source.service == service]
+
+
+def require_same_containers(swarm: Swarm, copies: Sequence[Source]) -> None:
+    for source in copies:
+        tasks = (
+            swarm.latest_containers(swarm.services[source.service])
+            if source.service in swarm.services
+            else []
+        )
+        if all(task.container_id != source.container for task in tasks):
+            raise EngineError(0, f"{source.service} has restarted before its files were copied. Try again.")
+
+
 def has_moved_files(old: ServiceSpec) -> bool:
     return NO_NODE in old.template.constraints and not old.mode.is_global
 
@@ -74,7 +100,11 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
         return with_volumes(old, new, sources).changed(UpdateConfig=at_once).with_labels(label)
 
     set_records(client.who, {source.volume: INCOMING for source in sources})
-    finish(client, update_service(client.who, new.name, stop), sources)
+    try:
+        finish(client, update_service(client.who, new.name, stop), sources)
+    except EngineError as error:
+        # A rollback would start the old version without its files.
+        client.console.fail(f"the copy of the files of {new.name} has failed: {error}. Run `pulumi up` again")
 
 
 def resume_copies(client: StackClient, swarm: Swarm) -> None:
@@ -107,7 +137,8 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
             client.console.fail(
                 f"{paths} could not be copied into {volume}: {printable(str(error))}.\n{spec.name} stays"
                 f" stopped, and its files are in the container {container[:12]}, so do not prune containers."
-                " Fix that cause, and run `pulumi up` again, which repeats the copy"
+                " Fix that cause, and run `pulumi up` again, which repeats the copy. To give the copy up,"
+                f" save the files with `docker cp`, and run `docker rm {container[:12]}` before that"
             )
         set_records(client.who, {volume: spec.pins[volume]})
 
@@ -119,14 +150,6 @@ def await_stop(client: StackClient, spec: ServiceSpec, container: str) -> None:
     seconds = client.request.seconds + spec.template.stop_seconds
     if not wait_until(client.who, seconds, f"{spec.name} to stop", has_stopped):
         raise FilesError("its container has not stopped")
-
-
-def is_deleted(container: str) -> bool:
-    try:
-        ask("GET", f"/containers/{container}/json")
-    except EngineError as error:
-        return error.status == NOT_FOUND
-    return False
 
 
 def set_records(who: str, values: Mapping[str, Optional[str]]) -> None:

@@ -14,32 +14,41 @@ from deploy.plan.placement import Placement
 from model.covered import Covered, Source
 from model.mounts import covers, has_disposable_label, is_path
 from model.service import Lifecycle
-from model.spec import Mount, ServiceSpec
-from model.swarm import Swarm
+from model.spec import Mount, ServiceSpec, TaskTemplate
+from model.swarm import Node, Swarm
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import on_node
 
 
 def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
-    """Yields the paths of running containers at which their services get another volume."""
+    """Yields the paths of containers at which their services get a volume, and those that a label moves."""
     for draft in drafts:
         running, spec = draft.running, draft.spec
-        if not running or draft.lifecycle is Lifecycle.ONE_OFF or has_disposable_label(spec.body):
+        if not running or Lifecycle.ONE_OFF in (draft.lifecycle, running.lifecycle):
             continue
-        for task in swarm.active_tasks(running):
-            lasting = [old.path for old in task.template.mounts if old.source or old.kind != "volume"]
-            for mount in writable_volumes(spec):
-                moved = [path for path, target in moves_of(spec) if target == mount.path]
-                for path in moved or [mount.path]:
-                    is_new = mount.source not in task.template.written
-                    if is_new and not any(covers(other, path) for other in (*lasting, *spec.ignored_paths)):
-                        place = (task.node_id, task.container_id, path, mount.path)
-                        yield Source(mount.source, draft.name, *place, is_moved=path != mount.path)
+        for task in () if has_disposable_label(spec.body) else swarm.latest_containers(running):
+            for mount, path in paths_to_keep(task.template, spec):
+                if not any(covers(ignored, path) for ignored in spec.ignored_paths):
+                    place = (task.node_id, task.container_id, path, mount.path)
+                    yield Source(mount.source, draft.name, *place, is_moved=path != mount.path)
+
+
+def paths_to_keep(old: TaskTemplate, spec: ServiceSpec) -> Iterator[tuple[Mount, str]]:
+    # A mount further up does not count, because the image may have an anonymous volume below it.
+    mounted = {mount.path for mount in old.mounts if mount.source or mount.kind != "volume"}
+    for mount in local_volumes(spec):
+        yield from ((mount, path) for path, target in moves_of(spec) if target == mount.path)
+        if mount.path not in mounted and mount.source not in old.written:
+            yield mount, mount.path
+
+
+def local_volumes(spec: ServiceSpec) -> list[Mount]:
+    mounts = (mount for mount in spec.template.mounts if not mount.is_disposable)
+    return [mount for mount in mounts if mount.name and not is_path(mount.name)]
 
 
 def writable_volumes(spec: ServiceSpec) -> list[Mount]:
-    mounts = (mount for mount in spec.template.mounts if not (mount.is_read_only or mount.is_disposable))
-    return [mount for mount in mounts if mount.name and not is_path(mount.name)]
+    return [mount for mount in local_volumes(spec) if not mount.is_read_only]
 
 
 def moves_of(spec: ServiceSpec) -> list[tuple[str, str]]:
@@ -71,13 +80,19 @@ def plan_copies(
     copies: list[Source] = []
     refusals = []
     size = sum(found.content.size for found in covered if found.content)
-    for everything in by_volume.values():
+    for volume, everything in by_volume.items():
         needed = [found for found in everything if not (found.content and found.content.is_expendable)]
-        obstacle = next(obstacles(swarm, needed or everything, specs, placement, size), "")
-        if not obstacle:
-            copies += [found.source for found in needed or everything]
+        chosen = needed or everything
+        problem = next((found.fix for found in chosen if found.fix), "")
+        if not problem and (obstacle := next(obstacles(swarm, chosen, specs, placement), "")):
+            problem = manual_copy(swarm, chosen, obstacle, placement.locations.get(volume, []))
+        if not problem and size > chosen[0].room:
+            problem = f"The disk has no room for a copy of {size // 2**20 + 1} MiB. Free some space."
+
+        if not problem:
+            copies += [found.source for found in chosen]
         elif needed:
-            refusals.append(refusal(swarm, needed, obstacle))
+            refusals.append(refusal([found.source for found in needed], problem))
     return copies, refusals
 
 
@@ -86,14 +101,13 @@ def obstacles(
     covered: Sequence[Covered],
     specs: Mapping[str, ServiceSpec],
     placement: Placement,
-    size: int,
 ) -> Iterator[str]:
     sources = [found.source for found in covered]
     first = sources[0]
     spec = specs[first.service]
     mount = next(mount for mount in spec.template.mounts if mount.path == first.target)
 
-    yield from (found.error for found in covered if found.error)
+    yield from (found.error for found in covered if not found.content)
     if len({source.container for source in sources}) > 1:
         yield "several containers have files of their own"
     names = {posixpath.basename(source.path) for source in sources if source.is_file}
@@ -108,28 +122,31 @@ def obstacles(
         yield f"{first.service} is not pinned to the container's node"
     if swarm.task_history in (0, 1):
         yield "the swarm keeps no stopped containers (`docker swarm update --task-history-limit 5`)"
-    if size > covered[0].room:
-        yield f"the disk has no room for another {size // 2**20 + 1} MiB"
 
 
-def refusal(swarm: Swarm, covered: Sequence[Covered], obstacle: str) -> str:
-    sources = [found.source for found in covered]
+def refusal(sources: Sequence[Source], problem: str) -> str:
     places = " and ".join(sorted({f"{source.path} of {source.service}" for source in sources}))
     paths = ",".join(sorted({source.path for source in sources}))
+    return (
+        f"{sources[0].volume} would not get the files at {places}. {problem}\n    To go on without them, add"
+        f" `{IGNORE_FILES_LABEL}: {paths}` to the service's `deploy.labels`"
+    )
+
+
+def manual_copy(swarm: Swarm, covered: Sequence[Covered], obstacle: str, targets: Sequence[Node]) -> str:
     lines = [
-        f"{sources[0].volume} would start without the files in {places}. They cannot be copied"
-        f" automatically, because {obstacle}.",
-        f"To keep them, run {'one of these commands' if sources[1:] else 'this command'}, and then"
-        " `pulumi up`. The container stays paused until that replaces it, so that no write is lost:",
-        *(f"  {import_command(swarm, source)}" for source in sources),
-        *(["docs/data.md shows how to merge the files of several containers."] if sources[1:] else []),
-        f"To start without them, add `{IGNORE_FILES_LABEL}: {paths}` to the service's `deploy.labels`",
+        f"They cannot be copied automatically, because {obstacle}.",
+        f"To keep them, run {'one of these commands' if covered[1:] else 'this command'}, and then `pulumi"
+        " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
+        *(f"  {import_command(swarm, found.source, targets)}" for found in covered),
+        *(["docs/files.md shows how to merge the files of several containers."] if covered[1:] else []),
     ]
     return "\n    ".join(lines)
 
 
-def import_command(swarm: Swarm, source: Source) -> str:
+def import_command(swarm: Swarm, source: Source, targets: Sequence[Node]) -> str:
     node = next(node.name or node.hostname for node in swarm.nodes if node.id == source.node_id)
+    target = next((target.name or target.hostname for target in targets), node)
     container = source.container[:12]
     send = shlex.join(["docker", "cp", f"{container}:{source.path}/.", "-"])
     if source.is_file:
@@ -137,5 +154,5 @@ def import_command(swarm: Swarm, source: Source) -> str:
         folder, name = map(shlex.quote, posixpath.split(source.path))
         root = f"/proc/$(docker inspect -f {{{{.State.Pid}}}} {container})/root"
         send = "sudo sh -c " + shlex.quote(f"cd {root}{folder} && tar -c --no-recursion . {name}*")
-    receive = f"digitalocean-swarm volumes import {shlex.quote(source.volume)} {node}"
+    receive = f"digitalocean-swarm volumes import {shlex.quote(source.volume)} {target}"
     return f"{on_node(node, f'docker pause {container} >&2; {send}')} | {receive}"

@@ -12,9 +12,9 @@ from deploy.console import Console
 from deploy.plan.operations import Plan
 from deploy.plan.order import may_overlap_new_task
 from files import FilesError
-from files.advice import archive_name, unchecked, warnings_of
+from files.advice import archive_name, download, unchecked, warnings_of
 from files.root import as_root
-from files.scan import Scan, scan
+from files.scan import Finding, Scan, scan
 from files.subjects import Subject, subjects_of
 from files.transfer import save_archive
 from model.service import Service
@@ -22,7 +22,7 @@ from model.swarm import Swarm
 from shared.words import on_node, printable
 
 ARCHIVES = Path("/var/backups/digitalocean-swarm")
-ARCHIVE_SECONDS = 120
+ARCHIVE_SECONDS = 600
 
 
 class WrittenFiles:
@@ -33,26 +33,30 @@ class WrittenFiles:
         self.swarm = swarm
         self.plan = plan
         self.monitor = monitor
-        self.at_start = [subject for subject in self.subjects() if subject.is_live]
+        services = monitor.services.values()
+        latest = {task.container_id for service in services for task in swarm.latest_containers(service)}
+        self.at_start = [subject for subject in self.subjects() if subject.container in latest]
+        # The containers that were replaced before this deployment. `status` reports those.
+        self.earlier = {subject.container for subject in self.subjects()} - latest
 
     def subjects(self) -> list[Subject]:
         return subjects_of(self.swarm, self.monitor.services.values())
 
-    def save_from_deleted(self) -> None:
-        """Archives the files of the containers that the swarm will delete instead of keeping them stopped."""
+    def save_from_deleted(self) -> list[str]:
+        """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
+        Returns an error for each archive that fails."""
         subjects = []
         for subject in self.at_start:
             service, new = self.monitor.services.get(subject.service), self.plan.services.get(subject.service)
             if service and self.loses_containers(service):
                 subjects.append(replace(subject, ignored=new.spec.ignored_paths) if new else subject)
 
-        for found in self.scan(subjects, with_anonymous=True):
-            for folder, finding in {finding.folder: finding for finding in found.findings}.items():
-                what = f"{finding.kind.value} ({finding.path})"
-                outcome = self.save(found.subject, folder)
-                self.console.warn(
-                    printable(f"a container of {found.subject.service} may be deleted with {what}. {outcome}")
-                )
+        errors = [
+            self.save(found.subject, finding)
+            for found in self.scan(subjects, is_thorough=True)
+            for finding in {finding.folder: finding for finding in found.findings}.values()
+        ]
+        return [printable(error) for error in errors if error]
 
     def loses_containers(self, service: Service) -> bool:
         """The swarm deletes the containers of a service that is removed or scaled down, as in handover.py."""
@@ -66,27 +70,30 @@ class WrittenFiles:
             or self.swarm.task_history in (0, 1)
         )
 
-    def save(self, subject: Subject, folder: str) -> str:
-        archive = ARCHIVES / archive_name(subject, folder)
+    def save(self, subject: Subject, finding: Finding) -> str:
+        what = f"a container of {subject.service} may be deleted with {finding.kind.value} ({finding.path})"
+        archive = ARCHIVES / archive_name(subject, finding.folder)
         try:
-            as_root(partial(save_archive, subject.container, folder, archive, ARCHIVE_SECONDS))
+            as_root(partial(save_archive, subject.container, finding.folder, archive, ARCHIVE_SECONDS))
         except FilesError as error:
-            return f"The files could not be saved: {error}"
+            remove = on_node(subject.node, f"docker rm --force {subject.container[:12]}")
+            return (
+                f"{what}, which could not be saved: {error}. Run {download(subject, finding.folder)} if you"
+                f" need the files. Then delete them with `{remove}`, and run `pulumi up` again."
+            )
         command = on_node(subject.node, shlex.join(["sudo", "cat", str(archive)]))
-        return f"A copy, taken while it ran, stays until you delete it: `{command} >{archive.name}`"
+        self.console.warn(printable(f"{what}. A copy stays until you delete it: `{command} >{archive.name}`"))
+        return ""
 
     def report(self) -> None:
-        outgoing = {subject.container for subject in self.at_start}
-        subjects = [
-            subject for subject in self.subjects() if subject.is_live or subject.container in outgoing
-        ]
+        subjects = [subject for subject in self.subjects() if subject.container not in self.earlier]
         for _, what, todo in warnings_of(self.scan(subjects)):
             self.console.warn(f"{what}. {todo}")
 
-    def scan(self, subjects: Sequence[Subject], with_anonymous: bool = False) -> list[Scan]:
+    def scan(self, subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
         here = [subject for subject in subjects if subject.node_id == local_node_id()]
         try:
-            scans = as_root(partial(scan, here, with_anonymous)) if here else []
+            scans = as_root(partial(scan, here, is_thorough)) if here else []
         except FilesError as error:
             scans = [Scan(subject, error=str(error)) for subject in here]
 
