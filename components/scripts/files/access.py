@@ -37,10 +37,14 @@ def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[st
         return any(may(os.W_OK, path) for path in (folder, *inner))
 
     folders = {path: files.mounts[path]["Source"] for path in volumes if path in files.mounts}
+    unwritable = {path: folder for path, folder in folders.items() if not is_writable(folder)}
+    if not files.details["Config"].get("User") and len(unwritable) < len(folders):
+        # Its entrypoint has prepared what the program needs. The rest may be for `exec`, which runs as root.
+        unwritable = {}
     return Access(
         f"{uid}:{groups[0]}",
         [path for path in files_to_read if not may(os.R_OK, files.root + files.resolve(path))],
-        {path: folder for path, folder in folders.items() if not is_writable(folder)},
+        unwritable,
     )
 
 
