@@ -38,6 +38,13 @@ export const WRITTEN_FILES: readonly Scenario[] = [
       });
       assert.doesNotMatch(await command(world, "status"), /files can be lost|were checked/);
       await world.onControl("docker service ls --quiet | xargs docker service rm");
+    },
+  },
+  {
+    name: "files: a check of many files is bounded, and an interrupted copy loses nothing",
+    async run(world) {
+      await world.ensure(ONE_DROPLET);
+      await buildNotes(world);
       await manyFiles(world);
       await copies.killedUp(world);
       await copies.killedScript(world);
