@@ -98,7 +98,9 @@ class WrittenFiles:
             scans = [Scan(subject, error=str(error)) for subject in here]
 
         reason = "a deployment reads only the first manager, and `digitalocean-swarm status` all nodes"
-        scans += [Scan(subject, error=reason) for subject in subjects if subject not in here]
+        unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
+        elsewhere = [subject for subject in subjects if subject.node_id != local_node_id()]
+        scans += [Scan(subject, error=reason) for subject in elsewhere if subject.service not in unchanged]
         for line in unchecked(scans):
             self.console.say(f"note: {line}")
         return scans
