@@ -129,6 +129,12 @@ export interface SwarmClusterArgs {
    * @change applied
    */
   readonly deletionProtection?: boolean;
+  /**
+   * Keeps built images on the managers, for stacks with `build.repository: cluster`. Turning it off deletes them.
+   * @default false; `swarmFromConfig` turns it on for such a stack, and then leaves it on
+   * @change applied
+   */
+  readonly imageStore?: boolean;
   /** Removal of old images from the nodes. @default after 14 days */
   readonly imageCleanup?: ImageCleanupOptions;
   /**

@@ -1,11 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { applicationsOn } from "./applications";
-import { readConfig } from "./config";
+import { type ClusterConfig, readConfig } from "./config";
 import { refuseOtherName } from "./guards/fixed-settings";
 import { refuseNewerState } from "./guards/state-format";
 import { STATE_FORMAT } from "./last-state/format";
+import { hadImageStore } from "./last-state/image-store";
 import { pendingCommands } from "./last-state/read";
+import { CLUSTER_REPOSITORY } from "./network/image-store";
 import { outputsOf } from "./outputs";
 import { SwarmCluster } from "./released-programs";
 import { skipUnusedTraces } from "./stack-traces";
@@ -49,9 +51,19 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   void pendingCommands();
   const config = readConfig();
   await refuseOtherName(config.name);
-  const cluster = new SwarmCluster(config.name, config.args);
+  const cluster = new SwarmCluster(config.name, {
+    ...((await needsImageStore(config)) && { imageStore: true }),
+    ...config.args,
+  });
   const outputs = { ...outputsOf(cluster), ...applicationsOn(cluster, config), stateFormat: STATE_FORMAT };
   return options.briefOutputs ? brief(outputs) : outputs;
+}
+
+/** The store stays on when its last stack moves to a registry, because that release may fail and be rolled back. */
+async function needsImageStore({ name, stacks = {} }: ClusterConfig): Promise<boolean> {
+  return (
+    Object.values(stacks).some(({ build }) => build?.repository === CLUSTER_REPOSITORY) || hadImageStore(name)
+  );
 }
 
 function brief(outputs: Readonly<Record<string, unknown>>): Record<string, unknown> {

@@ -4,6 +4,7 @@ import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
 import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
 import type { Wanted } from "./guards/wanted";
+import { STORE_PORT } from "./network/image-store";
 import { REPORT_PORT } from "./network/ports";
 import { resolveNetwork } from "./network/resolve";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
@@ -72,7 +73,16 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const { autolock = false, certificateDays = 90 } = args.swarm ?? {};
   const options = { ...args.swarm, autolock, certificateDays };
   const plain = resolveSwarm(reader, options, args.timeouts, ssh.port);
-  const swarm = args.alerts ? { ...plain, ports: { ...plain.ports, report: REPORT_PORT } } : plain;
+  const optional = {
+    ...(args.alerts && { report: REPORT_PORT }),
+    ...(args.imageStore && { store: STORE_PORT }),
+  };
+  const swarm = { ...plain, ports: { ...plain.ports, ...optional } };
+  if (args.imageStore && plain.advertise === "public")
+    reader.addError(
+      "imageStore",
+      "would listen on a public address with `swarm.advertise: public`; use a registry",
+    );
   const alertUrl = args.alerts && resolveAlerts(reader, args.alerts);
   const backup = resolveBackup(reader, name, args.backup, autolock);
   const network = resolveNetwork(reader, args, swarm.ports, swarm.addressPools);

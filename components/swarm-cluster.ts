@@ -133,9 +133,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
 
   /** Builds `access`. It is secret as a whole, because Pulumi YAML loses a secret that is nested in a plain output. */
   private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
-    // A stack is deployed only once its backups and alerts are known to work. A preview may not know those Commands.
-    const { volumeBackups, alertUrl } = swarm.context.args;
-    const waits = (volumeBackups ?? alertUrl) && !pulumi.runtime.isDryRun();
+    // A stack is deployed only once its backups, alerts and image store are known to work. A preview may not know those Commands.
+    const { volumeBackups, alertUrl, settings } = swarm.context.args;
+    const waits = (volumeBackups ?? alertUrl ?? settings.ports.store) && !pulumi.runtime.isDryRun();
     const backups = waits ? [known(swarm.scheduled.apply(all => pulumi.all(all.map(({ urn }) => urn))))] : [];
     return pulumi.secret({
       // Wait for the Commands' URNs rather than their results. URNs and the reserved IP are known in a preview, so

@@ -93,6 +93,7 @@ export const CLUSTER = {
     ...all(string, "schedule", "apiEndpoint"),
     keep: plain(number),
   } satisfies Keys<VolumeSnapshotOptions>),
+  imageStore: plain(boolean),
   imageCleanup: {
     ...keys({ days: plain(number) } satisfies Keys<ImageCleanupOptions>),
     hint: "set the number of days with `{ days: 14 }`, or turn image cleanup off with `{ days: 0 }`",

@@ -4,6 +4,7 @@ import { constants, tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { quote } from "../../components/common/quote";
+import { NO_CONNECTION } from "../../components/ssh/remote-program";
 import {
   type Result,
   run,
@@ -15,8 +16,6 @@ import {
 import type { Cluster } from "../pulumi/cluster";
 import { shareConnection, writeSshFiles } from "./ssh-files";
 
-/** The exit status of ssh if it could not connect or lost the connection. */
-const NO_CONNECTION = 255;
 /** What ssh prints if the host has accepted the connection, but sshd has not responded in time. */
 const NO_BANNER = "timed out during banner exchange";
 /** How long a login waits for such a host, in seconds. */

@@ -13,6 +13,7 @@ import type { MissingVolume } from "../nodes/missing-volumes";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseFixedSettings } from "./fixed-settings";
+import { refuseToDropImages } from "./image-store";
 import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
@@ -46,6 +47,7 @@ export async function runPreflightChecks(
   const found = new Findings(name, account, last, droplets);
   await refuseFixedSettings(wanted, found);
   await refuseUnguardedRemovals(name, wanted);
+  await refuseToDropImages(name, wanted);
   checkManagers(wanted, found, swarm);
   const missing = await missingVolumes(wanted, found);
   const volumes = await checkVolumes(wanted, found, missing);

@@ -69,7 +69,7 @@ const DOCKER_API = tcp(DOCKER_API_PORT);
  * Returns the swarm's internal ports, which only its own nodes may connect to:
  * https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-between-the-hosts
  */
-function memberPorts({ listen, dataPath, report }: SwarmPorts): GuardedPort[] {
+function memberPorts({ listen, dataPath, report, store }: SwarmPorts): GuardedPort[] {
   const port = (what: string, number: number, protocol: "tcp" | "udp") => ({
     what: `${what} (${number}/${protocol})`,
     ofSwarm: true,
@@ -83,6 +83,7 @@ function memberPorts({ listen, dataPath, report }: SwarmPorts): GuardedPort[] {
     port("the swarm's gossip port", GOSSIP_PORT, "udp"),
     port("the overlay networks' port", dataPath, "udp"),
     ...(report ? [port("the port on which nodes report for `alerts`", report, "tcp")] : []),
+    ...(store ? [port("the port of `imageStore`", store, "tcp")] : []),
   ];
 }
 

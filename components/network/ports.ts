@@ -15,6 +15,8 @@ export interface SwarmPorts {
   readonly dataPath: number;
   /** The TCP port on which nodes report to the managers. Set only with `alerts`. */
   readonly report?: number;
+  /** The TCP port from which nodes pull built images. Set only with `imageStore`. */
+  readonly store?: number;
 }
 
 /** The ports that a cluster's firewall opens for services, such as `80/tcp` and `8000-8100/udp`. */

@@ -10,6 +10,7 @@ import pathlib
 import re
 import time
 
+from images import PREFIX
 from shared.engine import EngineError, Json, ask
 from shared.progress import run_step, say
 from shared.reserve import keep_reserve
@@ -36,11 +37,20 @@ def main(node: str, days: int) -> None:
         mark = UNUSED / image_id
         if not mark.exists():
             mark.touch()
+        elif is_from_store(image, sources[image_id]):
+            # The store keeps what the swarm needs, and deletes the rest long before `days` are over.
+            names = [*(image["RepoTags"] or []), *digests_of(image)]
+            reason = remove([name for name in names if name.startswith(PREFIX)] or [image_id])
+            say(node, f"keeps {image_id}: {reason}" if reason else f"removed {image_id}")
         elif time.time() - mark.stat().st_mtime >= days * 86400:
             clean(node, image, sources[image_id])
             # An image that stays is looked at again a day later: registries count requests.
             again = time.time() - (days - 1) * 86400
             os.utime(mark, (again, again))
+
+
+def is_from_store(image: Json, sources: list[str]) -> bool:
+    return any(name.startswith(PREFIX) for name in (*sources, *(image["RepoTags"] or [])))
 
 
 def digests_of(image: Json) -> list[str]:

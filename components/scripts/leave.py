@@ -19,6 +19,7 @@ from data.leaving import data_in_the_way, tied_services, volumes_of_global_servi
 from data.pins import pin_services, start_anew
 from drain.prepare import prepare_drain
 from drain.tasks import are_starting, left_worse_off, running_counts, runs_nothing
+from images.sync import images_in_the_way
 from model.records import at_stake
 from shared.engine import EngineError, Json, look_at_engine
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
@@ -50,6 +51,8 @@ def main(
     # Nodes are drained and removed one at a time: if two replicas run on two leaving nodes, one always runs.
     with membership_lock(node):
         lost = refuse_loss(node, node_id, kept, leaves_first == "true")
+        if reason := images_in_the_way(seen):
+            stay(node, node_id, kept, reason)
         if not lost and os.path.exists(STAYS) and os.path.getmtime(STAYS) > began:
             stay(node, node_id, kept, "another node that was to leave before it could not be spared")
         lost = lost or drain(node, node_id, drain_seconds, kept, leaves_first == "true")

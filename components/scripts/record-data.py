@@ -23,6 +23,7 @@ from data.inventory import Inventory
 from data.leaving import data_in_the_way
 from data.pins import pin_services, start_anew
 from drain.tasks import is_up
+from images.sync import share_images
 from model import labels
 from model.backups import how_to_restore
 from model.labels import key_of, pin_to_node
@@ -50,6 +51,7 @@ def main(
     start_seconds: int,
 ) -> None:
     require_manager_of(node, cluster)
+    share_images(node)
     inventory = Inventory(node, inspect_swarm(node))
     services = inventory.swarm.services.values()
     stopped = [service.name for service in services if service.spec.is_pinned and not service.is_running]

@@ -97,9 +97,9 @@ export interface SwarmStackArgs {
 /** Where a stack's built images are pushed. */
 export interface BuildOptions {
   /**
-   * An image repository outside the swarm, such as `registry.digitalocean.com/team/shop`. Each image is tagged with a hash
-   * of its content, and pushed with your local `docker login`. The nodes pull images with the credentials in `registries` or
-   * `dockerConfig`.
+   * `cluster`, which sends the images over SSH to the cluster's `imageStore`, or a registry's repository such as
+   * `ghcr.io/team/shop`. That needs your local `docker login`, and a login for the nodes in `registries` or `dockerConfig`.
+   * Each image is tagged with a hash of its content.
    */
   readonly repository: pulumi.Input<string>;
 }
@@ -175,7 +175,7 @@ export const STACK = {
     hint: "a registry login needs a server, a username and a password; pass a `config.json` in `dockerConfig` instead",
   }),
   build: keys({
-    repository: required(string, "set an image repository such as `ghcr.io/team/shop`"),
+    repository: required(string, "set `cluster`, or an image repository such as `ghcr.io/team/shop`"),
   } satisfies Keys<BuildOptions>),
   ...all(string, "redeploy", "dockerConfig"),
   ...all(plain(boolean), "prune", "rollback", "removeVolumes"),

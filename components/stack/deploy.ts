@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { oncePerRun } from "../common/run";
+import { known, oncePerRun } from "../common/run";
 import { httpRanges } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
 import { SilenceWatch } from "../ssh/silence";
@@ -40,7 +40,7 @@ type VersionOf = (value: unknown) => string;
  */
 export function deploy(
   context: StackContext,
-  { real, shown }: Plan,
+  { real, shown, upload }: Plan,
   removal: pulumi.Resource,
 ): remote.Command {
   const { resourceName, name, args, parent, connection, seconds } = context;
@@ -67,11 +67,11 @@ export function deploy(
   const mounts = real.apply(async ({ file }) => mountsOf(name, file, await context.history));
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
-    .apply(([values, folders, known]) =>
+    .apply(([values, folders, knownMounts]) =>
       pulumi.jsonStringify({
         ...values,
         ...folders,
-        ...known,
+        ...knownMounts,
         release,
         plain,
         built,
@@ -86,16 +86,18 @@ export function deploy(
   // would redeploy the stack whenever a pool changes.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
-    pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(known => {
+    pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(values => {
       const versionOf: VersionOf = value =>
-        createHmac("sha256", known.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
+        createHmac("sha256", values.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
       return {
-        all: versionOf(known.asked + targetOf(context)),
-        parts: hiddenParts(known.real, known.shown, versionOf),
+        all: versionOf(values.asked + targetOf(context)),
+        parts: hiddenParts(values.real, values.shown, versionOf),
       };
     }),
   );
-  const attempt = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`;
+  const attempt = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`.apply(next =>
+    afterUpload(context, upload, next),
+  );
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
   const deployed = new remote.Command(
@@ -132,6 +134,19 @@ export function deploy(
     context.history.then(last => last.deployedFor),
   );
   return deployed;
+}
+
+/**
+ * Returns `attempt` once the cluster's store has the images. The deploy Command waits for that, so a failed build leaves the
+ * old one in the state.
+ */
+async function afterUpload(context: StackContext, planned: Plan["upload"], attempt: string): Promise<string> {
+  const upload = await planned;
+  if (!upload || (await context.history).deployedFor?.includes(attempt)) return attempt;
+  // An Output would make the stack depend on the node pools.
+  const login = await known(context.connection);
+  if (login) await upload.send(login);
+  return attempt;
 }
 
 /** Returns the number of this attempt. It also increases, which redeploys the stack, if another project has formed a new swarm. */

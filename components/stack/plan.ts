@@ -2,8 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
+import { deferred } from "../common/run";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
+import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose } from "./compose/compose";
 import { HIDDEN } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
@@ -19,6 +21,8 @@ export interface Plan {
   readonly real: pulumi.Output<Compose & { readonly built: string[] }>;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly shown: pulumi.Output<Compose>;
+  /** What must be sent to the cluster's image store before a deployment. */
+  readonly upload: Promise<Upload | undefined>;
 }
 
 /**
@@ -38,6 +42,7 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     repository: args.build?.repository,
     redeploy: args.build ? (args.redeploy ?? "") : "",
   });
+  const [uploading, setUpload] = deferred<Upload | undefined>();
   const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
     const last = await history;
     const deployed = JSON.stringify(last.deployedFor ?? []);
@@ -66,14 +71,20 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const passwords = real.passwords.map(([, value]) => value);
     const building = {
       subject,
+      stack: name,
+      cluster,
       redeploy,
       secrets: [...secrets, ...passwords],
       masked: masked.builds,
       deployed,
       parent,
     };
-    const built =
-      repository === undefined ? [] : await provideImages(real, shown, { ...building, repository });
+    const { built, upload } =
+      repository === undefined
+        ? { built: [] }
+        : await provideImages(real, shown, { ...building, repository });
+    if (last.isNew) upload?.startBuilds();
+    setUpload(upload);
     // Values from env files are normally masked in messages. Exempt those that are part of a service or image name: with
     // `POSTGRES_USER=postgres`, for example, messages must still show the image `postgres`.
     const namesIn = ({ file }: Compose) =>
@@ -97,5 +108,5 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
         raise(subject, reservedPorts(compose, { ssh: port }));
         return compose;
       });
-  return { real: pulumi.secret(real), shown: both.shown };
+  return { real: pulumi.secret(real), shown: both.shown, upload: uploading };
 }

@@ -43,7 +43,7 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
  * scripts/deploy/plan/conflicts.py.
  */
 export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): Fault[] {
-  const { ssh, listen, dataPath, report } = ports;
+  const { ssh, listen, dataPath, report, store } = ports;
   const taken = new Map([
     [`${DOCKER_API_PORT}/tcp`, "the Docker API"],
     [`${GOSSIP_PORT}/tcp`, "the swarm's gossip"],
@@ -52,6 +52,7 @@ export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): Fa
   if (ssh) taken.set(`${ssh}/tcp`, "SSH");
   if (listen) taken.set(`${listen}/tcp`, "the swarm's managers");
   if (report) taken.set(`${report}/tcp`, "alerts");
+  if (store) taken.set(`${store}/tcp`, "the image store");
   if (dataPath) taken.set(`${dataPath}/udp`, "the swarm's overlay networks");
   return Object.entries(file.services).flatMap(([name, service]) =>
     portsOf(service).flatMap(({ published = 0, target, protocol = "tcp" }) => {

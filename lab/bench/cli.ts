@@ -15,6 +15,7 @@ import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
 import { measureDaily } from "./daily";
 import { measureHash } from "./hash";
+import { measureImages } from "./images";
 import { measurePlan } from "./plan";
 import { measureReadiness } from "./readiness/measure";
 import { measureStock } from "./stock/measure";
@@ -35,6 +36,7 @@ const BENCHMARKS = {
   readiness: () => measureReadiness(runsBySize({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(runsBySize({ 5: 3, 50: 1 }), SCRATCH, say),
   daily: () => measureDaily("bench"),
+  images: measureImages,
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
@@ -59,6 +61,7 @@ program
       "readiness: creating a swarm on running hosts that already have Docker",
       "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
       "daily: releases, `logs`, `exec` and `status` of the installed package, on one droplet",
+      "images: releases of a large built image, through the image store and through a registry",
       "busy: operating a cluster with many stacks",
       "plan: planning the deployment of many services",
       "move: moving a volume from one node to another",

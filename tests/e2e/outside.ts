@@ -74,6 +74,7 @@ export class Outside {
       PATH: `${dir}${path.delimiter}${process.env.PATH}`,
       DOCKER_HOST: `unix:///proc/${pid}/root/run/docker.sock`,
       DOCKER_CONFIG: dir,
+      XDG_CACHE_HOME: path.join(dir, "cache"),
       SSL_CERT_FILE: path.join(dir, "ca.pem"),
     });
     await outside.logIn("lab");
@@ -104,6 +105,25 @@ export class Outside {
       # The public image of this name gets its packages from the internet, and this one from the lab.
       docker run --name base --volume /etc/apt:/lab:ro debian:lab sh -c 'rm -r /etc/apt && cp -R /lab /etc/apt'
       docker commit --change 'ENTRYPOINT []' --change 'CMD ["bash"]' base debian:trixie-slim`);
+  }
+
+  /** Returns `env` for a further engine on the droplet, which has this image store and the lab's busybox. */
+  public async engineWith(store: "classic" | "containerd"): Promise<Record<string, string>> {
+    const socket = `/run/${store}-engine.sock`;
+    const settings = {
+      hosts: [`unix://${socket}`],
+      pidfile: `/run/${store}-engine.pid`,
+      "exec-root": `/run/${store}-engine`,
+      "data-root": `/var/lib/docker/${store}-engine`,
+      "containerd-namespace": `${store}-engine`,
+      iptables: false,
+      features: { "containerd-snapshotter": store === "containerd" },
+    };
+    await this.run(`set -e; [ ! -S ${socket} ] || exit 0
+      echo '${JSON.stringify(settings)}' >/run/${store}.json
+      systemd-run --service-type notify dockerd --config-file /run/${store}.json
+      docker save lab/workload:1 | docker --host unix://${socket} load`);
+    return { ...this.env, DOCKER_HOST: String(this.env.DOCKER_HOST).replace("/run/docker.sock", socket) };
   }
 
   /** Runs a command on the droplet. It must succeed. */

@@ -89,3 +89,10 @@ test.each<[string, string | Error, string[]]>([
   await run();
   expect(host.engine.changes).toEqual(removed);
 });
+
+test("an image of the cluster's store is removed in the next run, although the store has deleted it", async () => {
+  const name = "127.0.0.1:7948/shop@sha256:1";
+  expect((await clean({ RepoTags: null, RepoDigests: [name] }, 1 / 24)).removed).toEqual([
+    `remove images ${name}`,
+  ]);
+});

@@ -9,12 +9,15 @@ const stepsOf = (world: Recording, script: string) =>
 const triggersOf = (world: Recording, script: string) =>
   Object.fromEntries(stepsOf(world, script).map(({ name, inputs }) => [name, inputs.triggers]));
 
-test("a cluster without alerts and volume backups has no resource or port for them", async () => {
-  expect(JSON.stringify((await makeCluster({})).resources)).not.toMatch(/-alerts|volume-backups|"7947"/);
+test("a cluster without alerts, volume backups and an image store has no resource or port for them", async () => {
+  expect(JSON.stringify((await makeCluster({})).resources)).not.toMatch(
+    /-alerts|volume-backups|image-store|store_port|"794[78]"/,
+  );
 });
 
 test.each([
   ["alerts", ALERTS],
+  ["image-store", { imageStore: true }],
   ["volume-backups", { volumeBackups: { ...VOLUME_BACKUPS, password: "hidden" } }],
 ])("%s: each node gets the secret settings once, and is told when they are removed", async (script, args) => {
   const first = await makeCluster(args);

@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 
 from checks.backups import BackupState, failed_volume_backups, overdue_backups
+from checks.images import lost_images
 from checks.jobs import failed_jobs
 from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
@@ -29,6 +30,7 @@ def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = (
         *failed_volume_backups(backups),
         *ingress_addresses(swarm),
         *lost_data(swarm),
+        *lost_images(swarm),
         *data_in_use(swarm),
         *violations(
             swarm, [service for _, service in sorted(swarm.services.items()) if not service.spec.is_run]

@@ -39,6 +39,7 @@ class Rule(Enum):
     # The ingress network is running out of addresses.
     ADDRESSES = "addresses"
     BACKUP = "backup"
+    IMAGE = "image"
     JOB = "job"
     DISK = "disk"
     URL = "url"

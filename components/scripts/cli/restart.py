@@ -14,7 +14,6 @@ from client.inspect import inspect_swarm
 from client.listening import record_listening
 from client.update import restore_service, update_service
 from deploy.apply.failures import Failure, FailureDetector, Reason
-from deploy.apply.locks import try_lock
 from deploy.apply.monitor import Monitor
 from deploy.apply.report import REASONS, most_relevant_task, reason_of_service, reason_of_task
 from deploy.plan.operations import Action, ServicePlan
@@ -23,6 +22,7 @@ from files.subjects import subjects_of
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
+from shared.locks import try_lock
 from shared.progress import wait_until
 
 # How long the new tasks may take to become healthy, as by a stack's default `timeoutSeconds`.

@@ -42,6 +42,9 @@ from deploy.plan.outages import outage_warnings
 from deploy.plan.planner import plan_deployment
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
+from images import store
+from images.sync import await_second_copy
+from images.usage import images_in
 from model.backups import OFF, mode_of, not_backed_up
 from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
@@ -63,6 +66,8 @@ def main() -> None:
         )
     try:
         lock = DeploymentLock(console, request.owner, 2 * request.seconds)
+        if store.is_installed():
+            store.keep_files(console.who)
         client = StackClient(request, console)
         swarm, facts, plan = Preparation(client, lock).run()
         specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
@@ -76,6 +81,9 @@ def main() -> None:
             deployment = Deployment(client, lock, swarm, facts, plan, images)
             services = deployment.run()
         record_deployment(console.who, request.name)
+        stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())
+        if warning := await_second_copy(console.who, stored):
+            console.warn(warning)
         if swarm.ingress and any(service["urls"] for service in services):
             address = Proxy(swarm.ingress.spec).address
             print(json.dumps(routes_output(address, plan.routes, deployment.route_check.excused)))

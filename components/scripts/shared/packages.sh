@@ -5,13 +5,13 @@
 
 require_age() { require_package age "encrypts backups"; }
 
-# require_package PROGRAM PURPOSE: installs the package PROGRAM, unless the host has that program.
+# require_package PROGRAM PURPOSE [PACKAGE]: installs the package, by default PROGRAM, unless the host has that program.
 require_package() {
   local reason
   command -v "$1" >/dev/null && return
   command -v apt-get >/dev/null || fail "the program $1, which $2, is missing: install it, then run 'pulumi up' again"
   say "installing $1, which $2"
-  wait_until $((3 * WAIT_SECONDS)) "$1 to be installed" install_package "$1" || fail "$1, which $2, could not be installed: $reason"
+  wait_until $((3 * WAIT_SECONDS)) "$1 to be installed" install_package "${3:-$1}" || fail "$1, which $2, could not be installed: $reason"
 }
 
 # Makes one attempt. The caller retries, because another process may hold apt's locks, or a mirror may be down briefly.

@@ -1,9 +1,10 @@
 /**
- * Builds and pushes images with `docker buildx`, on the machine that runs Pulumi and with the user's own registry logins.
+ * Builds images with `docker buildx`, on the machine that runs Pulumi and with the user's own registry logins.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import * as path from "node:path";
 
+import { reasonOf, UserError } from "../../common/errors";
 import type { Build } from "../compose/translate/builds";
 
 const BUILD_SECONDS = 3600;
@@ -76,25 +77,67 @@ export async function isPushed(image: string): Promise<boolean> {
   return (await docker(["buildx", "imagetools", "inspect", "--raw", image], QUERY_SECONDS)).succeeded;
 }
 
+/** One image to build. */
+export interface BuildRun {
+  /** The first of the services that share the image. */
+  readonly service: string;
+  readonly image: string;
+  readonly build: Build;
+  /** Whether to pull the latest versions of the base images. */
+  readonly pulls: boolean;
+  /** Masks the secrets in the build's output. */
+  readonly hide: (text: string) => string;
+  readonly onProgress: (step: string) => void;
+}
+
+/** Its message ends with the last lines of the build's output. */
+export class BuildError extends Error {
+  public constructor(
+    message: string,
+    /** Whether the engine has Docker's classic image store, which cannot export to a folder. */
+    public readonly lacksOciExporter: boolean,
+  ) {
+    super(message);
+  }
+}
+
+/** Calls `build` for all images at once. @throws UserError that lists those that have failed. */
+export async function allBuilt(
+  subject: string,
+  runs: readonly BuildRun[],
+  build: (run: BuildRun) => Promise<unknown>,
+): Promise<void> {
+  const failures = await Promise.all(
+    runs.map(run =>
+      build(run).then(
+        () => "",
+        (error: unknown) =>
+          `\n  - services.${run.service}.build: ${run.hide(error instanceof BuildError ? error.message : reasonOf(error))}`,
+      ),
+    ),
+  );
+  if (failures.some(Boolean))
+    throw new UserError(`${subject}: a build has failed, so the stack was not changed${failures.join("")}`);
+}
+
+/** Quotes a field of an option such as `--secret`, which buildx reads as CSV. */
+export const csvField = (key: string, value: string): string => `"${key}=${value.replaceAll('"', '""')}"`;
+
 /**
- * Builds an image and pushes it.
- *
- * @param pulls - Whether to pull the latest versions of the base images.
- * @returns An error message with the end of the build's output, or `undefined` on success.
+ * @param destination - The options that say where the image goes.
+ * @throws BuildError
  */
-export async function buildAndPush(
-  image: string,
-  build: Build,
-  pulls: boolean,
-  onLine: (line: string) => void,
-): Promise<string | undefined> {
+export async function runBuild(
+  { image, build, pulls, hide, onProgress }: BuildRun,
+  destination: readonly string[],
+): Promise<void> {
   const { context, dockerfile, args, labels, target, platforms, options } = build;
   const pairs = (flag: string, values: object) =>
     Object.entries(values).map(([key, value]) => `--${flag}=${key}=${value}`);
   // Pass secrets to buildx in environment variables, so that they do not appear in `ps`.
   const env: NodeJS.ProcessEnv = {};
   const secrets = Object.entries(build.secrets).map(([id, secret], i) => {
-    if ("file" in secret) return `--secret=id=${id},"src=${secret.file.replaceAll('"', '""')}"`;
+    if ("file" in secret) return `--secret=id=${id},${csvField("src", secret.file)}`;
     env[`BUILD_SECRET_${i}`] = secret.value;
     return `--secret=id=${id},env=BUILD_SECRET_${i}`;
   });
@@ -102,12 +145,11 @@ export async function buildAndPush(
     [
       "buildx",
       "build",
-      "--push",
+      ...destination,
       // Disable provenance attestations, because they would give each build a different digest even if nothing has
       // changed.
       "--provenance=false",
       "--progress=plain",
-      `--tag=${image}`,
       `--platform=${platforms.join()}`,
       `--file=${"path" in dockerfile ? path.resolve(context, dockerfile.path) : "-"}`,
       ...(target ? [`--target=${target}`] : []),
@@ -119,14 +161,18 @@ export async function buildAndPush(
       context,
     ],
     BUILD_SECONDS,
-    { env, onLine, stdin: "text" in dockerfile ? dockerfile.text : "" },
+    { env, onLine: line => onProgress(hide(line)), stdin: "text" in dockerfile ? dockerfile.text : "" },
   );
-  if (succeeded) return undefined;
+  if (succeeded) return;
+
   const [registry = ""] = image.split("/");
   const why = /^#\d+ (pushing|.*ERROR: failed to push)/m.test(output)
     ? `the registry did not accept ${image}; check \`build.repository\`, and run \`docker login${/[.:]/.test(registry) ? ` ${registry}` : ""}\` with an account that can push${registry === "ghcr.io" ? GHCR_ADVICE : ""}`
     : /docker daemon|docker API/i.test(output.slice(0, 500))
       ? "this machine's Docker engine does not respond; start it"
       : "the build failed; fix the error in its output";
-  return [`${why}:`, ...output.split("\n").slice(-LAST_LINES)].join("\n      | ");
+  throw new BuildError(
+    [`${why}:`, ...output.split("\n").slice(-LAST_LINES)].join("\n      | "),
+    /OCI exporter .*not supported/i.test(output),
+  );
 }

@@ -4,16 +4,19 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise, UserError } from "../../common/errors";
+import { type Fault, raise } from "../../common/errors";
+import { CLUSTER_REPOSITORY, storeRepository } from "../../network/image-store";
+import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
-import { buildAndPush, isPushed, whyNoBuildx } from "./buildx";
+import { allBuilt, type BuildRun, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
 import { likelyPasswordsIn, privateFilesIn, secretsIn } from "./leaks";
+import { storeErrors, Upload } from "./upload";
 
 /** Matches an image repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
 const REPOSITORY = /^[a-z\d][a-z\d.-]*(:\d+)?(\/[a-z\d]([\w.-]*[a-z\d])?)+$/;
@@ -21,6 +24,9 @@ const REPOSITORY = /^[a-z\d][a-z\d.-]*(:\d+)?(\/[a-z\d]([\w.-]*[a-z\d])?)+$/;
 /** The context shared by all image builds of a stack. */
 export interface BuildSettings {
   readonly subject: string;
+  /** The stack's name in the swarm. */
+  readonly stack: string;
+  readonly cluster?: OwnCluster;
   readonly repository: string;
   readonly redeploy: string;
   /** Values that must be masked in the build output. */
@@ -32,68 +38,65 @@ export interface BuildSettings {
   readonly parent: pulumi.Resource;
 }
 
+export interface ProvidedImages {
+  readonly built: string[];
+  /** Set if the images go to the cluster's store, which can happen only once the cluster runs. */
+  readonly upload?: Upload;
+}
+
 /**
- * Writes the names of the built images into both copies of the stack (with real and with masked secrets), and returns
- * the names. Except in a preview, also builds and pushes the images that the registry lacks.
+ * Writes the names of the built images into both copies of the stack (with real and with masked secrets). Except in a
+ * preview, also builds and pushes the images that their registry lacks.
  * @throws UserError if an image cannot be built or pushed.
  */
 export async function provideImages(
   real: Compose,
   shown: Compose,
   building: BuildSettings,
-): Promise<string[]> {
+): Promise<ProvidedImages> {
+  const { subject, repository, deployed, parent } = building;
   const images = nameImages(real, building);
   for (const compose of [real, shown]) setImages(compose, images);
-  await buildMissing(real, images, building);
-  return [...new Set(images.values())];
-}
+  const runs = runsOf(real, images, building);
+  const built = runs.map(({ image }) => image);
 
-async function buildMissing(
-  real: Compose,
-  images: ReadonlyMap<string, string>,
-  building: BuildSettings,
-): Promise<void> {
-  const { subject, deployed, parent } = building;
-  // An image that several services share is named after the first of them.
-  const missing = new Map(
-    [...images]
-      .reverse()
-      .filter(([, image]) => !deployed.includes(`"${image}"`))
-      .map(([name, image]) => [image, name]),
-  );
-  if (missing.size === 0) return;
-  const problem = await whyNoBuildx();
+  const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
+  const problem = changed.length > 0 && (await whyNoBuildx());
   raise(subject, problem ? [{ path: "build", reason: problem }] : []);
+
+  const usesStore = repository === CLUSTER_REPOSITORY;
   if (pulumi.runtime.isDryRun()) {
-    for (const [image, name] of missing)
+    for (const { service, image } of changed)
       void pulumi.log.info(
-        `services.${name}.build: will build ${image}, unless the registry already has it`,
+        `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`,
         parent,
       );
-    return;
+    return { built };
   }
-  const faults = await Promise.all(
-    Object.entries(real.builds).flatMap(([name, build]) => {
-      const image = images.get(name) ?? "";
-      return missing.get(image) === name ? provide(image, name, build, building) : [];
-    }),
-  );
-  const lines = faults.flat().map(({ path, reason }) => `\n  - ${path}: ${reason}`);
-  if (lines.length > 0)
-    throw new UserError(`${subject}: a build has failed, so the stack was not changed${lines.join("")}`);
+  // Unlike a registry, the store can lose a deployed image: with its only droplet.
+  if (usesStore && runs.length > 0) return { built, upload: new Upload(runs, subject, parent) };
+  await allBuilt(subject, changed, run => push(run, parent));
+  return { built };
 }
 
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
 function nameImages(real: Compose, building: BuildSettings): Map<string, string> {
-  const { subject, repository, redeploy, masked, parent } = building;
+  const { subject, stack, cluster, repository, redeploy, masked, parent } = building;
   const { tags, faults } = checkBuilds(real, masked, redeploy, text => void pulumi.log.warn(text, parent));
-  raise(subject, [...repositoryErrors(repository), ...faults]);
-  return new Map([...tags].map(([name, tag]) => [name, `${repository}:${tag}`]));
+  const usesStore = repository === CLUSTER_REPOSITORY;
+  raise(subject, [
+    ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
+    ...faults,
+  ]);
+  const prefix = usesStore ? storeRepository(stack) : repository;
+  return new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`]));
 }
 
 export function repositoryErrors(repository: string): Fault[] {
+  if (repository === CLUSTER_REPOSITORY) return [];
   if (REPOSITORY.test(repository) && repository === repository.toLowerCase()) return [];
-  const reason = "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`";
+  const reason =
+    "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`, or `cluster`";
   return [{ path: "build.repository", reason }];
 }
 
@@ -147,20 +150,28 @@ function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, 
   }
 }
 
-async function provide(image: string, name: string, build: Build, building: BuildSettings): Promise<Fault[]> {
+/** Returns one run for each image, which several services may share. */
+function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: BuildSettings): BuildRun[] {
   const { redeploy, secrets, parent } = building;
-  const path = `services.${name}.build`;
-  if (await isPushed(image)) return [];
-  const values = Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : []));
-  const hide = (text: string) =>
-    [...secrets, ...values]
-      .flatMap(secret => secret.split("\n"))
-      .filter(secret => secret.length >= 4)
-      .reduce((all, secret) => all.replaceAll(secret, HIDDEN), text);
-  const onLine = (line: string) =>
-    void pulumi.log.info(`building ${name}: ${hide(line)}`, parent, undefined, true);
-  const failure = await buildAndPush(image, build, redeploy !== "", onLine);
-  if (failure) return [{ path, reason: hide(failure) }];
-  void pulumi.log.info(`${path}: built and pushed ${image}`, parent);
-  return [];
+  const runs = new Map<string, BuildRun>();
+  for (const [service, build] of Object.entries(real.builds)) {
+    const image = images.get(service) ?? "";
+    const values = Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : []));
+    const hide = (text: string) =>
+      [...secrets, ...values]
+        .flatMap(secret => secret.split("\n"))
+        .filter(secret => secret.length >= 4)
+        .reduce((all, secret) => all.replaceAll(secret, HIDDEN), text);
+    const onProgress = (step: string) =>
+      void pulumi.log.info(`building ${service}: ${step}`, parent, undefined, true);
+    if (!runs.has(image))
+      runs.set(image, { service, image, build, pulls: redeploy !== "", hide, onProgress });
+  }
+  return [...runs.values()];
+}
+
+async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
+  if (await isPushed(run.image)) return;
+  await runBuild(run, ["--push", `--tag=${run.image}`]);
+  void pulumi.log.info(`services.${run.service}.build: built and pushed ${run.image}`, parent);
 }

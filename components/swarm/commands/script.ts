@@ -86,9 +86,12 @@ export interface Inputs {
     readonly RECONCILE: string;
     readonly KNOWN: string;
     readonly IMAGE_DAYS?: number;
+    readonly STORE_PORT?: number;
     readonly PATHS?: string;
   } & Partial<ServerFiles>;
   readonly "image-cleanup": { readonly IMAGE_DAYS: number };
+  readonly "image-store": { readonly ROLE: string; readonly ADDRESS: string; readonly STORE_PORT: number };
+  readonly "sync-images": Readonly<Record<string, never>>;
   readonly "clean-images": { readonly DAYS: number };
   readonly members: { readonly CLUSTER: string; readonly ASKED: string; readonly JOIN_SECONDS: number };
   readonly "reconcile-pool": {
@@ -238,6 +241,8 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   "unlock-key": "python3",
   join: "bash",
   "image-cleanup": "bash",
+  "image-store": "bash",
+  "sync-images": "python3",
   "clean-images": "python3",
   "take-snapshots": "python3",
   members: "python3",

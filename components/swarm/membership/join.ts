@@ -70,6 +70,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
             RECONCILE: settings.reconcile,
             ...membership,
             ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
+            ...(settings.ports.store ? { STORE_PORT: settings.ports.store } : {}),
             ...files,
           } satisfies Inputs["join"]);
         }),

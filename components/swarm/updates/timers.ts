@@ -24,6 +24,7 @@ export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.R
     : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]);
   return [
     ...imageCleanupOf(args),
+    imageStoreOf(args),
     {
       argument: "volumeBackups",
       script: "volume-backups",
@@ -67,6 +68,20 @@ function versionOf(
       .all([ssh.privateKey, text])
       .apply(([key, known]) => createHmac("sha256", key).update(known).digest("hex").slice(0, 12)),
   );
+}
+
+function imageStoreOf({ settings }: ResolvedSwarmArgs): NodeSetting {
+  const { store: STORE_PORT = 0 } = settings.ports;
+  return {
+    argument: "imageStore",
+    script: "image-store",
+    stdin: ({ role, host }) =>
+      host.apply(({ privateAddress }) =>
+        input({ ROLE: role, ADDRESS: privateAddress, STORE_PORT } satisfies Inputs["image-store"]),
+      ),
+    version: STORE_PORT ? SCRIPTS_VERSION : OFF,
+    initial: () => OFF,
+  };
 }
 
 function imageCleanupOf({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSetting[] {

@@ -29,6 +29,7 @@ import { GUIDES } from "./guides";
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { CLOUD_INITS, HOSTS } from "./hosts";
 import { IMAGE_CLEANUP } from "./image-cleanup";
+import { IMAGE_STORE } from "./image-store";
 import { INGRESS_SCENARIOS } from "./ingress";
 import { STRUCK } from "./injected";
 import { INSTALLED } from "./installed";
@@ -142,6 +143,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,
+  ...inParts(IMAGE_STORE, 1),
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,

@@ -18,6 +18,7 @@ from typing import Optional
 from deploy.console import Console
 from model.exposure import Exposure
 from model.spec import ServiceSpec
+from shared.locks import try_lock
 from shared.progress import wait_until
 
 # The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.
@@ -144,11 +145,3 @@ def claims_of_others() -> tuple[Mapping[str, str], Sequence[Exposure]]:
                 volumes.update(dict.fromkeys(claimed["volumes"], path.parent.name))
                 exposures += [Exposure(**fields) for fields in claimed["exposures"]]
     return volumes, exposures
-
-
-def try_lock(descriptor: int, kind: int = fcntl.LOCK_EX) -> bool:
-    try:
-        fcntl.flock(descriptor, kind | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True

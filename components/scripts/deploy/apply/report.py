@@ -14,6 +14,7 @@ from deploy.apply.ports import describe, how_to_bind
 from deploy.console import Console
 from deploy.inspect.health import health_check_of, pull_error
 from deploy.plan.pre_start import has_run_other_steps
+from images import PREFIX
 from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.traefik import Route, urls_of
@@ -109,6 +110,12 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
 
 
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
+    if task.template.image.startswith(PREFIX):
+        return (
+            f"The node could not pull from the cluster's image store ({pull_error(task) or task.error})."
+            " `digitalocean-swarm status` reports a full disk or a lost image."
+        )
+
     logins = console.setting("registries")
     private = f"If the image is private, give the stack a login in `{logins}` or `dockerConfig`."
     # Since Docker 29.7, the task's own error is that of the pull, and has been printed.

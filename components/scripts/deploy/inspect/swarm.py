@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from client.inspect import inspect_networks, list_objects
 from deploy.model.request import CONTENT_KINDS, Request
+from images import PORT, store
 from model.swarm import ContentKind, Swarm
 
 
@@ -33,6 +34,7 @@ def reserved_ports(swarm: Swarm) -> Mapping[str, str]:
     return {
         **{f"{address.rpartition(':')[2]}/tcp": "the swarm's managers" for address in addresses},
         f"{swarm.data_path_port}/udp": "the swarm's overlay networks",
+        **({f"{PORT}/tcp": "the image store"} if store.is_installed() else {}),
         # The last field of SSH_CONNECTION is the server port of this SSH session.
         f"{os.environ.get('SSH_CONNECTION', '22').split()[-1]}/tcp": "SSH",
     }

@@ -17,6 +17,7 @@ from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Content, Notice
 from deploy.plan.templates import escape_service, escape_volume
 from deploy.plan.translate import networks_of
+from images import PREFIX
 from model.hashing import HASH_LENGTH, hash_of
 from model.service import Service
 from model.swarm import ContentKind, Swarm
@@ -56,7 +57,12 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
         before = running.get(request.scoped(key))
         deployed = deployed_image(before, tag)
         lookup = lookups.get(tag, Lookup()) if tag in again or not deployed else Lookup()
-        if lookup.error and tag in request.built:
+        if lookup.error and tag in request.built and tag.startswith(PREFIX):
+            refusals.append(
+                f"services.{key}.build: the image store has not returned {tag} ({lookup.error}). Run `pulumi"
+                " up` again, and see `journalctl --unit 'digitalocean-swarm-store-*'` on the first manager"
+            )
+        elif lookup.error and tag in request.built:
             refusals.append(
                 f"services.{key}.build: {tag} was pushed, but the nodes cannot pull it. The registry"
                 f" responds: {lookup.error}. If the repository is private, give the stack a login that may"
@@ -155,9 +161,11 @@ def is_redeployed(request: Request, running: Mapping[str, Service]) -> bool:
 def looked_up_again(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
     """Returns the tags that this deployment moves, for all services that have them."""
     is_all, services = is_redeployed(request, running), request.compose["services"].items()
-    return frozenset(
-        own["image"] for key, own in services if is_all or request.release_of(key).get("always_pull")
-    )
+    moved = {
+        service["image"] for key, service in services if is_all or request.release_of(key).get("always_pull")
+    }
+    # The store may have lost an image, and its rebuild can have another digest.
+    return frozenset(moved | {tag for tag in request.built if tag.startswith(PREFIX)})
 
 
 def deployed_image(service: Optional[Service], tag: str) -> str:

@@ -1,0 +1,140 @@
+"""Receives images over SSH. components/stack/build/store.ts sends one request on each line, as JSON, and
+reads one response for each. The request `layer` gets a second response, after the layer's bytes."""
+
+import base64
+import gzip
+import json
+import os
+import signal
+import sys
+import zlib
+from collections.abc import Callable, Iterator, Sequence
+from io import BufferedReader
+
+from images import DIGEST, REPOSITORY, TAG, StoreError, store
+from images.usage import images_in_use
+from shared.engine import EngineError, Json
+
+# A laptop that goes to sleep does not close its connection. Between two requests, it may run a build.
+TRANSFER_SECONDS = 120
+REQUEST_SECONDS = 2 * 3600
+
+
+class Upload:
+    def __init__(self, source: BufferedReader) -> None:
+        self.source = source
+        # The layers that this upload has added, and the bytes that the engine will need for them.
+        self.added: list[str] = []
+        self.engine_bytes = 0
+
+    def lacks_images(self, names: Sequence[str]) -> Json:
+        if not all(map(use_image, names)):
+            fetch_deployed(names)
+        return {"missing": [name for name in names if not use_image(name)]}
+
+    def lacks_layers(self, names: Sequence[str]) -> Json:
+        return {"missing": [name for name in names if not store.digest_of(name)]}
+
+    def layer(self, diff_id: str, digest: str, size: int) -> Json:
+        store.checked(diff_id, DIGEST)
+        blob = store.PartialBlob(digest)
+        # containerd keeps a compressed and an unpacked copy.
+        self.require_room(3 * size - blob.size)
+        respond({"offset": blob.size})
+        blob.complete(self.chunks(size - blob.size), resumes=True)
+
+        signal.alarm(REQUEST_SECONDS)
+        with gzip.open(store.blob_path(digest)) as content:
+            found, unpacked = store.hash_of(content)
+        if found != diff_id:
+            raise StoreError(f"the layer {digest} does not have the content that its image names")
+        if not store.digest_of(diff_id):
+            self.added.append(digest)
+        self.engine_bytes += size + unpacked
+        self.require_room(0)
+        store.link(diff_id, digest)
+        return {}
+
+    def chunks(self, size: int) -> Iterator[bytes]:
+        signal.alarm(TRANSFER_SECONDS)
+        for chunk in store.chunks_of(self.source, size):
+            signal.alarm(TRANSFER_SECONDS)
+            yield chunk
+
+    def require_room(self, size: int) -> None:
+        """Deletes the layers of a refused upload, which a second attempt would otherwise not count."""
+        try:
+            store.require_room(self.engine_bytes + size)
+        except StoreError:
+            for digest in self.added:
+                store.blob_path(digest).unlink()
+            raise
+
+    def image(self, name: str, config: str) -> Json:
+        """Writes the manifest, for the layers as this store has compressed them."""
+        store.checked(name, f"{REPOSITORY}:{TAG}")
+        content = base64.b64decode(config)
+        layers = [store.digest_of(diff_id) for diff_id in json.loads(content)["rootfs"]["diff_ids"]]
+        if not all(layers):
+            raise StoreError(f"a layer of {name} is missing. Run `pulumi up` again")
+
+        manifest = {
+            "schemaVersion": 2,
+            "mediaType": store.MANIFEST_TYPE,
+            "config": descriptor("config.v1+json", store.add_bytes(content)),
+            "layers": [descriptor("layer.v1.tar+gzip", layer) for layer in layers if layer],
+        }
+        digest = store.add_bytes(json.dumps(manifest).encode())
+        store.mark_used(digest)
+        store.link(name, digest)
+        return {}
+
+
+def use_image(name: str) -> bool:
+    digest = store.digest_of(name)
+    if not (digest and store.has_image(digest)):
+        return False
+    store.mark_used(digest)
+    return True
+
+
+def fetch_deployed(names: Sequence[str]) -> None:
+    """Another manager may have an image that the swarm runs. A rebuild could have another digest."""
+    if deployed := [image for image in images_in_use() if image.name in names]:
+        # Most uploads do not need the HTTP client, which is slow to load.
+        from images.sync import fetch_all
+
+        fetch_all(deployed)
+
+
+def descriptor(kind: str, digest: str) -> Json:
+    size = os.path.getsize(store.blob_path(digest))
+    return {"mediaType": f"application/vnd.oci.image.{kind}", "digest": digest, "size": size}
+
+
+def respond(response: Json) -> None:
+    print(json.dumps(response), flush=True)
+
+
+def main() -> None:
+    store.keep_files("image store")
+    with open(sys.stdin.fileno(), "rb") as source:
+        upload = Upload(source)
+        handlers: dict[str, Callable[..., Json]] = {
+            "lacks-images": upload.lacks_images,
+            "lacks-layers": upload.lacks_layers,
+            "layer": upload.layer,
+            "image": upload.image,
+        }
+        signal.alarm(REQUEST_SECONDS)
+        for line in source:
+            signal.alarm(REQUEST_SECONDS)
+            request = json.loads(line)
+            respond(handlers[request.pop("action")](**request))
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (EngineError, EOFError, OSError, StoreError, zlib.error) as error:
+        sys.exit(str(error))

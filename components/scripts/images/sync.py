@@ -1,0 +1,117 @@
+"""Gives this manager the images that the swarm needs, and deletes the others. Runs each minute."""
+
+import time
+from collections.abc import Collection
+from http.client import HTTPException
+
+from images import StoreError, peers, store
+from images.usage import Image, images_in_use
+from shared.engine import Json
+from shared.progress import say, wait_until
+
+# How long a file stays after its last use. An uploaded image is unused until its deployment sends it.
+UNUSED_SECONDS = 2 * 3600
+SECOND_COPY_SECONDS = 180
+# A manager that has just joined may not listen yet.
+UNREACHABLE_SECONDS = 10
+
+
+def sync(node: str) -> None:
+    started = time.time()
+    images = images_in_use(with_previous=True)
+    for image in images:
+        store.mark_used(image.digest)
+    store.delete_unused(since=started - UNUSED_SECONDS)
+    for image, error in fetch_all(images).items():
+        say(node, f"lacks {image.name}: {error}")
+
+
+def fetch_all(images: Collection[Image]) -> dict[Image, str]:
+    """Returns why each image that is still missing could not be fetched."""
+    missing = [
+        image for image in images if not (store.has_image(image.digest) and store.digest_of(image.name))
+    ]
+    managers = peers.other_managers() if missing else []
+    errors = {}
+    store.keep_files("image store")
+    for image in missing:
+        try:
+            fetch(managers, image)
+        except (HTTPException, OSError, StoreError) as error:
+            errors[image] = str(error)
+    return errors
+
+
+def fetch(managers: list[str], image: Image) -> None:
+    if not store.blob_path(image.digest).exists():
+        fetch_blob(managers, image.digest)
+    config, *layers = store.parts_of(image.digest)
+    for part in (config, *layers):
+        if not store.has_part(part):
+            fetch_blob(managers, part["digest"])
+
+    for diff_id, layer in zip(store.read_json(config["digest"])["rootfs"]["diff_ids"], layers):
+        if not store.digest_of(diff_id):
+            store.link(diff_id, layer["digest"])
+    store.mark_used(image.digest)
+    # The name may belong to a newer build of the same sources.
+    named = store.digest_of(image.name)
+    if not (named and store.has_image(named)):
+        store.link(image.name, image.digest)
+
+
+def fetch_blob(managers: list[str], digest: str) -> None:
+    response = peers.request(managers, "GET", f"/blobs/{digest}")
+    if response is None:
+        raise StoreError("no reachable manager has it")
+    with response:
+        size = int(response.headers["Content-Length"])
+        store.require_room(size)
+        store.PartialBlob(digest).complete(store.chunks_of(response, size))
+
+
+def await_second_copy(who: str, images: Collection[Image]) -> str:
+    """With several managers, waits until another one has each image. Returns a warning if none has."""
+    managers = peers.other_managers() if images else []
+    single = set(images) if managers else set()
+    started = time.monotonic()
+
+    def is_decided() -> bool:
+        reachable = list(managers)
+        single.difference_update([image for image in single if peers.has_image(reachable, image.digest)])
+        if single:
+            peers.wake(reachable)
+            time.sleep(0.4)
+        return not single or (not reachable and time.monotonic() - started > UNREACHABLE_SECONDS)
+
+    wait_until(who, SECOND_COPY_SECONDS, "a second manager to copy the images", is_decided)
+    if not single:
+        return ""
+    return (
+        f"only the first manager has {', '.join(sorted(image.name for image in single))}, so its loss would"
+        " need a new build. The other managers try to copy it each minute, and `journalctl --unit"
+        " digitalocean-swarm-store-sync` on them says why that fails"
+    )
+
+
+def share_images(who: str) -> None:
+    """Runs on the first manager when the members have changed."""
+    if not store.is_installed():
+        return
+    images = images_in_use()
+    errors = fetch_all(images)
+    for image, error in errors.items():
+        say(who, f"warning: the first manager lacks {image.name} ({error}): see `digitalocean-swarm status`")
+    if warning := await_second_copy(who, images - errors.keys()):
+        say(who, f"warning: {warning}")
+
+
+def images_in_the_way(leaving: Json) -> str:
+    """Copies a leaving manager's images to this one. Returns why it must stay, if that fails."""
+    address = (leaving.get("ManagerStatus") or {}).get("Addr", "").rpartition(":")[0]
+    if not (address and store.is_installed()):
+        return ""
+    for image, error in fetch_all(images_in_use(with_previous=True)).items():
+        if peers.has_image([address], image.digest):
+            return f"its image {image.name} could not be copied: {error}. Then run 'pulumi up' again"
+    return ""

@@ -1,0 +1,34 @@
+"""Finds the store's images that the swarm needs."""
+
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from images import REFERENCE
+from shared.engine import Json, ask
+from shared.progress import retry
+from shared.service_labels import DOCKER_IMAGE_LABEL, IMAGE_LABEL
+
+
+class Image(NamedTuple):
+    # REPOSITORY:TAG
+    name: str
+    digest: str
+
+
+def images_in(references: Iterable[str]) -> set[Image]:
+    return {Image(*found.groups()) for found in map(REFERENCE.fullmatch, references) if found}
+
+
+def images_in_use(with_previous: bool = False) -> set[Image]:
+    """Fails without a leader. with_previous: also those that a rollback would need."""
+    services = retry("image store", lambda: ask("GET", "/services"))
+    keys = ("Spec", "PreviousSpec") if with_previous else ("Spec",)
+    specs = [service[key] for service in services for key in keys if key in service]
+    return images_in(reference for spec in specs for reference in references_of(spec))
+
+
+def references_of(spec: Json) -> Iterator[str]:
+    yield (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image", "")
+    # A service keeps its reference if a new tag has the same digest. The next deployment asks for that tag.
+    labels = spec.get("Labels") or {}
+    yield f"{labels.get(IMAGE_LABEL, '')}@{labels.get(DOCKER_IMAGE_LABEL, '').partition('@')[2]}"

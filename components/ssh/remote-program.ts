@@ -1,0 +1,106 @@
+/** Runs a program on a host with the system's `ssh`, for work that a Command cannot do. */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+import { createInterface } from "node:readline";
+import type { Writable } from "node:stream";
+
+import { writeClientFiles } from "./client-files";
+
+/** The exit status of ssh if it could not connect or lost the connection. */
+export const NO_CONNECTION = 255;
+const ALIAS = "manager";
+
+interface Endpoint {
+  readonly host: string;
+  readonly port?: number;
+  readonly user?: string;
+  readonly privateKey?: string;
+  readonly hostKey?: string;
+}
+
+/** The connection of a Command. */
+export interface Login extends Endpoint {
+  readonly proxy?: Endpoint;
+}
+
+export class RemoteError extends Error {
+  public constructor(
+    message: string,
+    /** The exit status, or `null` after a timeout. */
+    public readonly code: number | null,
+  ) {
+    super(message);
+  }
+}
+
+/** A running program that responds with one line of JSON at a time. */
+export class RemoteProgram {
+  private readonly child: ChildProcessWithoutNullStreams;
+  private readonly lines: AsyncIterator<string, undefined>;
+  private readonly exit: Promise<RemoteError>;
+  private readonly dir = mkdtempSync(path.join(tmpdir(), "swarm-ssh-"));
+
+  /** @param command - A line for the login shell. */
+  public constructor({ proxy, ...login }: Login, command: string) {
+    process.once("exit", this.close);
+    const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };
+    const config = writeClientFiles(
+      this.dir,
+      { ...withDefaults(login), bastion: proxy && withDefaults(proxy) },
+      [host],
+    );
+    this.child = spawn("ssh", ["-F", config, ALIAS, command], { env: process.env });
+    // The exit status says why a write has failed.
+    this.child.stdin.on("error", () => undefined);
+    this.lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
+
+    let stderr = "";
+    this.child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-2000)));
+    this.exit = new Promise(resolve => {
+      this.child.on("error", error => resolve(new RemoteError(error.message, null)));
+      this.child.on("close", code =>
+        resolve(new RemoteError(stderr.trim() || "the connection was lost", code)),
+      );
+    });
+  }
+
+  public get stdin(): Writable {
+    return this.child.stdin;
+  }
+
+  /** @throws RemoteError if the program exits or is silent for that long. */
+  public async response<Response>(seconds: number): Promise<Response> {
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise<never>((_, reject) => {
+      timer = setTimeout(
+        () => reject(new RemoteError(`it did not respond within ${seconds} s`, null)),
+        seconds * 1000,
+      );
+    });
+    const line = await Promise.race([this.nextLine(), timeout]).finally(() => clearTimeout(timer));
+    // The keys are not needed after the login, and a killed process could not remove them.
+    rmSync(this.dir, { recursive: true, force: true });
+    return JSON.parse(line) as Response;
+  }
+
+  public readonly close = (): void => {
+    process.off("exit", this.close);
+    rmSync(this.dir, { recursive: true, force: true });
+    this.child.kill();
+    // The connection to a bastion may hold these open.
+    for (const stream of this.child.stdio) stream?.destroy();
+  };
+
+  /** Skips what the host's ~/.bashrc prints. */
+  private async nextLine(): Promise<string> {
+    const { value } = await this.lines.next();
+    if (value === undefined) throw await this.exit;
+    return /\{["}].*/.exec(value)?.[0] ?? this.nextLine();
+  }
+}
+
+function withDefaults({ host, port = 22, user = "root", privateKey = "", hostKey }: Endpoint) {
+  return { host, port, user, privateKey, hostKey };
+}

@@ -1,0 +1,109 @@
+/** A connection to the image store of a cluster's first manager. scripts/images/receive.py is its other end. */
+import { createReadStream } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { STORE_PREFIX } from "../../network/image-store";
+import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
+import type { ExportedImage, LayerFile } from "./exported";
+
+const SCRIPTS = "/usr/local/lib/digitalocean-swarm-store";
+const NO_STORE =
+  "the cluster has no image store. Set its `imageStore` to true, and run its `pulumi up` first";
+/** A reserved IP needs a moment to reach a new droplet. */
+const CONNECT_SECONDS = 60;
+/** The manager may first copy an image from another one, or check a large layer. */
+const RESPONSE_SECONDS = 900;
+
+const nameOf = (image: string): string => image.slice(STORE_PREFIX.length);
+
+export class Store {
+  private constructor(
+    private readonly program: RemoteProgram,
+    /** The images that it did not have at the login. */
+    public readonly missing: readonly string[],
+  ) {}
+
+  /** Logs in, and asks for these images. @throws RemoteError */
+  public static async open(login: Login, images: readonly string[]): Promise<Store> {
+    const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
+    const command = `cd ${SCRIPTS} 2>/dev/null || { echo '${NO_STORE}' >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
+    const deadline = Date.now() + CONNECT_SECONDS * 1000;
+    for (;;) {
+      const program = new RemoteProgram(login, command);
+      try {
+        const { missing } = await request(program, { action: "lacks-images", names: images.map(nameOf) });
+        return new Store(
+          program,
+          missing.map(name => STORE_PREFIX + name),
+        );
+      } catch (error) {
+        program.close();
+        if (!(error instanceof RemoteError && error.code === NO_CONNECTION) || Date.now() > deadline)
+          throw error;
+        await sleep(2000);
+      }
+    }
+  }
+
+  /** Sends the layers that the store lacks, and then the config. @returns the number of bytes sent. */
+  public async send(
+    image: string,
+    exported: ExportedImage,
+    onProgress: (done: number, total: number) => void,
+  ): Promise<number> {
+    const { missing } = await request(this.program, {
+      action: "lacks-layers",
+      names: [...exported.layers.keys()],
+    });
+    const layers = [];
+    for (const [diffId, compress] of exported.layers)
+      if (missing.includes(diffId)) layers.push({ diffId, ...(await compress()) });
+
+    const total = layers.reduce((sum, { size }) => sum + size, 0);
+    let resumed = 0;
+    let sent = 0;
+    for (const { diffId, ...layer } of layers) {
+      const { digest, size } = layer;
+      const { offset } = await request<{ offset: number }>(this.program, {
+        action: "layer",
+        diff_id: diffId,
+        digest,
+        size,
+      });
+      resumed += offset;
+      await this.sendBytes(layer, offset, bytes => {
+        sent += bytes;
+        onProgress(resumed + sent, total);
+      });
+    }
+    await request(this.program, {
+      action: "image",
+      name: nameOf(image),
+      config: exported.config.toString("base64"),
+    });
+    return sent + exported.config.length;
+  }
+
+  public close(): void {
+    this.program.close();
+  }
+
+  /** ssh ends a connection that is dead, and the manager one that is silent. */
+  private async sendBytes(
+    { file }: LayerFile,
+    start: number,
+    onSent: (bytes: number) => void,
+  ): Promise<void> {
+    for await (const chunk of createReadStream(file, { start }) as AsyncIterable<Buffer>) {
+      // After a failed write, the missing response says why.
+      if (await new Promise(resolve => this.program.stdin.write(chunk, resolve))) break;
+      onSent(chunk.length);
+    }
+    await this.program.response(RESPONSE_SECONDS);
+  }
+}
+
+function request<Response = { missing: string[] }>(program: RemoteProgram, body: object): Promise<Response> {
+  program.stdin.write(`${JSON.stringify(body)}\n`);
+  return program.response(RESPONSE_SECONDS);
+}

@@ -1,0 +1,98 @@
+/** Builds the images that the cluster's image store lacks, and sends them. */
+import { spawnSync } from "node:child_process";
+
+import * as pulumi from "@pulumi/pulumi";
+
+import { type Fault, reasonOf, UserError } from "../../common/errors";
+import type { OwnCluster } from "../../ssh/access";
+import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
+import type { Compose } from "../compose/compose";
+import { allBuilt, type BuildRun } from "./buildx";
+import { buildAndExport, cacheFolder, type ExportedImage } from "./exported";
+import { Store } from "./store";
+
+const PROGRESS_MS = 2000;
+
+/** Returns the validation errors of a stack with `build.repository: cluster`. */
+export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): Fault[] {
+  const faults = Object.entries(builds)
+    .filter(([, { platforms }]) => platforms.length > 1)
+    .map(([name]) => ({
+      path: `services.${name}.build.platforms`,
+      reason: "the cluster's image store takes one platform; keep only linux/amd64, or use a registry",
+    }));
+  const path = "build.repository";
+  if (cluster && !cluster.ports.store)
+    faults.push({ path, reason: "`cluster` needs the cluster's `imageStore: true`" });
+  if (spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error)
+    faults.push({ path, reason: "`cluster` sends images with `ssh`; install OpenSSH's client" });
+  return faults;
+}
+
+export class Upload {
+  private readonly builds = new Map<BuildRun, Promise<ExportedImage>>();
+
+  public constructor(
+    private readonly runs: readonly BuildRun[],
+    private readonly subject: string,
+    private readonly parent: pulumi.Resource,
+  ) {}
+
+  /** Starts the builds of a new stack, while its droplets boot. `send` reports their errors. */
+  public startBuilds(): void {
+    void Promise.allSettled(this.runs.map(run => this.build(run)));
+  }
+
+  /** @throws UserError if an image cannot be built or sent. */
+  public async send(login: Login): Promise<void> {
+    let store: Store | undefined;
+    try {
+      store = await Store.open(
+        login,
+        this.runs.map(({ image }) => image),
+      );
+      const { missing } = store;
+      const runs = this.runs.filter(({ image }) => missing.includes(image));
+      await allBuilt(this.subject, runs, run => this.build(run));
+      for (const run of runs) await this.sendImage(store, run);
+    } catch (error) {
+      if (error instanceof UserError) throw error;
+      const isCut = error instanceof RemoteError && [NO_CONNECTION, null].includes(error.code);
+      const advice = store
+        ? ". The next `pulumi up` resumes the upload"
+        : ". Check that the manager is on, and that `firewall.sshFrom` has your address. If its host key is unknown, set `hostKey`";
+      throw new UserError(
+        `${this.subject}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isCut ? advice : ""}`,
+      );
+    } finally {
+      store?.close();
+    }
+  }
+
+  private build(run: BuildRun): Promise<ExportedImage> {
+    const folder = cacheFolder(process.cwd(), pulumi.getStack(), this.subject, run.service);
+    const building = this.builds.get(run) ?? buildAndExport(run, folder);
+    this.builds.set(run, building);
+    return building;
+  }
+
+  private async sendImage(store: Store, run: BuildRun): Promise<void> {
+    let shownAt = 0;
+    const bytes = await store.send(run.image, await this.build(run), (done, total) => {
+      if (Date.now() - shownAt < PROGRESS_MS) return;
+      shownAt = Date.now();
+      void pulumi.log.info(
+        `sending ${run.service}: ${megabytes(done)} of ${megabytes(total)}`,
+        this.parent,
+        undefined,
+        true,
+      );
+    });
+    void pulumi.log.info(
+      `services.${run.service}.build: built ${run.image}, and sent ${megabytes(bytes)}`,
+      this.parent,
+    );
+  }
+}
+
+const megabytes = (bytes: number): string => `${(Math.ceil(bytes / 1e5) / 10).toFixed(1)} MB`;
