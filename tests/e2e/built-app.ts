@@ -74,7 +74,7 @@ export class BuiltApp {
   }
 
   /** Runs both clean-ups of a manager, as if some hours had passed. */
-  public async cleanUp(node: Pick<OutputNode, "hostname">): Promise<void> {
+  public async cleanUp(node: OutputNode): Promise<void> {
     await must(
       this.world,
       node,

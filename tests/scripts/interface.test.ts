@@ -167,6 +167,7 @@ const EVERYTHING = {
   maintenance: "spring",
   alerts: { url: "https://hc.example/ping/1" },
   volumeBackups: VOLUME_BACKUPS,
+  imageStore: true,
   firewall: { sshFrom: ["192.0.2.7/32"], dockerApiFrom: ["192.0.2.0/24"] },
   swarm: {
     reconcile: "1",
@@ -187,6 +188,7 @@ const OTHERS: ScriptName[] = [
   "take-volume-backups",
   "every-minute",
   "clean-images",
+  "sync-images",
   "image-cleanup",
   "update-host",
   "unlock",
