@@ -115,12 +115,14 @@ export class Outside {
       pidfile: `/run/${store}-engine.pid`,
       "exec-root": `/run/${store}-engine`,
       "data-root": `/var/lib/docker/${store}-engine`,
-      "containerd-namespace": `${store}-engine`,
+      containerd: `/run/${store}-runtime/socket`,
       iptables: false,
       features: { "containerd-snapshotter": store === "containerd" },
     };
     await this.run(`set -e; [ ! -S ${socket} ] || exit 0
       echo '${JSON.stringify(settings)}' >/run/${store}.json
+      # Layers cannot be on the droplet's root, which is an overlay itself.
+      systemd-run --service-type notify containerd --root /var/lib/docker/${store}-runtime --state /run/${store}-runtime --address ${settings.containerd}
       systemd-run --service-type notify dockerd --config-file /run/${store}.json
       docker save lab/workload:1 | docker --host unix://${socket} load`);
     return { ...this.env, DOCKER_HOST: String(this.env.DOCKER_HOST).replace("/run/docker.sock", socket) };
