@@ -41,12 +41,14 @@ function* serviceRefusals(
     if (key in deploy && mode.endsWith("-job")) yield `deploy.${key}: a job has no updates; remove it`;
   if (replicas === 0) return;
   for (const constraint of placement.constraints ?? [])
-    if (
-      /role\s*(==\s*worker|!=\s*manager)|(labels\.(?!digitalocean-swarm)\S+|hostname|\.id)\s*==|==\s*aarch64/.test(
+    if (/==\s*aarch64/.test(constraint))
+      yield `deploy.placement.constraints: no droplet has ${constraint}; remove that constraint or \`platform\``;
+    else if (
+      /role\s*(==\s*worker|!=\s*manager)|(labels\.(?!digitalocean-swarm)\S+|hostname|\.id)\s*==/.test(
         constraint,
       )
     )
-      yield `deploy.placement.constraints: the only node lacks ${constraint}; remove that constraint or \`platform\`, or add such a node`;
+      yield `deploy.placement.constraints: the only node lacks ${constraint}; remove that constraint, or add such a node`;
   if (placement.max_replicas_per_node && placement.max_replicas_per_node < replicas)
     yield "deploy.placement.max_replicas_per_node: one node has no room for all replicas; raise the limit, or lower `replicas`";
   const reserved = resources?.reservations ?? {};

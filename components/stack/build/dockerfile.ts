@@ -11,6 +11,9 @@ import { isFolder, isInside, unlessUnreadable } from "../compose/translate/folde
 import { own } from "../compose/tree";
 import { isIgnored } from "./context";
 
+/** Stands for `$BUILDARCH`, which differs between the machines of a team. */
+export const BUILDER_ARCHITECTURE = "builder";
+
 /** A local file or folder, and its path in a stage. Both are absolute. */
 export interface Copy {
   readonly from: string;
@@ -21,6 +24,8 @@ export interface Stage {
   name: string;
   /** The image from which this stage or its first ancestor starts. */
   base: string;
+  /** The `--platform` with which `base` is pulled; empty if there is none. */
+  platform: string;
   workdir: string;
   copies: Copy[];
   /** The copies of the stages from which this one takes files, such as a compiler's input. */
@@ -32,9 +37,10 @@ export interface Stage {
   entrypoint?: string;
 }
 
-const emptyStage = (base = ""): Stage => ({
+const emptyStage = (base = "", platform = ""): Stage => ({
   name: "",
   base,
+  platform,
   workdir: "/",
   copies: [],
   inputs: [],
@@ -46,7 +52,7 @@ const emptyStage = (base = ""): Stage => ({
 /** Returns the stages of a build's Dockerfile; none if it cannot be read. */
 export function stagesOf(build: Build): Stage[] {
   const stages: Stage[] = [];
-  const preamble = emptyStage();
+  const preamble: Stage = { ...emptyStage(), args: platformArgs(build) };
   const find = (name = "") =>
     stages.find((stage, i) => [stage.name || undefined, String(i)].includes(name.toLowerCase()));
   for (const line of instructionsOf(build)) {
@@ -54,15 +60,19 @@ export function stagesOf(build: Build): Stage[] {
     const [, keyword = "", flags = "", rest = ""] = /^(\w+)\s+((?:--\S+\s+)*)(.*)/.exec(line) ?? [];
     const lookUp = (name: string) =>
       own({ ...preamble.args, ...stage.args, ...build.args, ...stage.environment }, name) ?? "";
-    const words = wordsOf(rest).map(word => interpolate(word, lookUp).replaceAll("\0", ""));
+    const expand = (text: string) =>
+      wordsOf(text).map(word => interpolate(word, lookUp).replaceAll("\0", ""));
+    const words = expand(rest);
     const [first = ""] = words;
     switch (keyword.toUpperCase()) {
-      case "FROM":
+      case "FROM": {
+        const [platform] = expand(/--platform=(\S+)/.exec(flags)?.[1] ?? "");
         stages.push({
-          ...structuredClone(find(first) ?? emptyStage(first)),
+          ...structuredClone(find(first) ?? emptyStage(first, platform)),
           name: words[2]?.toLowerCase() ?? "",
         });
         break;
+      }
       case "ARG":
         Object.assign(stage.args, pairsOf(words));
         break;
@@ -107,6 +117,16 @@ export function destinationsOf(local: string, build: Build, copies: readonly Cop
   return copies
     .filter(({ from }) => isInside(local, from))
     .map(({ from, to }) => path.join(to, path.relative(from, local)));
+}
+
+/** https://docs.docker.com/reference/dockerfile/#automatic-platform-args-in-the-global-scope */
+function platformArgs({ platforms: [target = ""] }: Build): Record<string, string> {
+  return {
+    BUILDPLATFORM: `linux/${BUILDER_ARCHITECTURE}`,
+    BUILDARCH: BUILDER_ARCHITECTURE,
+    TARGETPLATFORM: target,
+    TARGETARCH: target.split("/")[1] ?? "",
+  };
 }
 
 function instructionsOf({ context, dockerfile }: Build): string[] {

@@ -16,6 +16,7 @@ import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
 import { likelyPasswordsIn, privateFilesIn, secretsIn } from "./leaks";
+import { platformWarnings } from "./platform";
 import { storeErrors, Upload } from "./upload";
 
 /** Matches an image repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
@@ -118,6 +119,7 @@ export function checkBuilds(
       for (const warning of [
         ...likelyPasswordsIn(name, build, real),
         ...privateFilesIn(name, build, entries, real),
+        ...platformWarnings(name, build),
       ])
         warn(warning);
     } catch (error) {

@@ -93,6 +93,13 @@ export async function pulledImages(stack: DirectStack, outside: Outside): Promis
   await assertStatus(stack, "a", 200);
 }
 
+/** The kernel refuses an unknown format as it does a foreign program, which this machine might emulate. */
+export async function foreignProgram(stack: DirectStack, outside: Outside): Promise<void> {
+  const image = await build(stack, outside, "1", "RUN echo unknown >/program && chmod +x /program");
+  const services = { a: { image, entrypoint: ["/program"], restart: "always" } };
+  assert.match(await stack.fails({ services }, login(outside)), /built for another architecture/);
+}
+
 /** The init script takes longer than the health check allows. */
 export async function longInit(stack: DirectStack): Promise<void> {
   const a = {

@@ -76,6 +76,7 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     digest: stack => images.sameDigest(stack, outside),
     hidden: stack => images.hiddenFiles(stack, outside),
     pulled: stack => images.pulledImages(stack, outside),
+    foreign: stack => images.foreignProgram(stack, outside),
     "long-init": images.longInit,
   });
   await tasks.laterFailures(new DirectStack(world, "later"), await outside.visitorEnvironment());

@@ -75,6 +75,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
             )
         log = log_of(console, task) if task else []
         lines += ["  Its log ends with:", *log] if log and task and task.is_unhealthy else log
+        lines += explain_exec_format([task.error, *log]) if task else []
         if task and task.is_unhealthy and task.has_failed:
             lines.append(
                 "  If it only needs longer to start, raise the health check's `start_period`, or run its"
@@ -84,6 +85,16 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
             if_slow = f"If it needs longer to start, raise `{limit}`. {IF_ON_PURPOSE}."
             lines.append(f"  {how_to_bind(problem.socket) if problem.socket else if_slow}")
     return lines
+
+
+def explain_exec_format(output: Sequence[str]) -> list[str]:
+    if not any("exec format error" in line.lower() for line in output):
+        return []
+    return [
+        '  "exec format error" means that a program is built for another architecture than the node\'s, or'
+        " that a script lacks its `#!` line. Droplets are linux/amd64: remove `--platform` from the `FROM` of"
+        " the Dockerfile's final stage, and compile for `$TARGETARCH`."
+    ]
 
 
 def log_of(console: Console, task: Task) -> list[str]:
