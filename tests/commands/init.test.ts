@@ -102,6 +102,49 @@ test.each([
   expect([Object.entries(urls), file.services.web?.ports ?? []]).toEqual([[[...ingress.domains, "web"]], []]);
 });
 
+test.each<Partial<Flags>>([{}, { repository: " Cluster" }, { registryUser: "me" }])(
+  "with %j, built images stay in the cluster, and need no login",
+  async flags => {
+    expect((await run(BUILT, flags))["shop:stacks"]).toEqual({
+      shop: { compose: "../docker-compose.yml", build: { repository: "cluster" } },
+    });
+    expect(programs.calls().join()).not.toContain("docker login");
+    expect(printed).not.toMatch(/registry|warning/i);
+  },
+);
+
+test.each([undefined, PUSH.repository])(
+  "with the repository %s, a private image gets its login",
+  async repository => {
+    const compose = BUILT.replace("web:", "api: { image: registry.example/team/api }, web:");
+    expect((await run(compose, { ...PUSH, repository }))["shop:stacks"]).toMatchObject({
+      shop: {
+        build: { repository: repository ?? "cluster" },
+        registries: [{ server: "registry.example", username: "me" }],
+      },
+    });
+    expect(programs.read("secrets")).toContain("registries[0].password=pull-secret");
+  },
+);
+
+test.each<[string, string, string?]>([
+  ["FROM --platform=$BUILDPLATFORM python:3.13-alpine", "", "of the machine"],
+  ['FROM --platform="linux/${BUILDARCH}" node AS a\nFROM a', "", "of the machine"],
+  ["ARG P=$BUILDPLATFORM\nFROM --platform=$P node", "", "of the machine"],
+  ["FROM --platform=$BUILDPLATFORM golang AS a\nFROM alpine", "target: a", "of the machine"],
+  ["FROM --platform=linux/arm64/v8 node", "", "arm64"],
+  ["FROM --platform=$BUILDPLATFORM golang AS a\nFROM alpine", "", undefined],
+  ["FROM --platform=$BUILDPLATFORM scratch", "", undefined],
+  ["FROM --platform=${TARGETPLATFORM:-linux/arm64} node", "", undefined],
+  ["FROM --platform=linux/x86_64 node", "", undefined],
+])("%j with {%s} is warned of the architecture %s", async (dockerfile, keys, architecture) => {
+  programs.write("Dockerfile", dockerfile);
+  await run(BUILT.replace("build: .", `build: { context: ., ${keys} }`), {});
+  expect(/warning: .* final stage the architecture (of the machine|\w+)/.exec(printed)?.[1]).toBe(
+    architecture,
+  );
+});
+
 test("secrets reach Pulumi on stdin, and appear nowhere else", async () => {
   Object.assign(process.env, {
     BACKUP_SECRET_ACCESS_KEY: "key-secret",
@@ -195,6 +238,8 @@ test.each<[string, Partial<Flags>, RegExp]>([
   ["services: { web: { imaeg: nginx } }", {}, /fix docker-compose.yml[^]*imaeg/],
   ["services: { web: { build: missing } }", {}, /missing.* does not exist/],
   ["services: { web: { image: registry.example/team/web:1 } }", {}, /set --registry-user/],
+  [BUILT.replace("build: .", "build: { platforms: [linux/amd64, linux/arm64] }"), {}, /takes one platform/],
+  [BUILT.replace("build: .", 'build: ., ports: ["7948:80"]'), {}, /the image store/],
   [BUILT, { ...PUSH, domain: "example.net" }, /already routes shop.example.com/],
   [BUILT, { ...PUSH, registryUser: "you" }, /does not let you pull team\/shop/],
   [BUILT, { repository: "stranger.example/shop" }, /docker login stranger.example/],

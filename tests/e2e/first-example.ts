@@ -1,6 +1,6 @@
 /** Sets up the README's first example, in an application's folder. Only the domain differs from the printed text. */
 import * as assert from "node:assert/strict";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import { pack } from "../package/consumer";
@@ -43,6 +43,11 @@ export interface Choices {
   readonly source?: string;
   /** The version of `source`, if it is an earlier one. */
   readonly version?: string;
+  /**
+   * A registry that the reader is logged in to, and that the droplet trusts. Only a `chosen` one is named to `init`.
+   * @default none
+   */
+  readonly registry?: "available" | "chosen";
   readonly hasBalancer?: boolean;
   /** A storage that the droplet trusts. */
   readonly storage?: Storage;
@@ -63,6 +68,7 @@ export async function withFirstExample(
   await ask(world, "POST", "domains", { name: "example.org" });
   await Outside.with(world, async outside => {
     await limitDroplets(world, 3);
+    if (!choices.registry) await removeRegistry(outside);
     const env = await outside.visitorEnvironment();
     const ca = choices.hasBalancer ? await labAuthority(world) : await outside.root();
     // Node.js also has to trust the lab's registry, and whatever npm needs on this machine.
@@ -92,8 +98,13 @@ export async function withFirstExample(
   await ask(world, "DELETE", "domains/example.org");
 }
 
+async function removeRegistry(outside: Outside): Promise<void> {
+  await outside.run("docker rm --force $(docker ps --quiet --filter ancestor=registry:3)");
+  await rm(path.join(String(outside.env.DOCKER_CONFIG), "config.json"));
+}
+
 async function followReadme(world: World, reader: Reader, outside: Outside, choices: Choices): Promise<void> {
-  const { source = (await pack(world.dir)).file, hasBalancer, storage, protection } = choices;
+  const { source = (await pack(world.dir)).file, hasBalancer, storage, protection, registry } = choices;
   await reader.enter("../shop");
   for (const name of ["compose.yaml", ".dockerignore"]) await reader.save(name, textOf(name));
   await reader.save("db.env", "POSTGRES_PASSWORD=a-long-password\n");
@@ -107,15 +118,16 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
     [/API token: /, world.lab.token],
     [/(Region|Droplet size|Where to store).*\]: /, ""],
     [/Add a load balancer.*: /, hasBalancer ? "yes" : ""],
-    [/Repository for.*: /, outside.repository],
+    [/Repository for.*: /, registry === "chosen" ? outside.repository : ""],
     [/User at .*: /, "me"],
     [/Password or token: /, "lab"],
     [/Protect the cluster.*: /, "no"],
     ...(protection ?? [[/\(Enter for none\): /, ""] as const]),
   ]);
   assert.doesNotMatch(interview, /warning|Development settings/);
+  if (registry !== "chosen") assert.doesNotMatch(interview, /User at |docker login/);
   reader.workIn("deploy");
-  const script = awaitingOnStock(...PROXY, "postgres:17") + outside.trust;
+  const script = awaitingOnStock(...PROXY, "postgres:17") + (registry ? outside.trust : "");
   await reader.configure(
     {
       dockerMirror: world.lab.dockerMirror,

@@ -1,6 +1,9 @@
 /** Asks where built images go, and for the logins with which the droplet pulls private images. */
+import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/network/image-store";
 import { repositoryErrors } from "../../../components/stack/build/images";
+import { storeErrors } from "../../../components/stack/build/upload";
 import type { Compose } from "../../../components/stack/compose/compose";
+import { reservedPorts } from "../../../components/stack/ports";
 import { messageOf, run } from "../../common/process";
 import { type Questions, refuse, say, warn } from "./questions";
 import { DOCKER_HUB, type Login, mayPull, type Repository, repositoryOf } from "./registry";
@@ -12,14 +15,16 @@ export interface Images {
   readonly logins: readonly Login[];
 }
 
-export async function askImages(questions: Questions, { file, builds }: Compose): Promise<Images> {
+export async function askImages(questions: Questions, compose: Compose): Promise<Images> {
+  const { file, builds } = compose;
   const built = Object.keys(builds).map(name => file.services[name]?.image);
-  const repository = built.length > 0 ? await askRepository(questions) : undefined;
+  const repository = built.length > 0 ? await askRepository(questions, compose) : undefined;
+  const pushed = repository && repository !== CLUSTER_REPOSITORY ? [repository] : [];
   const pulled = Object.values(file.services).flatMap(({ image }) =>
     built.includes(image) ? [] : String(image),
   );
   const logins: Login[] = [];
-  for (const image of new Set([...(repository ? [repository] : []), ...pulled])) {
+  for (const image of new Set([...pushed, ...pulled])) {
     const wanted = repositoryOf(image);
     if (wanted.server === DOCKER_HUB && wanted.path.startsWith("library/")) continue;
     const known = logins.find(({ server }) => server === wanted.server);
@@ -45,21 +50,25 @@ export async function askImages(questions: Questions, { file, builds }: Compose)
   return { repository, logins };
 }
 
-async function askRepository(questions: Questions): Promise<string> {
-  let name = "";
+async function askRepository(questions: Questions, compose: Compose): Promise<string> {
+  let name = CLUSTER_REPOSITORY;
   await questions.check(async isRepeated => {
     name = await questions.ask({
-      text: "Repository for the built images, such as ghcr.io/team/shop",
-      ...(isRepeated ? { byDefault: name } : { flag: "repository" }),
+      text: "Repository for the built images (the cluster itself, or one such as ghcr.io/team/shop)",
+      flag: isRepeated ? undefined : "repository",
+      byDefault: name,
       parse(typed) {
         const written = typed
           .toLowerCase()
           .replaceAll(/^https:\/\/|\/$/g, "")
           .replace(/^hub\.docker\.com\/(?:r|repository\/docker)\/([^/]+\/[^/]+).*/, "$1");
         for (const { reason } of repositoryErrors(written)) refuse(`it ${reason}`);
+        if (written === CLUSTER_REPOSITORY) requireFitForStore(compose);
         return written;
       },
     });
+    if (name === CLUSTER_REPOSITORY) return;
+
     const { server } = repositoryOf(name);
     // Without a terminal, `docker login` tries the stored login, and prompts for nothing.
     if ((await run("docker", ["login", server])).code === 0) return;
@@ -69,6 +78,11 @@ async function askRepository(questions: Questions): Promise<string> {
     warn(advice);
   });
   return name;
+}
+
+function requireFitForStore(compose: Compose): void {
+  const errors = [...storeErrors(compose.builds), ...reservedPorts(compose, { store: STORE_PORT })];
+  if (errors.length > 0) refuse(errors.map(({ path, reason }) => `${path}: ${reason}`).join("\n"));
 }
 
 /**

@@ -121,16 +121,13 @@ interface Written {
 }
 
 /** Accepts every proposal of `init`, and copies the stack that it has written into the running cluster's configuration. */
-async function initialize({ world, reader, outside }: Example, name: string, folder: string): Promise<void> {
+async function initialize({ world, reader }: Example, name: string, folder: string): Promise<void> {
   // The new project never runs, so it needs no packages.
   const bin = path.resolve(folder, "../bin");
   await reader.run(`mkdir -p ${bin} && ln -sf /bin/true ${bin}/npm`);
   await reader.paste(`cd ${folder} && PATH=${bin}:$PATH digitalocean-swarm init`, [
     [/API token: /, world.lab.token],
     [/Domain for HTTPS.*: /, `${name}.example.org`],
-    [/Repository for.*: /, outside.repository],
-    [/User at .*: /, "me"],
-    [/Password or token: /, "lab"],
     [/Your answers are kept.*: /, "quit"],
     [/\]: |\(Enter for none\): /, ""],
   ]);

@@ -30,6 +30,10 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
         withFirstExample(world, { storage }, async example => {
           const { reader, site } = example;
           assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
+          assert.deepEqual(
+            (await reader.run("cat Pulumi.prod.yaml")).match(/repository: \w+|registries|secure:/g)?.sort(),
+            ["repository: cluster", "secure:"],
+          );
           assert.doesNotMatch(
             await reader.run("pulumi preview --expect-no-changes 2>&1"),
             /warning: services|no named volume protects/,
@@ -41,13 +45,13 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
     name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
     gate: true,
-    run: world => withTutorial(world, { source: REPOSITORY }, tutorial),
+    run: world => withTutorial(world, { source: REPOSITORY, registry: "available" }, tutorial),
   },
   {
     name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
     alone: true,
     run: world =>
-      withFirstExample(world, { hasBalancer: true }, async example => {
+      withFirstExample(world, { hasBalancer: true, registry: "chosen" }, async example => {
         await replacement(example);
         await quietStatus(example);
         await brokenStates(example);

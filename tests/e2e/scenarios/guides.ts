@@ -62,13 +62,18 @@ export const GUIDES: readonly Scenario[] = [
     name: "docs: the commands of all guides and recipes work in the tutorial's project",
     alone: true,
     run: world =>
-      withTutorial(world, {}, async tutorial => {
+      withTutorial(world, { registry: "available" }, async tutorial => {
         for (const step of STEPS) await step(tutorial);
       }),
   },
   {
     name: "docs: a project of 0.6.0's init is upgraded without a restart, and its backups, job and alerts go on",
-    run: world => withTutorial(world, { source: `${REPOSITORY}#c2302c0a`, version: "0.6.0" }, upgrade),
+    run: world =>
+      withTutorial(
+        world,
+        { source: `${REPOSITORY}#c2302c0a`, version: "0.6.0", registry: "chosen" },
+        upgrade,
+      ),
   },
 ];
 

@@ -78,31 +78,26 @@ export async function moveState({ reader, storage }: Tutorial): Promise<void> {
   assert.match(await reader.run("pulumi whoami --json"), /s3:\/\/shop-state/);
 }
 
-/** The new laptop has another address, and only the repository, db.env, the bucket's key and Pulumi's providers. */
-export async function newLaptop({ reader, outside, site }: Tutorial): Promise<void> {
+/** The new laptop has another address, and only the repository, db.env, the bucket's key, Pulumi's providers and the base image's login. */
+export async function newLaptop({ reader, site }: Tutorial): Promise<void> {
   await reader.run(`pulumi config set --path 'firewall.sshFrom[0]' 203.0.113.7 && pulumi up --yes --skip-preview
     cd .. && touch NEW-LAPTOP && git init --quiet && git add --all -- . ':!db.env'
     git -c user.name=test -c user.email=test@example.org commit --quiet --message shop
     git clone --quiet . ../laptop && cp db.env ../laptop && rm -r ../shop
     find ~/.pulumi -mindepth 1 -maxdepth 1 ! -name plugins -exec rm -r {} +
-    rm -rf ~/.ssh "$DOCKER_CONFIG/config.json"`);
+    rm -rf ~/.ssh "$XDG_CACHE_HOME/digitalocean-swarm"`);
   const folder = path.join(reader.clone, "../laptop/deploy");
   await reader.paste(`unset PULUMI_CONFIG_PASSPHRASE; cd ${folder}`);
   reader.workIn(folder);
-  reader.substitutes.set("ghcr.io", outside.server);
-  // `git clone` is the fifth.
+  // `git clone` is the fourth.
   assert.equal(
     runnableIn(PAGE)
       .find(({ text }) => text.includes("npm ci"))
       ?.text.trim()
       .split(/\n|&&/).length,
-    4,
+    3,
   );
-  const release = () =>
-    reader.follow(PAGE, "A new laptop", [
-      [/Username: /, "me"],
-      [/Password: /, "lab"],
-    ]);
+  const release = () => reader.follow(PAGE, "A new laptop");
   assert.deepEqual(await failuresDuring(site, "a release from a new laptop", release), []);
   assert.match(await pageOf(site), /NEW-LAPTOP/);
   await reader.paste(blockOf("docs/first-site.md", "read -rs"));
@@ -116,7 +111,7 @@ export async function staging(tutorial: Tutorial): Promise<void> {
     );
   const before = await production();
   await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
-  const secrets = [world.lab.token, "lab", "of-staging"];
+  const secrets = [world.lab.token, "of-staging"];
   await reader.follow(
     PAGE,
     "Staging",
