@@ -11,7 +11,8 @@ defaults:
   run: { working-directory: deploy }
 env:
   STACK: prod
-  REGISTRY: ghcr.io
+  # Set this to ghcr.io if `build.repository` is there. `cluster` needs no registry.
+  REGISTRY: ""
   # For a state in Pulumi Cloud:
   PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
   # For a state in the bucket that `backend.url` in Pulumi.yaml names:
@@ -40,6 +41,7 @@ jobs:
     concurrency: { group: deploy, cancel-in-progress: false }
     permissions:
       contents: read
+      # Only for ghcr.io.
       packages: write
     steps:
       - uses: actions/checkout@v4
@@ -51,6 +53,7 @@ jobs:
           npm ci
           printf '%s\n' "$PWD/bin" "$PWD/node_modules/.bin" >>"$GITHUB_PATH"
       - name: Log in to the registry
+        if: env.REGISTRY != ''
         run: printenv PASSWORD | docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin
         env:
           PASSWORD: ${{ secrets.GITHUB_TOKEN }}
