@@ -70,12 +70,12 @@ def test_an_invalid_name_is_refused(name):
         upload(name)
 
 
-def test_a_layer_that_would_fill_the_disk_when_unpacked_is_refused_each_time(root, monkeypatch):
+def test_a_layer_that_would_fill_the_disk_when_unpacked_is_refused_each_time(monkeypatch):
     monkeypatch.setattr(store.shutil, "disk_usage", lambda _: SimpleNamespace(free=store.SPARE_BYTES + 10**6))
     for _ in range(2):
         with pytest.raises(StoreError, match="MiB free"):
-            send(bytes(10**7))
-        assert os.listdir(root / "blobs") == []
+            upload(NAME, bytes(10**7))
+        assert store.digest_of(NAME) is None
 
 
 def test_memory_does_not_grow_with_a_layer():

@@ -10,6 +10,7 @@ import sys
 import zlib
 from collections.abc import Callable, Iterator, Sequence
 from io import BufferedReader
+from pathlib import Path
 
 from images import DIGEST, REPOSITORY, TAG, StoreError, store
 from images.usage import images_in_use
@@ -23,8 +24,7 @@ REQUEST_SECONDS = 2 * 3600
 class Upload:
     def __init__(self, source: BufferedReader) -> None:
         self.source = source
-        # The layers that this upload has added, and the bytes that the engine will need for them.
-        self.added: list[str] = []
+        # The bytes that the engine will need for the images of this upload.
         self.engine_bytes = 0
 
     def lacks_images(self, names: Sequence[str]) -> Json:
@@ -39,7 +39,7 @@ class Upload:
         store.checked(diff_id, DIGEST)
         blob = store.PartialBlob(digest)
         # containerd keeps a compressed and an unpacked copy.
-        self.require_room(3 * size - blob.size)
+        store.require_room(self.engine_bytes + 3 * size - blob.size)
         respond({"offset": blob.size})
         blob.complete(self.chunks(size - blob.size), resumes=True)
 
@@ -48,10 +48,7 @@ class Upload:
             found, unpacked = store.hash_of(content)
         if found != diff_id:
             raise StoreError(f"the layer {digest} does not have the content that its image names")
-        if not store.digest_of(diff_id):
-            self.added.append(digest)
-        self.engine_bytes += size + unpacked
-        self.require_room(0)
+        note_of(digest).write_text(str(size + unpacked))
         store.link(diff_id, digest)
         return {}
 
@@ -61,15 +58,6 @@ class Upload:
             signal.alarm(TRANSFER_SECONDS)
             yield chunk
 
-    def require_room(self, size: int) -> None:
-        """Deletes the layers of a refused upload, which a second attempt would otherwise not count."""
-        try:
-            store.require_room(self.engine_bytes + size)
-        except StoreError:
-            for digest in self.added:
-                store.blob_path(digest).unlink()
-            raise
-
     def image(self, name: str, config: str) -> Json:
         """Writes the manifest, for the layers as this store has compressed them."""
         store.checked(name, f"{REPOSITORY}:{TAG}")
@@ -77,6 +65,10 @@ class Upload:
         layers = [store.digest_of(diff_id) for diff_id in json.loads(content)["rootfs"]["diff_ids"]]
         if not all(layers):
             raise StoreError(f"a layer of {name} is missing. Run `pulumi up` again")
+
+        notes = {note_of(layer) for layer in layers if layer and note_of(layer).exists()}
+        self.engine_bytes += sum(int(note.read_text() or 0) for note in notes)
+        store.require_room(self.engine_bytes)
 
         manifest = {
             "schemaVersion": 2,
@@ -87,7 +79,14 @@ class Upload:
         digest = store.add_bytes(json.dumps(manifest).encode())
         store.mark_used(digest)
         store.link(name, digest)
+        for note in notes:
+            note.unlink(missing_ok=True)
         return {}
+
+
+def note_of(layer: str) -> Path:
+    """The file with the bytes that the engine will need for a new layer. A resumed upload counts it too."""
+    return store.ROOT / "partial" / f"{layer}.size"
 
 
 def use_image(name: str) -> bool:

@@ -1,5 +1,6 @@
 """Gives this manager the images that the swarm needs, and deletes the others. Runs each minute."""
 
+import random
 import time
 from collections.abc import Collection
 from http.client import HTTPException
@@ -7,6 +8,7 @@ from http.client import HTTPException
 from images import StoreError, peers, store
 from images.usage import Image, images_in_use
 from shared.engine import Json
+from shared.listing import reachability
 from shared.progress import say, wait_until
 
 # How long a file stays after its last use. An uploaded image is unused until its deployment sends it.
@@ -32,6 +34,8 @@ def fetch_all(images: Collection[Image]) -> dict[Image, str]:
         image for image in images if not (store.has_image(image.digest) and store.digest_of(image.name))
     ]
     managers = peers.other_managers() if missing else []
+    # If one manager has a damaged file, a later run asks another first.
+    random.shuffle(managers)
     errors = {}
     store.keep_files("image store")
     for image in missing:
@@ -109,9 +113,10 @@ def share_images(who: str) -> None:
 def images_in_the_way(leaving: Json) -> str:
     """Copies a leaving manager's images to this one. Returns why it must stay, if that fails."""
     address = (leaving.get("ManagerStatus") or {}).get("Addr", "").rpartition(":")[0]
-    if not (address and store.is_installed()):
+    if not (reachability(leaving) == "reachable" and store.is_installed()):
         return ""
-    for image, error in fetch_all(images_in_use(with_previous=True)).items():
-        if peers.has_image([address], image.digest):
-            return f"its image {image.name} could not be copied: {error}. Then run 'pulumi up' again"
+    responding = [address]
+    for image, error in fetch_all(images_in_use()).items():
+        if peers.has_image(responding, image.digest) or not responding:
+            return f"its image {image.name} could not be copied: {error}. See `digitalocean-swarm status`"
     return ""

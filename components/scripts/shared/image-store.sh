@@ -13,6 +13,7 @@ STORE_UNITS=("$STORE"-{engine,members}.{socket,service} "$STORE-sync.path")
 install_store() {
   local -r version="${PWD##*/} $*"
   [[ ! -e $STORE_SCRIPTS/version || $(<"$STORE_SCRIPTS/version") != "$version" ]] || return 0
+  require_python "the image store"
   require_package nft "keeps containers from the image store" nftables
   id "$STORE" &>/dev/null || useradd --system --user-group --no-create-home --shell /usr/sbin/nologin "$STORE"
   install -D --mode 644 --target-directory "$STORE_SCRIPTS/images" images/*.py
@@ -44,10 +45,11 @@ install_store() {
 # write_store_guard PORT: like boot/guard.sh, which running nodes already have without this port.
 write_store_guard() {
   local hook
+  local -r private='ip daddr { 10.0.0.0/8, 127.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 }'
   {
     printf '%s\n' "table inet $STORE" "delete table inet $STORE"
     for hook in input forward; do
-      echo "table inet $STORE { chain $hook { type filter hook $hook priority mangle; meta iifkind \"bridge\" ct direction original tcp dport $1 drop; }; }"
+      echo "table inet $STORE { chain $hook { type filter hook $hook priority mangle; meta iifkind \"bridge\" $private ct direction original tcp dport $1 drop; }; }"
     done
   } >"$STORE_SCRIPTS/guard.nft"
 }

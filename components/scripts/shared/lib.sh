@@ -71,9 +71,10 @@ swarm_field() { docker info --format "{{$1}}" 2>/dev/null; }
 
 # Fails unless the host has Python 3.9 or newer, which the scripts on managers need. Some hosts have the interpreter without
 # the standard library, so this also looks for the json module. It does not import the module, which is slow on a small host.
+# shellcheck disable=SC2120 # the argument is optional
 require_python() {
   python3 -I -S -c 'import sys
 from importlib.machinery import PathFinder
 sys.exit(sys.version_info < (3, 9) or not PathFinder.find_spec("json"))' 2>/dev/null ||
-    fail "a manager needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run 'pulumi up' again"
+    fail "${1:-a manager} needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run 'pulumi up' again"
 }

@@ -1,7 +1,7 @@
 /** Builds an image into a folder of this machine, from which its layers can be sent. */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { createReadStream, createWriteStream } from "node:fs";
+import { createReadStream, createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import * as path from "node:path";
@@ -12,6 +12,7 @@ import { createGzip } from "node:zlib";
 import { BuildError, type BuildRun, csvField, runBuild } from "./buildx";
 
 const SAVE_SECONDS = 1800;
+const KEPT_MS = 30 * 86_400_000;
 
 /** A gzipped layer. */
 export interface LayerFile {
@@ -39,7 +40,10 @@ export function cacheFolder(...key: readonly string[]): string {
 
 /** @throws BuildError, or the error of a file or a program. */
 export async function buildAndExport(run: BuildRun, folder: string): Promise<ExportedImage> {
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  // These two do not yield, so no other build finds its folder half removed.
+  mkdirSync(path.dirname(folder), { recursive: true, mode: 0o700 });
+  removeOld(path.dirname(folder));
+  await mkdir(folder, { recursive: true });
   await removeExcept(folder, ["blobs"]);
   try {
     await runBuild(run, [
@@ -105,6 +109,15 @@ async function imageOf(
   const config = await readFile(configFile);
   const { rootfs } = JSON.parse(config.toString()) as { rootfs: { diff_ids: string[] } };
   return { config, layers: new Map(layers.map((layer, i) => [rootfs.diff_ids[i] ?? "", layer])) };
+}
+
+/** Removes the folders of services and checkouts that are no longer built. */
+function removeOld(cache: string): void {
+  for (const name of readdirSync(cache)) {
+    const folder = path.join(cache, name);
+    const { mtimeMs = Date.now() } = statSync(folder, { throwIfNoEntry: false }) ?? {};
+    if (Date.now() - mtimeMs > KEPT_MS) rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 async function removeExcept(folder: string, kept: readonly string[]): Promise<void> {
