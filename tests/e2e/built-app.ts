@@ -52,13 +52,12 @@ export class BuiltApp {
   }
 
   /** Runs `up` with lasting changes of the cluster's keys, and returns its log. */
-  public async up(changes: object = {}, options: UpOptions = {}, stack: object = {}): Promise<string> {
+  public async up(changes: object = {}, options: UpOptions = {}): Promise<string> {
     this.cluster = { ...this.cluster, ...changes };
     const shop = {
       compose: path.join(this.folder, "compose.yaml"),
       build: { repository: this.repository },
       ...(this.repository !== "cluster" && { dockerConfig: this.outside.dockerConfig() }),
-      ...stack,
     };
     return (await this.world.up({ ...this.cluster, stacks: { shop } }, { env: this.env, ...options })).log;
   }

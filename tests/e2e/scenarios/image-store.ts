@@ -148,9 +148,10 @@ async function fullDisk(app: BuiltApp): Promise<void> {
     await command(world, "status", 1),
     /no reachable manager has the image of shop_web[^]*redeploy/,
   );
-  assert.match(await app.upFails({}, {}, { redeploy: "1" }), /disk has \d+ MiB free, and would need/);
+  app.edit();
+  assert.match(await app.upFails(), /disk has \d+ MiB free, and would need/);
   await world.onControl(`umount --lazy ${STORE_FOLDER}`);
-  await app.up({}, { env: { ...app.env, ...NO_ENGINE } });
+  await app.up();
 }
 
 async function replacedAndLost(app: BuiltApp): Promise<void> {
