@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { applicationsOn } from "./applications";
+import { CLUSTER_REPOSITORY } from "./common/image-store";
 import { type ClusterConfig, readConfig } from "./config";
 import { refuseOtherName } from "./guards/fixed-settings";
 import { refuseNewerState } from "./guards/state-format";
 import { STATE_FORMAT } from "./last-state/format";
 import { hadImageStore } from "./last-state/image-store";
 import { pendingCommands } from "./last-state/read";
-import { CLUSTER_REPOSITORY } from "./network/image-store";
 import { outputsOf } from "./outputs";
 import { SwarmCluster } from "./released-programs";
 import { skipUnusedTraces } from "./stack-traces";

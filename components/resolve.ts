@@ -2,9 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
+import { STORE_PORT } from "./common/image-store";
 import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
 import type { Wanted } from "./guards/wanted";
-import { STORE_PORT } from "./network/image-store";
 import { REPORT_PORT } from "./network/ports";
 import { resolveNetwork } from "./network/resolve";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";

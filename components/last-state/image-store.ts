@@ -1,5 +1,5 @@
 /** What the last Pulumi state says about the cluster's image store. */
-import { STORE_PREFIX } from "../network/image-store";
+import { STORE_PREFIX } from "../common/image-store";
 import { lastState } from "./read";
 import type { CommandOutputs } from "./swarm";
 

@@ -1,5 +1,5 @@
 /** Asks where built images go, and for the logins with which the droplet pulls private images. */
-import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/network/image-store";
+import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/common/image-store";
 import { repositoryErrors } from "../../../components/stack/build/images";
 import { storeErrors } from "../../../components/stack/build/upload";
 import type { Compose } from "../../../components/stack/compose/compose";

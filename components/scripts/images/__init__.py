@@ -7,7 +7,7 @@ it must import no other.
 
 import re
 
-# components/network/image-store.ts has the same number.
+# components/common/image-store.ts has the same number.
 PORT = 7948
 PREFIX = f"127.0.0.1:{PORT}/"
 DIGEST = r"sha256:[0-9a-f]{64}"

@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/errors";
-import { CLUSTER_REPOSITORY, storeRepository } from "../../network/image-store";
+import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";

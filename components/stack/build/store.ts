@@ -2,7 +2,7 @@
 import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { STORE_PREFIX } from "../../network/image-store";
+import { STORE_PREFIX } from "../../common/image-store";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
 import type { ExportedImage, LayerFile } from "./exported";
 

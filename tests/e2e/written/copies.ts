@@ -61,7 +61,7 @@ export async function databaseBesideCode(stack: DirectStack): Promise<void> {
 }
 
 /** Runs `act` once a copy has written a part of its files. The copy goes on afterwards. */
-async function duringCopy(world: World, start: () => Promise<unknown>, act: () => Promise<unknown> | void) {
+async function duringCopy(world: World, start: () => Promise<unknown>, act: () => unknown) {
   const tar = `#!/bin/sh
     case "$*" in *_incoming*) ;; *) exec /usr/bin/tar "$@" ;; esac
     { dd bs=512 count=8 iflag=fullblock status=none; touch /run/copying
