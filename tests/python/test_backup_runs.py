@@ -10,7 +10,7 @@ from cluster import Cluster, request, service
 from backups import BackupError, history, job_runs, ownership, restore, take
 from backups.bucket import Bucket
 from backups.journal import Journal
-from backups.plan import BackupPlan, WritingJob
+from backups.plan import BackupPlan, WritingJob, current_outcomes
 from backups.restic import Repository, parse_snapshot
 from backups.settings import Settings
 from backups.sources import Container, Source
@@ -19,7 +19,9 @@ from client.parse import iso_time
 from data import contents
 from deploy.inspect import backups as inspection
 from deploy.model.facts import Facts
+from jobs import runs
 from model.backups import Target
+from model.jobs import History
 from shared.storage import Storage
 from volumes.backups import record_origins
 
@@ -57,11 +59,11 @@ class Site:
     def snapshots(self, folder=FOLDER):
         return [parse_snapshot(entry) for entry in self.repositories[folder].values()]
 
-    def back_up(self, **fields):
+    def back_up(self, events=(), **fields):
         plan = BackupPlan(outcomes=contents.read_outcomes(""), restored=contents.read_origins(""), **fields)
         ownership.keep_ownership(SETTINGS)
         run = take.Run("n0", SETTINGS, Journal())
-        run.take([self.source], job_runs.JobRuns(plan, 0), may_retry=False)
+        run.take([self.source], job_runs.JobRuns(plan, 0, list(events)), may_retry=False)
         run.report(TARGET.key)
         return self.snapshots()[-1]
 
@@ -212,3 +214,27 @@ def test_files_are_not_swapped_under_a_writer(monkeypatch, tmp_path, written, st
     with nullcontext() if status == "exited" else pytest.raises(BackupError, match="db writes to the data"):
         restore.swap_all([restore.Swap("rows", "kept", [])])
     assert bool(swapped) == (status == "exited")
+
+
+@pytest.fixture
+def job(monkeypatch):
+    monkeypatch.setattr(runs, "ask", lambda *_: None)
+    cluster, dump = Cluster(1), service("dumps", deploy={"labels": {"digitalocean-swarm.job": "{}"}})
+    cluster.deploy(request({"dump": dump}, release={"dump": {"lifecycle": "one-off"}}))
+    return lambda: runs.job_of(cluster.services, "shop_dump")
+
+
+@pytest.mark.usefixtures("configs")
+def test_a_run_is_in_doubt_until_it_is_seen_to_succeed(site, job):
+    end_run("shop_dump", True)
+    runs.start("", job(), History(started=1))
+    assert site.back_up().doubts == ("shop_dump",)
+
+    awaited = WritingJob("shop_dump", [NAME], False, True, True)
+    assert not site.back_up([job_runs.Event(2, "shop_dump", "die", "0")], jobs=[awaited]).doubts
+    assert current_outcomes("", [(job(), job().history.ended(0, ""))]) == {NAME: {"shop_dump": True}}
+
+
+@pytest.mark.usefixtures("site", "configs")
+def test_a_success_from_before_the_records_ends_no_doubt(job):
+    assert current_outcomes("", [(job(), History(last_started=1))]) == {}

@@ -1,7 +1,7 @@
 """Tells each node which data it has, and which jobs write to it."""
 
 import time
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Optional
 
@@ -14,7 +14,7 @@ from data.history import deletions, undeployed_data
 from data.inventory import take_inventory
 from jobs.runs import Job
 from model.backups import OFF, Target, backup_targets
-from model.doubts import Outcomes
+from model.doubts import Outcomes, affected_data
 from model.jobs import History
 from model.service import Lifecycle
 from model.swarm import Swarm
@@ -87,25 +87,19 @@ def make_plan(who: str, swarm: Swarm) -> BackupPlan:
         served=sorted(served),
         unready=sorted(unready),
         off=sorted({target.name for target in targets if target.mode == OFF} - unready),
-        outcomes=current_outcomes(who, histories, origins),
+        outcomes=current_outcomes(who, histories),
         restored=sorted(origins),
         spare=sorted(spare_copies(swarm, origins)),
     )
 
 
-def current_outcomes(
-    who: str, histories: Sequence[tuple[Job, History]], restored: Collection[str]
-) -> Outcomes:
-    """Adds the successes that have no record: of a run that has just ended, or from before the records."""
+def current_outcomes(who: str, histories: Sequence[tuple[Job, History]]) -> Outcomes:
+    """Adds the successes of runs that have just ended. An older one without a record may predate a doubt."""
     outcomes = read_outcomes(who)
     for job, history in histories:
-        if history.started or history.error or not history.last_started:
-            continue
-        for name in job.definition.spec.data:
-            if job.history.started:
+        if job.history.started and not (history.started or history.error):
+            for name in affected_data(outcomes, job.name, job.definition.spec.data):
                 outcomes.setdefault(name, {})[job.name] = True
-            elif name not in restored:
-                outcomes.setdefault(name, {}).setdefault(job.name, True)
     return outcomes
 
 

@@ -105,7 +105,7 @@ def run_job(name: str) -> None:
         raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
     if history.started:
         raise running_already(name)
-    start(job, replace(history, started=now))
+    start(COMMAND, job, replace(history, started=now))
 
     def tasks() -> Optional[Sequence[Task]]:
         current = job_of(inspect_jobs(COMMAND), name)

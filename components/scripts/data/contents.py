@@ -4,8 +4,8 @@ from collections.abc import Collection, Mapping
 from typing import Optional
 
 from data.history import labels_below
+from model.doubts import affected_data
 from model.labels import ORIGIN_LABEL, OUTCOME_LABEL
-from model.mounts import overlaps
 from model.swarm import Swarm
 from shared.settings import label_swarm
 from shared.timers import has_volume_backups
@@ -40,9 +40,7 @@ def record_outcome(who: str, job: str, data: Collection[str], has_succeeded: boo
     """Unlike the job's history, this record stays when the job is removed."""
     if not (data and has_volume_backups()):
         return
-    # A restore may have recorded this job for a path around its data, or inside it.
-    recorded = [name for name, jobs in read_outcomes(who).items() if job in jobs]
-    names = {*data, *(name for name in recorded if any(overlaps(name, written) for written in data))}
+    names = affected_data(read_outcomes(who), job, data)
     label_swarm(who, {outcome_key(job, name): SUCCEEDED if has_succeeded else FAILED for name in names})
 
 

@@ -121,10 +121,12 @@ def save_log(run: Service, log: bytes) -> None:
         create_config(name_for(job, "log"), log, {STACK_LABEL: run.spec.stack, JOB_LABEL: job})
 
 
-def start(job: Job, history: History) -> None:
+def start(who: str, job: Job, history: History) -> None:
     """history: the job's history with the new run. Fails if the job's history has changed meanwhile."""
     spec = job.definition.spec
     job.state.write(asdict(history))
+    # A run that is removed with its stack reports no end, so it counts as failed until it succeeds.
+    record_outcome(who, job.name, spec.data, False)
     own = {RUN_LABEL: job.name}
     labels = {
         STACK_LABEL: spec.stack,
@@ -162,7 +164,7 @@ def run_due_jobs(who: str, now: float) -> None:
                 if job.run and history.started and job.triggers.stuck_at(history.started) < now:
                     save_log(job.run, log_of(job.run))
             else:
-                start(job, history)
+                start(who, job, history)
                 say(who, f"started {name}")
         except EngineError as error:
             say(who, f"error: {name} was not started: {error}")

@@ -20,6 +20,12 @@ def outcomes_for(outcomes: Outcomes, name: str) -> dict[str, bool]:
     return merged
 
 
+def affected_data(outcomes: Outcomes, job: str, data: Collection[str]) -> set[str]:
+    """Returns a job's data, and the paths around it or inside it for which a restore has recorded the job."""
+    recorded = [name for name, jobs in outcomes.items() if job in jobs]
+    return {*data, *(name for name in recorded if any(overlaps(name, written) for written in data))}
+
+
 def doubted_jobs(outcomes: Mapping[str, bool], inherited: Collection[str] = ()) -> list[str]:
     """inherited: the doubted jobs of the previous backup. They stay so until they are known to succeed."""
     known = {**dict.fromkeys(inherited, False), **outcomes}
