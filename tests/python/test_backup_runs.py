@@ -3,6 +3,7 @@
 from contextlib import nullcontext
 from dataclasses import replace
 from itertools import count
+from unittest.mock import Mock
 
 import pytest
 from cluster import Cluster, request, service
@@ -18,6 +19,7 @@ from checks import backups as checks
 from client.parse import iso_time
 from data import contents
 from deploy.inspect import backups as inspection
+from deploy.main import Preparation
 from deploy.model.facts import Facts
 from jobs import runs
 from model.backups import Target
@@ -238,3 +240,13 @@ def test_a_run_is_in_doubt_until_it_is_seen_to_succeed(site, job):
 @pytest.mark.usefixtures("site", "configs")
 def test_a_success_from_before_the_records_ends_no_doubt(job):
     assert current_outcomes("", [(job(), History(last_started=1))]) == {}
+
+
+@pytest.mark.usefixtures("site")
+def test_a_copy_that_had_a_writer_is_not_spare_again(monkeypatch):
+    for step in ("claim", "pin_running_services", "record_new_data", "save_records"):
+        monkeypatch.setattr(f"deploy.main.{step}", Mock())
+    record_origins([{"name": name, "spare": "a backup"} for name in (NAME, "rehearsal")])
+    cluster, asked = Cluster(1), request({"db": service("dumps", "rows")})
+    Preparation.reserve(Mock(request=asked), Mock(), cluster.swarm, cluster.plan(asked))
+    assert contents.read_origins("") == {NAME: contents.RESTORED, "rehearsal": "a backup"}

@@ -11,7 +11,7 @@ from shared.settings import label_swarm
 from shared.timers import has_volume_backups
 
 SUCCEEDED, FAILED = "succeeded", "failed"
-# The origin of data that was restored under its own name. Any other origin describes a spare copy.
+# The origin of data that was restored under its own name, or used since. Any other describes a spare copy.
 RESTORED = "restored"
 
 
@@ -49,3 +49,9 @@ def record_origin(who: str, name: str, origin: Optional[str], doubts: Collection
     former = {outcome_key(job, name): None for job in read_outcomes(who).get(name, {})}
     failed = {outcome_key(job, name): FAILED for job in doubts}
     label_swarm(who, {**former, **failed, ORIGIN_LABEL + name: origin})
+
+
+def record_use(who: str, written: Collection[str]) -> None:
+    """A copy that a service or job writes to is no longer spare, even after that writer is removed."""
+    if written and has_volume_backups():
+        label_swarm(who, {ORIGIN_LABEL + name: RESTORED for name in read_origins(who) if name in written})

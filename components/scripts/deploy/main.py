@@ -14,6 +14,7 @@ from backups.history import record_deletions
 from checks.proxy import Proxy
 from client.inspect import poll_stack
 from client.listening import record_listening
+from data.contents import record_use
 from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
@@ -173,6 +174,7 @@ class Preparation:
         pin_running_services(inventory, self.request.name)
         new = plan.new_data | {record.name for record in plan.records if record.is_new and record.mark}
         record_new_data(self.client.who, self.request.name, new)
+        record_use(self.client.who, {name for spec in specs for name in spec.data})
         record_deletions(self.client.who, new & swarm.may_be_deleted)
         save_records(inventory, plan.records)
 
