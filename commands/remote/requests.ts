@@ -8,10 +8,10 @@ export interface Origin {
   readonly name: string;
   /** Describes the files, unless they are a backup under its own name. */
   readonly spare?: string;
-  /** The doubted jobs of the backup. */
+  /** The doubted jobs of the files. */
   readonly doubts?: readonly string[];
-  /** The data whose former files these are. They take over its doubts. */
-  readonly formerOf?: string;
+  /** Whether the files are yet to be swapped in. Their doubts are then only added to those of the data. */
+  readonly isPending?: boolean;
 }
 
 /** A request to the script on the manager. */

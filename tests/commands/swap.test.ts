@@ -1,5 +1,6 @@
 import { Disk } from "../../commands/remote/disk";
 import { Manager } from "../../commands/remote/manager";
+import type { Origin } from "../../commands/remote/requests";
 import type { Session } from "../../commands/remote/session";
 import { reportingContents } from "../../commands/verbs/volumes/contents";
 import { replaceData, type Swap } from "../../commands/verbs/volumes/swap";
@@ -21,7 +22,7 @@ afterEach(() => jest.restoreAllMocks());
 async function restore(...failing: number[]) {
   const steps: string[] = [];
   const lines: string[] = [];
-  const origins: Record<string, string | undefined> = {};
+  const origins: Record<string, Origin> = {};
   const session = { ...SESSION, report: (line: string) => void lines.push(line) };
 
   jest.spyOn(Manager, "with").mockImplementation((_session, request, talk) => {
@@ -30,10 +31,10 @@ async function restore(...failing: number[]) {
   });
   jest.spyOn(Manager, "request").mockImplementation((_session, request, host = "") => {
     if (request.action === "record-origins")
-      for (const { name, spare } of request.origins) origins[name] = spare;
+      for (const origin of request.origins) origins[origin.name] = origin;
     else if (failing.includes(steps.push(`${request.action} ${host}`)))
       return Promise.reject(new Error("no connection"));
-    return Promise.resolve({});
+    return Promise.resolve({ formerDoubts: { rows_a: ["dump"] } });
   });
 
   const done = reportingContents(session, contents => replaceData(session, SWAPS, {}, contents));
@@ -44,14 +45,20 @@ async function restore(...failing: number[]) {
 test("a restore downloads everything before it swaps, and marks the former files", async () => {
   const { steps, origins, printed } = await restore();
   expect(steps).toEqual(["fetch a", "fetch b", "swap a", "swap b"]);
-  expect(origins).toEqual({ kept_a: "the former files of rows_a", kept_b: "the former files of rows_b" });
+  expect(origins).toEqual({
+    rows_a: { name: "rows_a" },
+    rows_b: { name: "rows_b" },
+    kept_a: { name: "kept_a", spare: "the former files of rows_a", doubts: ["dump"] },
+    kept_b: { name: "kept_b", spare: "the former files of rows_b" },
+  });
   expect(printed).not.toContain("has not finished");
 });
 
 test("if the second node fails, the first is swapped back", async () => {
   const { steps, origins } = await restore(4);
   expect(steps.slice(2)).toEqual(["swap a", "swap b", "swap a"]);
-  expect(origins.kept_b).toMatch(/^either/);
+  expect(origins.kept_b?.spare).toMatch(/^either/);
+  expect(origins.rows_b?.isPending).toBe(true);
 });
 
 test.each([

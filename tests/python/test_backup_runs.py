@@ -1,5 +1,6 @@
 """What a backup stores and what the checks make of it, with a bucket, restic and swarm labels in memory."""
 
+import json
 from contextlib import nullcontext
 from dataclasses import replace
 from itertools import count
@@ -155,7 +156,7 @@ def test_any_success_ends_the_doubt_of_a_release_that_named_no_job(site):
 
 def test_former_files_take_their_doubt_with_them(site):
     end_run("dump", False)
-    record_origins([{"name": "kept", "spare": "former files", "formerOf": NAME}, {"name": NAME}])
+    record_origins([{"name": "kept", "spare": "former files", "doubts": ["dump"]}, {"name": NAME}])
     assert contents.read_outcomes("") == {"kept": {"?": False}}
 
 
@@ -250,3 +251,12 @@ def test_a_copy_that_had_a_writer_is_not_spare_again(monkeypatch):
     cluster, asked = Cluster(1), request({"db": service("dumps", "rows")})
     Preparation.reserve(Mock(request=asked), Mock(), cluster.swarm, cluster.plan(asked))
     assert contents.read_origins("") == {NAME: contents.RESTORED, "rehearsal": "a backup"}
+
+
+@pytest.mark.parametrize("doubts", [[], ["?"], ["older"]])
+def test_an_unconfirmed_swap_leaves_the_doubts_of_both_sides(site, capsys, doubts):
+    end_run("dump", False)
+    end_run("tidy", True)
+    record_origins([{"name": NAME, "doubts": doubts, "isPending": True}])
+    assert json.loads(capsys.readouterr().out) == {"formerDoubts": {NAME: ["dump"]}}
+    assert set(site.back_up().doubts) == {"dump", *doubts}

@@ -66,7 +66,10 @@ function originOf(backup: Backup, name: string): Origin {
   return { name, doubts: backup.doubts, spare: name === backup.name ? undefined : titleOf(backup) };
 }
 
-function recordOrigins(session: Session, origins: readonly Origin[]): Promise<void> {
+function recordOrigins(
+  session: Session,
+  origins: readonly Origin[],
+): Promise<{ formerDoubts: Record<string, string[]> }> {
   return Manager.request(session, { action: "record-origins", origins });
 }
 
@@ -158,12 +161,12 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
   };
 
   // This record stays true wherever the command ends.
-  await recordOrigins(
+  const { formerDoubts } = await recordOrigins(
     session,
-    swaps.map(({ backup, name, kept }) => ({
-      ...originOf(backup, kept),
-      spare: `either the former files of ${name}, or ${titleOf(backup)}`,
-    })),
+    swaps.flatMap(({ backup, name, kept }) => [
+      { ...originOf(backup, kept), spare: `either the former files of ${name}, or ${titleOf(backup)}` },
+      { ...originOf(backup, name), isPending: true },
+    ]),
   );
 
   const nodes = byDisk(swaps);
@@ -176,7 +179,7 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
   await recordOrigins(
     session,
     swaps.flatMap(({ backup, name, kept }) => [
-      { name: kept, spare: `the former files of ${name}`, formerOf: name },
+      { name: kept, spare: `the former files of ${name}`, doubts: formerDoubts[name] },
       originOf(backup, name),
     ]),
   );

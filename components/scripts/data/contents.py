@@ -55,3 +55,11 @@ def record_use(who: str, written: Collection[str]) -> None:
     """A copy that a service or job writes to is no longer spare, even after that writer is removed."""
     if written and has_volume_backups():
         label_swarm(who, {ORIGIN_LABEL + name: RESTORED for name in read_origins(who) if name in written})
+
+
+def add_doubts(who: str, name: str, doubts: Collection[str]) -> None:
+    """For data whose files may get replaced. Its own doubts stay, and its successes must end no new one."""
+    if doubts:
+        jobs = read_outcomes(who).get(name, {})
+        successes = {outcome_key(job, name): None for job, has_succeeded in jobs.items() if has_succeeded}
+        label_swarm(who, {**successes, **{outcome_key(job, name): FAILED for job in doubts}})

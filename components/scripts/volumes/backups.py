@@ -15,7 +15,7 @@ from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
 from cli.dialog import COMMAND, reply
 from client.parse import iso_time
-from data.contents import RESTORED, read_outcomes, record_origin
+from data.contents import RESTORED, add_doubts, read_outcomes, record_origin
 from data.inventory import take_inventory
 from model.backups import name_in_key
 from model.doubts import UNKNOWN_JOB, doubted_jobs, outcomes_for
@@ -119,12 +119,14 @@ def swap(swaps: Sequence[Json]) -> None:
 def record_origins(origins: Sequence[Json]) -> None:
     """Records what a restore has put where. `Origin` in commands/remote/requests.ts describes an entry."""
     outcomes = read_outcomes(COMMAND)
+    former = {entry["name"]: doubted_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins}
     for entry in origins:
         doubts = entry.get("doubts", [])
-        if "formerOf" in entry:
-            doubts = doubted_jobs(outcomes_for(outcomes, entry["formerOf"]))
         if doubts and "spare" in entry:
             # Under another name, other jobs will write to the data.
             doubts = [UNKNOWN_JOB]
-        record_origin(COMMAND, entry["name"], entry.get("spare", RESTORED), doubts)
-    reply({})
+        if entry.get("isPending"):
+            add_doubts(COMMAND, entry["name"], doubts)
+        else:
+            record_origin(COMMAND, entry["name"], entry.get("spare", RESTORED), doubts)
+    reply({"formerDoubts": former})
