@@ -12,6 +12,7 @@ from cluster import Cluster, request, service
 from backups import BackupError, history, job_runs, ownership, restore, take
 from backups.bucket import Bucket
 from backups.journal import Journal
+from backups.main import set_up
 from backups.plan import BackupPlan, WritingJob, current_outcomes
 from backups.restic import Repository, parse_snapshot
 from backups.settings import Settings
@@ -260,3 +261,23 @@ def test_an_unconfirmed_swap_leaves_the_doubts_of_both_sides(site, capsys, doubt
     record_origins([{"name": NAME, "doubts": doubts, "isPending": True}])
     assert json.loads(capsys.readouterr().out) == {"formerDoubts": {NAME: ["dump"]}}
     assert set(site.back_up().doubts) == {"dump", *doubts}
+
+
+def test_another_password_is_refused_without_the_probe(site, monkeypatch):
+    site.back_up()
+    monkeypatch.setattr("backups.main.is_set_up_for", lambda _: True)
+    monkeypatch.setattr(Bucket, "delete", Mock())
+    monkeypatch.setattr(Repository, "version", (0, 14))
+    monkeypatch.setattr(Repository, "snapshots", Mock(side_effect=BackupError("wrong password")))
+    with pytest.raises(BackupError, match="have another password"):
+        set_up("n0", replace(SETTINGS, password="other"))
+    assert "probe" not in site.repositories
+
+
+def test_a_node_from_before_a_recovery_is_shut_out_again_after_a_loss(site):
+    site.objects.clear()
+    ownership.keep_ownership(SETTINGS)
+    ownership.keep_ownership(replace(SETTINGS, generation=1))
+    assert "lost" in site.objects["owner"]
+    with pytest.raises(BackupError, match="recovered without this node"):
+        ownership.keep_ownership(SETTINGS)

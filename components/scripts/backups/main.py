@@ -47,6 +47,10 @@ def set_up(node: str, settings: Settings) -> None:
     bucket.delete(f"probe-{node}")
     try:
         if not probe.exists:
+            # After a loss, backups fill the bucket again without the probe.
+            repositories = (Repository(settings, f"data/{key}") for key in bucket.repositories())
+            if existing := next((found for found in repositories if found.exists), None):
+                existing.snapshots()
             probe.run("init")
         probe.run("list", "keys")
     except BackupError as error:

@@ -72,8 +72,9 @@ def keep_ownership(settings: Settings) -> None:
     stored = bucket.read("owner")
     owner = stored or owner_after_loss(settings)
     refuse_other(settings, owner)
-    if not stored:
-        bucket.write("owner", owner)
+    # After a loss, a node from before a recovery may have been the first to claim the prefix.
+    if not stored or owner.get("generation", 0) < settings.generation:
+        bucket.write("owner", {**owner, "generation": settings.generation})
 
 
 def owner_after_loss(settings: Settings) -> Json:
