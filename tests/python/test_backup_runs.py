@@ -281,3 +281,22 @@ def test_a_node_from_before_a_recovery_is_shut_out_again_after_a_loss(site):
     assert "lost" in site.objects["owner"]
     with pytest.raises(BackupError, match="recovered without this node"):
         ownership.keep_ownership(SETTINGS)
+
+
+@pytest.mark.parametrize("events", [[], [job_runs.Event(1, "dump", "die", "1")]])
+def test_a_restore_ends_the_doubt_of_a_failed_job_that_stays_deployed(site, events):
+    plan = {"time": 2, "jobs": [WritingJob("dump", [NAME], True, False, True)]}
+    assert site.back_up(events, **plan).is_incomplete
+    record_origins([{"name": NAME}])
+    assert site.back_up(events, **plan).is_good
+    assert site.back_up([job_runs.Event(3, "dump", "die", "1")], **plan).is_incomplete
+
+
+@pytest.mark.parametrize("complete", [0, 2])
+def test_the_advised_restore_selects_the_last_backup_without_doubt(site, complete):
+    times = [iso_time(site.back_up().time) for _ in range(complete)]
+    end_run("dump", False)
+    site.back_up(served=[NAME])
+    site.back_up()
+    error = site.objects[f"results/{TARGET.key}"]["error"]
+    assert f"restore {NAME} --at {times[-1]}`" in error if times else "restore" not in error

@@ -14,6 +14,7 @@ from threading import Thread
 from backups import BackupError
 from backups.plan import SKEW_SECONDS, BackupPlan, WritingJob
 from backups.sources import Source, writers_of
+from model.doubts import outcomes_for
 from model.mounts import overlaps
 from shared.engine import EngineError
 from shared.service_labels import RUN_LABEL
@@ -80,13 +81,17 @@ class JobRuns:
         """Returns why the output of each job may be incomplete in a copy that began at that time. The text is
         empty for a job that has succeeded since the plan was made."""
         found = {}
+        recorded = outcomes_for(self.plan.outcomes, source.target.name)
         for job in self.jobs_of([source]):
-            events = self.events_of(job)
+            # A restore removes the records of the runs whose output it replaces.
+            is_replaced = source.name in self.plan.restored and job.name not in recorded
+            has_failed = job.has_failed and not is_replaced
+            events = self.events_of(job, self.plan.time if is_replaced and not job.is_due else 0)
             # A run that is stopped may exit with 0.
             is_stopped = any(event.action == "kill" for event in events[-2:])
             if not events and self.began - self.plan.time > PLAN_SECONDS:
                 found[job.name] = f"no manager has reported how the last run of {job.name} ended"
-            elif (is_stopped or events[-1].exit_code != "0") if events else job.has_failed:
+            elif (is_stopped or events[-1].exit_code != "0") if events else has_failed:
                 found[job.name] = f"the last run of {job.name} has failed"
             elif events and (job.is_due or events[-1].time >= self.plan.time):
                 found[job.name] = ""

@@ -154,7 +154,7 @@ class Run:
                 self.add_error(
                     source.target,
                     f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete."
-                    f" {how_to_complete(source, runs, doubts)}",
+                    f" {how_to_complete(source, repository, runs, doubts)}",
                 )
                 continue
             self.taken[source.target.key] = taken
@@ -265,15 +265,19 @@ class Run:
         self.journal.lines.append(line)
 
 
-def how_to_complete(source: Source, runs: JobRuns, doubted: Collection[str]) -> str:
+def how_to_complete(source: Source, repository: Repository, runs: JobRuns, doubted: Collection[str]) -> str:
     if {job.name for job in runs.jobs_of([source])}.issuperset(doubted):
         return (
             "Take a backup after a successful run. If a run takes long, set `volumeBackups.schedule` to a"
             " later time"
         )
     name = shlex.quote(source.name)
+    complete = [found for found in repository.snapshots() if found.is_good and not found.doubts]
+    restore = ""
+    if times := [iso_time(found.time) for found in complete if found.size]:
+        command = f"digitalocean-swarm volumes restore {name} --at {times[-1]}"
+        restore = f" `{command}` brings the last complete files back, and"
     return (
-        "Deploy that job, and take a backup after a successful run. If it is gone for good,"
-        f" `digitalocean-swarm volumes restore {name}` brings the last complete files back, and"
+        f"Deploy that job, and take a backup after a successful run. If it is gone for good,{restore}"
         f" `digitalocean-swarm volumes remove {name}` deletes the data"
     )
