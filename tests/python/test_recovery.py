@@ -65,3 +65,10 @@ def test_an_unreadable_bucket_blocks_only_new_data_that_is_not_given_up():
     assert said(cluster.plan(more, bucket_error="403")).startswith("shop_logs would start empty")
     cluster.may_be_deleted = frozenset({"shop_logs"})
     assert not cluster.plan(more, bucket_error="403").refusals
+
+
+def test_the_advised_restores_name_the_node_of_each_volume():
+    asked = request({"db": service("rows", "logs", on="n1"), "web": service("/srv/rows", on="n2")})
+    lines = said(Cluster().plan(asked, before_recovery=HAD)).splitlines()
+    advised = {line.partition("volumes restore")[2] for line in lines if "volumes restore" in line}
+    assert advised == {" shop_logs shop_rows n1", " /srv/rows n2"}

@@ -93,8 +93,13 @@ def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> I
         yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."
     if len(off) < len(targets):
         yield f"Restore {'all backups' if others else 'its backup'}, then run `pulumi up` again:"
-        arguments = "" if others or is_template(first) else f" {word}{targets[first]}"
-        yield f"  digitalocean-swarm volumes restore{arguments}"
+        backed_up = [name for name in targets if name not in off]
+        named = [name for name in backed_up if not is_template(name) and (targets[name] or not others)]
+        for target in dict.fromkeys(targets[name] for name in named):
+            words = shlex.join(name for name in named if targets[name] == target)
+            yield f"  digitalocean-swarm volumes restore {words}{target}"
+        if named != backed_up:
+            yield "  digitalocean-swarm volumes restore"
 
     for target in dict.fromkeys(targets.values()):
         yield f"Or import {', '.join(name for name in targets if targets[name] == target)}:"
