@@ -36,8 +36,9 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
           );
           assert.doesNotMatch(
             await reader.run("pulumi preview --expect-no-changes 2>&1"),
-            /warning: services|no named volume protects/,
+            /warning: services/,
           );
+          assert.doesNotMatch(await example.swarm("status"), /files can be lost/);
           await drill(example, storage);
         }),
       ),
