@@ -4,6 +4,7 @@
 and does not return a file's content.
 """
 
+import json
 import os
 import re
 import subprocess
@@ -19,9 +20,10 @@ from files import FilesError
 from model.mounts import ANONYMOUS, covers
 from shared.engine import ask
 
-# The file that lists a container's paths that were copied into volumes. It is in Docker's folder for that
-# container, and so is deleted with it. commands/remote/scripts/inventory.sh reads it too.
+# Lists a container's paths that were copied into volumes. commands/remote/scripts/inventory.sh reads it too.
 COPIED = "digitalocean-swarm-copied"
+# A cache of the folders of its layers.
+LAYERS = "digitalocean-swarm-layers"
 # How many entries of a folder are read before the other folders get their turn.
 BATCH = 100
 MOST_LINKS = 40
@@ -64,6 +66,17 @@ class ContainerFiles:
         if "UpperDir" in classic:
             return [classic["UpperDir"], *classic["LowerDir"].split(":")]
 
+        # `ctr` is slow, and each replica has several stopped containers.
+        with suppress(OSError, ValueError):
+            noted = list(json.loads(self.note(LAYERS).read_text()))
+            if os.path.isdir(noted[0]):
+                return noted
+        layers = self.mounted_layers()
+        with suppress(OSError):
+            self.note(LAYERS).write_text(json.dumps(layers))
+        return layers
+
+    def mounted_layers(self) -> list[str]:
         options = dict(re.findall(r"\b(upper|lower)dir=([^,\s]+)", self.root_mount()))
         if len(options) < 2:
             raise FilesError("Docker's storage driver is not based on overlayfs")
@@ -124,13 +137,17 @@ class ContainerFiles:
                 if entry.is_file(follow_symlinks=False) and not entry.name.startswith("."):
                     yield path
 
-    @property
-    def copied_list(self) -> Path:
-        return Path(self.details["HostnamePath"]).with_name(COPIED)
+    def note(self, name: str) -> Path:
+        """Returns a file in Docker's folder for this container, which is deleted with it."""
+        if not self.details.get("HostnamePath"):
+            raise FileNotFoundError("the container has never started")
+        return Path(self.details["HostnamePath"]).with_name(name)
 
     def copied(self) -> list[str]:
-        is_listed = self.details.get("HostnamePath") and self.copied_list.exists()
-        return self.copied_list.read_text().splitlines() if is_listed else []
+        try:
+            return self.note(COPIED).read_text().splitlines()
+        except FileNotFoundError:
+            return []
 
 
 def walk(on_node: str, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:

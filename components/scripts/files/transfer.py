@@ -14,7 +14,7 @@ from urllib.parse import quote
 from client.containers import NOT_FOUND, is_deleted
 from files import FilesError
 from files.kinds import JOURNALS, is_expendable
-from files.layers import ContainerFiles
+from files.layers import COPIED, ContainerFiles
 from model.covered import Content, Source
 from model.mounts import covers, is_inside
 from shared.engine import EngineError, ask
@@ -85,7 +85,7 @@ def fill_volume(volume: str, labels: Mapping[str, str], sources: Sequence[Source
     try:
         for source in sources:
             (copy_file if source.is_file else copy_folder)(files, source.path, incoming, seconds)
-        with files.copied_list.open("a") as copied:
+        with files.note(COPIED).open("a") as copied:
             copied.writelines(f"{source.path}\n" for source in sources)
         os.sync()
         # This fails unless the volume is empty.

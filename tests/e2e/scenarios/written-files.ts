@@ -36,7 +36,7 @@ export const WRITTEN_FILES: readonly Scenario[] = [
         bare: owners.imageWithoutShell,
         key: owners.unreadableKey,
       });
-      assert.doesNotMatch(await command(world, "status"), /files can be lost|were checked/);
+      assert.doesNotMatch(await command(world, "status"), /files can be lost/);
       await world.onControl("docker service ls --quiet | xargs docker service rm");
     },
   },

@@ -12,6 +12,7 @@ from files import FilesError
 from files.root import as_root
 from files.transfer import content_at, room_in
 from model.covered import Covered, Source
+from model.service import Lifecycle
 from model.swarm import Swarm
 from shared.service_labels import MOVE_FILES_LABEL
 
@@ -55,14 +56,16 @@ def read(who: str, request: Request, swarm: Swarm, plan: Plan, source: Source) -
 
 def probe_elsewhere(who: str, request: Request, swarm: Swarm, source: Source) -> Optional[Covered]:
     """Another node can only be asked whether the container has the path at all."""
-    task = next(
-        task for task in swarm.services[source.service].tasks if task.container_id == source.container
-    )
+    service = swarm.services[source.service]
+    task = next(task for task in service.tasks if task.container_id == source.container)
     root = f"/proc/{task.pid}/root"
     path = f"{root}{source.path}/."
     answer = ask_nodes(who, request, swarm, source.path, [root, path]).get(source.node_id)
     if answer and answer.lacks_a_path and root + source.path in answer.error:
         return Covered(source, fix=NOTHING_TO_MOVE) if source.is_moved else None
+    if answer and answer.lacks_a_path and (task.has_process or service.lifecycle is not Lifecycle.SERVER):
+        # It has exited, as in a crash loop. `status` reports the files of stopped containers.
+        return None
 
     is_file = answer is not None and "not a directory" in answer.error
     reason = (
