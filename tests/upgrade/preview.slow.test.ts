@@ -118,6 +118,7 @@ const NO_TRIGGERS = [
   "filled",
   "nested",
   "uploaded",
+  "folders",
   "earlier_mounts",
   "new_mounts",
   "setting_prefix",
