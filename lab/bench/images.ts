@@ -83,16 +83,16 @@ async function releases(app: BuiltApp, repository: string): Promise<Record<"byte
   return { bytes, seconds };
 }
 
-/** Continues to 25 releases, with a clean-up after each fifth. */
+/** Continues to 20 releases through the store, with a clean-up after three of them. */
 async function diskUse(app: BuiltApp): Promise<string> {
   const { world } = app;
   const size = (folders: string) => world.onControl(`du -smxc ${folders} 2>/dev/null | tail -n 1 | cut -f 1`);
   app.env = await app.outside.engineWith("containerd");
   const rows = [];
-  for (let release = 2 * (ROUNDS + 1) + 1; release <= 25; release++) {
+  for (let release = 2 * (ROUNDS + 1) + 1; release <= 20; release++) {
     app.edit();
     await app.up();
-    if (release % 5 !== 0 || release < 15) continue;
+    if (![14, 17, 20].includes(release)) continue;
     await app.cleanUp(world.node("manager-0"));
     rows.push([
       release,
