@@ -42,13 +42,14 @@ def read(who: str, request: Request, swarm: Swarm, plan: Plan, source: Source) -
 
     found = [record.node for record in plan.records if record.name == source.volume and not record.is_new]
     holders = {node.id for node in (*swarm.holders(source.volume), *found)}
-    room = as_root(partial(room_in, source.volume)) if is_here or holders else 0
-    if room is None or holders - {local_node_id()}:
-        return None
     if not is_here:
         # A service that only reads the volume is unlikely to have written there.
         writes = source.volume in plan.services[source.service].spec.template.written
-        return probe_elsewhere(who, request, swarm, source) if writes else None
+        return probe_elsewhere(who, request, swarm, source) if writes and not holders else None
+
+    room = None if holders - {local_node_id()} else as_root(partial(room_in, source.volume))
+    if room is None:
+        return None
     if content := as_root(read_content):
         return Covered(replace(source, path=content.path, is_file=content.is_file), content, room=room)
     return Covered(source, fix=NOTHING_TO_MOVE) if source.is_moved else None
