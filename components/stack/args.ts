@@ -48,6 +48,11 @@ export interface SwarmStackArgs {
    * reads none. @default the `.env` next to the compose file
    */
   readonly envFiles?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * The stack's own copies of local files: the text of each, by its path relative to the Pulumi program's folder. A copy is
+   * read instead of the local env file, secret or mounted file, which need not exist. Secret. @default {}
+   */
+  readonly storedFiles?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /** The Compose profiles to activate. Services without a profile are always deployed. @default [] */
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Credentials for private registries. @default the SSH user's `docker login` on the manager */
@@ -169,6 +174,7 @@ export const STACK = {
   compose: required(string, "set the path of the compose file"),
   ...all(list(string), "overrides", "envFiles", "profiles"),
   variables: names(anything),
+  storedFiles: names(required({ ...string, isExact: true }, "pass the text of the file")),
   registries: list({
     ...keys(LOGIN),
     acceptsOutput: true,

@@ -29,11 +29,15 @@ export interface Plan {
  * Reads and validates the stack's compose files. The Outputs fail with an InvalidArgsError that lists every validation
  * error.
  */
-export function planOf({ subject, name, args, cluster, history, openPorts, parent }: StackContext): Plan {
+export function planOf(context: StackContext): Plan {
+  const { subject, settingPrefix, name, args, cluster, history, openPorts, parent } = context;
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
+    settingPrefix,
     envFiles: args.envFiles,
+    // The copies' values are masked in `shown`, which must stay readable, and `real` is always secret.
+    storedFiles: pulumi.unsecret(pulumi.output(args.storedFiles ?? {})),
     profiles: args.profiles ?? [],
     variables: pulumi
       .unsecret(pulumi.output(args.variables ?? {}))
@@ -94,7 +98,9 @@ export function planOf({ subject, name, args, cluster, history, openPorts, paren
     const [shownNames, publicNames] = [namesIn(shown), namesIn(masked)];
     const hidden = [...real.hidden, ...secrets].filter(value => !shownNames.includes(value));
     const inNames = real.hidden.filter(value => publicNames.includes(value) && !passwords.includes(value));
-    const plain = [...real.plain, ...inNames].filter(value => !secrets.includes(value));
+    const volumeNames = Object.keys(shown.file.volumes).map(key => `${name}_${key}`);
+    const inVolumes = real.hidden.filter(value => volumeNames.some(volume => volume.includes(value)));
+    const plain = [...real.plain, ...inNames, ...inVolumes].filter(value => !secrets.includes(value));
     return { real: { ...real, hidden, plain, built }, shown, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {

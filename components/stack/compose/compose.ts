@@ -1,52 +1,40 @@
 /** Converts ordinary Docker Compose files into a single file that contains only what Swarm supports. */
 import * as path from "node:path";
 
-import type { Fault } from "../../common/errors";
-import { markedErrors } from "./error-markers";
-import { ErrorCollector } from "./errors";
+import { reportMarkers } from "./error-markers";
+import { type ComposeError, ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
-import { Disk } from "./load/disk";
-import { Files, folderOf, overridesBeside } from "./load/files";
-import { type LookUp, passwordsIn, plainValues, type Variables } from "./load/variables";
+import { overridesBeside } from "./load/files";
+import { loadSources, type Sources } from "./load/sources";
+import { type LookUp, passwordsIn, plainValues } from "./load/variables";
 import { emptyOptionalVariables } from "./optional-variables";
 import { type ComposeFile, FILE } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
 import { checkService } from "./translate/checks";
 import { type Kind, readContents, withName } from "./translate/contents";
 import type { TranslationContext } from "./translate/context";
+import { reportUnmatched, warnOfDiscarded } from "./translate/discarded";
 import { FolderKinds } from "./translate/folder-kinds";
 import { withJobs } from "./translate/jobs";
 import { awaitedIn, checkLifecycle } from "./translate/lifecycle";
 import { type Folder, LocalMounts, type UploadedMount } from "./translate/local-mounts";
+import { LocalVariables } from "./translate/local-variables";
 import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
-import { withoutDots, withOwnName } from "./translate/service-names";
+import { deployedName, withoutDots, withOwnName } from "./translate/service-names";
 import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./translate/source-mounts";
+import { warnOfStoredFiles } from "./translate/stored-copies";
 import { Uploads } from "./translate/uploads";
-import { warnOfDiscardedVolumes, warnOfExtensions, warnOfHostMounts } from "./translate/warnings";
+import {
+  warnOfExtensions,
+  warnOfHostMounts,
+  warnOfPrivateFiles,
+  warnOfTopLevelExtensions,
+} from "./translate/warnings";
 import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
 
-/** The inputs from which a stack is read. */
-export interface Sources {
-  readonly name: string;
-  /** The compose files, each given as a path or as inline contents. */
-  readonly files: readonly string[];
-  readonly variables: Variables;
-  readonly profiles: readonly string[];
-  /** The files with further variables. @default the `.env` beside the first compose file */
-  readonly envFiles?: readonly string[];
-  /** The values of the secret variables. @default none */
-  readonly secrets?: readonly string[];
-  /** Whether services may have a `build` instead of an `image`. @default false */
-  readonly builds?: boolean;
-  /** Whether to mask the values from `.env` and each `env_file`. @default false */
-  readonly hides?: boolean;
-  /** The keys of the volumes that the last deployment mounted in place of local folders. @default none */
-  readonly folders?: readonly string[];
-  /** The last deployed compose file as JSON, with secrets masked. @default "" */
-  readonly deployed?: string;
-}
+export type { Sources };
 
 /** A stack in the form that is sent to a manager. It is valid only if no validation errors were found. */
 export interface Compose {
@@ -75,7 +63,7 @@ export interface Compose {
   readonly warnings: string[];
   /** Maps each `x-ports` URL, without its scheme, to the service that serves it. */
   readonly urls: Record<string, string>;
-  readonly faults: Fault[];
+  readonly faults: ComposeError[];
 }
 
 /** The merged compose files before their translation. */
@@ -123,21 +111,15 @@ export function inspectCompose(sources: Sources): { compose: Compose; merged?: M
 }
 
 function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults"> & { merged: Merged } {
-  const { name: stack, variables, hides = false } = sources;
-  const project = folderOf(sources.files);
-  const disk = new Disk(errors, hides);
-  const files = new Files(project, disk, errors);
-  const given = { COMPOSE_PROJECT_NAME: stack, ...variables };
-  const used = new Set<string>();
-  const report = (reason: string) => errors.add("", "envFiles", reason);
-  const envFiles = sources.envFiles?.map(envFile => ({ path: envFile, report }));
-  const lookUp = files.variables(name => (used.add(name), own(given, name)), project, envFiles);
+  const { name: stack, variables, settingPrefix = "" } = sources;
+  const { tree: loaded, project, disk, files, lookUp, used } = loadSources(sources, errors);
   const notes = new Set<string>();
   const note = (at: string, text: string) => void notes.add(`${errors.asWritten(at)}: ${text}`);
-  const warnings: string[] = [];
-  const warn = (at: string, text: string) => void warnings.push(`${errors.asWritten(at)}: ${text}`);
+  const warnings = new Set<string>();
+  const warn = (at: string, text: string) => void warnings.add(`${errors.asWritten(at)}: ${text}`);
   const translation: TranslationContext = {
     stack,
+    settingPrefix,
     project,
     lookUp,
     variables,
@@ -152,7 +134,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   for (const beside of overridesBeside(sources.files))
     note(beside, "is not read unless you list it in `overrides`");
 
-  const { jobs, ...tree } = files.load(sources.files, project, lookUp);
+  const { jobs, ...tree } = loaded;
   errors.jobs = Object.keys(treeOf(jobs));
   if (jobs) tree.services = withJobs(treeOf(tree.services), jobs, translation);
   // Parse the services of all profiles, and ignore errors for now. Only the services in active profiles are validated
@@ -163,9 +145,13 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     tree.services = errors.services = inProfiles(tree.services, sources.profiles, translation);
   for (const [name, service] of Object.entries(treeOf(tree.services)))
     warnOfExtensions(name, treeOf(service), translation);
+  warnOfTopLevelExtensions(tree, translation);
+  reportUnmatched(files.removals, errors, translation);
   const file = withoutDots(checked(emptyOptionalVariables(tree, translation), translation), translation);
   if (Object.keys(file.services ?? {}).length === 0 && errors.all.length === 0)
-    errors.complain("services", "there is no service to deploy; add one, or list its profile in `profiles`");
+    errors.complain("services", "there is no service to deploy; add one, or list its profile in `profiles`", {
+      kind: "no-service",
+    });
   const contents = {
     configs: readContents("configs", file, translation),
     secrets: readContents("secrets", file, translation),
@@ -174,7 +160,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   const secrets = (sources.secrets ?? []).filter(value => value.length >= 6);
   const uploads = new Uploads(contents, secrets, translation);
   const deployed = Object.values(file.services ?? {});
-  const kinds = new FolderKinds(project, deployed, Object.values(allServices), sources.folders ?? []);
+  const kinds = new FolderKinds(translation, deployed, Object.values(allServices), sources.folders ?? []);
   const local = new LocalMounts(file, kinds, uploads, translation);
   const routes = new Routes(translation);
   const builds = sources.builds ? buildsOf(file, translation) : {};
@@ -193,9 +179,22 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), project);
     warnOfFrozenCode(name, sourceMounts.keys(), file, translation);
     const reachable = routes.of(name, withOwnName(name, service, translation));
-    return translate(name, local.of(name, reachable, sourceMounts), awaited.completed.has(name), translation);
+    const mounted = local.of(name, reachable, sourceMounts);
+    warnOfPrivateFiles(name, mounted, translation);
+    return translate(name, mounted, awaited.completed.has(name), translation);
   });
-  warnOfDiscardedVolumes(file, errors.layers, translation);
+
+  const results = Object.entries(file.services ?? {}).map(([name, declared]) => ({
+    name,
+    declared,
+    environment: treeOf(services[name]?.environment),
+    build: buildFor(name, file, builds),
+    discarded: files.removals.discarded.filter(({ service }) => deployedName(service) === name),
+  }));
+  for (const service of results) warnOfDiscarded(service, file, translation);
+  warnOfStoredFiles(results, file, translation);
+  new LocalVariables(results, file, translation).report(used, files.variableFiles);
+
   const folders = Object.fromEntries(local.folders);
   const forSwarm = {
     services,
@@ -227,7 +226,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     folders,
     uploaded: local.uploaded,
     notes: [...notes],
-    warnings,
+    warnings: [...warnings],
     urls: routes.urls,
   };
 }
@@ -252,7 +251,7 @@ function inProfiles(
     requested.length > 0
       ? requested
       : (lookUp("COMPOSE_PROFILES") ?? "").split(",").map(profile => profile.trim());
-  for (const reason of [...profiles, ...known].flatMap(markedErrors)) complain("profiles", reason);
+  for (const profile of [...profiles, ...known]) reportMarkers(profile, "profiles", complain);
   const isOn = (profile: string) => profiles.includes(profile) || profiles.includes("*");
   return Object.fromEntries(
     Object.entries(services).filter(([, service]) => of(service).length === 0 || of(service).some(isOn)),

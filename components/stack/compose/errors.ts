@@ -1,13 +1,16 @@
 /** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
 import type { Fault } from "../../common/errors";
-import { type Complain, isTree, listOf, own, type Tree, treeOf } from "./tree";
+import { type Complain, type ErrorDetails, isTree, listOf, own, type Tree, treeOf } from "./tree";
+
+/** A validation error in a stack's files. */
+export type ComposeError = Fault & ErrorDetails;
 
 /** Errors beyond this number are dropped, to keep the output readable. */
 const MAX_ERRORS = 100;
 
 /** Collects the validation errors of one stack. */
 export class ErrorCollector {
-  public readonly all: Fault[] = [];
+  public readonly all: ComposeError[] = [];
   /** The contents of each compose file, in merge order. */
   public readonly layers: { readonly file: string; readonly tree: Tree }[] = [];
   /** The source file and original index of each item in a service's lists. Merging files changes the indexes. */
@@ -26,17 +29,17 @@ export class ErrorCollector {
   }
 
   /** Records an error at a key path of the merged compose files, such as `services.web.image`. */
-  public readonly complain: Complain = (at, reason) => {
+  public readonly complain: Complain = (at, reason, details) => {
     if (this.all.length >= MAX_ERRORS) return;
     const [, service = "", key = "", index, rest] = /^services\.([^.]+)\.(\w+)\[(\d+)\](.*)$/.exec(at) ?? [];
     const item = listOf(own(treeOf(own(this.services, service)), key))[Number(index)];
     const origin = isTree(item) ? this.origins.get(item) : undefined;
-    if (origin) this.add(origin.file, `services.${service}.${key}[${origin.index}]${rest}`, reason);
-    else this.add(this.fileOf(this.asWritten(at)), at, reason);
+    if (origin) this.add(origin.file, `services.${service}.${key}[${origin.index}]${rest}`, reason, details);
+    else this.add(this.fileOf(this.asWritten(at)), at, reason, details);
   };
 
   /** Records an error at a key path or a line of the given file. */
-  public add(file: string, at: string, reason: string): void {
+  public add(file: string, at: string, reason: string, details?: ErrorDetails): void {
     const path = [file, this.asWritten(at)].filter(Boolean).join(": ") || "compose";
     // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables
     // and missing files are always kept, because one value can refer to several variables or files.
@@ -44,7 +47,7 @@ export class ErrorCollector {
     const isKnown = this.all.some(
       error => error.path === path && (error.reason === reason || !isIndependent),
     );
-    if (!isKnown && this.all.length < MAX_ERRORS) this.all.push({ path, reason });
+    if (!isKnown && this.all.length < MAX_ERRORS) this.all.push({ path, reason, ...details });
   }
 
   /**

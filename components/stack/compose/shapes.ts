@@ -1,6 +1,6 @@
 /** Validators, called shapes, for the kinds of value in a compose file. */
 import { isTypoOf } from "../../common/typos";
-import { hasErrorMarker, markedErrors, UNREADABLE } from "./error-markers";
+import { hasErrorMarker, reportMarkers, UNREADABLE } from "./error-markers";
 import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
 
 /**
@@ -28,8 +28,8 @@ const scalar =
   <T>(pattern: RegExp, what: string, read: (text: string) => T): Shape<T> =>
   (value, at, complain) => {
     if (typeof value === "string" && !hasErrorMarker(value) && pattern.test(value)) return read(value);
-    const gaps = typeof value === "string" ? markedErrors(value) : [];
-    for (const reason of gaps.length > 0 ? gaps : [`must be ${what}`]) complain(at, reason);
+    if (typeof value === "string" && hasErrorMarker(value)) reportMarkers(value, at, complain);
+    else complain(at, `must be ${what}`);
     return undefined;
   };
 
@@ -130,10 +130,11 @@ export const named =
       return;
     }
     const read = mapValues(treeOf(value), (entry, name) => {
-      const reasons =
-        name === "" || name === "__proto__" ? [`cannot have the key "${name}"`] : markedErrors(name);
-      for (const reason of reasons) complain(name === "__proto__" ? below(at, name) : at, reason);
-      return reasons.length > 0 ? undefined : each(entry, below(at, name), complain, name);
+      if (name === "" || name === "__proto__")
+        complain(name ? below(at, name) : at, `cannot have the key "${name}"`);
+      else if (hasErrorMarker(name)) reportMarkers(name, at, complain);
+      else return each(entry, below(at, name), complain, name);
+      return undefined;
     });
     return Object.fromEntries(Object.entries(read).filter(([, entry]) => entry !== undefined)) as Record<
       string,

@@ -262,6 +262,7 @@ const service = keys(SERVICE_KEYS);
 /** Validates a whole compose file. */
 export const FILE = keys({
   ...all(dropped, "version", "name"),
+  "x-local-variables": strings,
   services: named(service),
   networks: named(
     keys({

@@ -1,12 +1,24 @@
 /** Helpers for parsed YAML values that have not been validated yet. */
 
+/** Identifies the errors that a program can react to. */
+export interface ErrorDetails {
+  readonly kind?: "unset-variable" | "no-service" | "local-mount" | "missing-file";
+  /** For `unset-variable`: its name. */
+  readonly variable?: string;
+  /** For `local-mount`: the service, and the path in its container. */
+  readonly service?: string;
+  readonly target?: string;
+  /** For `missing-file`: its absolute path. */
+  readonly file?: string;
+}
+
 /** A YAML mapping. */
 export type Tree = Record<string, unknown>;
 /**
  * Reports a validation error at a key path such as `services.web.image`. The reason must not quote values, which may be
  * secret.
  */
-export type Complain = (at: string, reason: string) => void;
+export type Complain = (at: string, reason: string, details?: ErrorDetails) => void;
 
 export const isTree = (value: unknown): value is Tree =>
   typeof value === "object" && value !== null && !Array.isArray(value);

@@ -7,7 +7,9 @@ import * as path from "node:path";
 import { hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
-import { parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
+import type { ErrorDetails } from "../tree";
+import { isEnvFile, lenientEntries, parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
+import { StoredFiles } from "./stored-files";
 import { HIDDEN, type LookUp } from "./variables";
 
 /** Resolves a path that is relative to `folder`, absolute, or starts with `~`. */
@@ -20,7 +22,17 @@ export function within(folder: string, file: string): string {
 export const isRemote = (location: string): boolean => /^(\w+:\/\/|git@|github\.com\/)/.test(location);
 
 /** Reports why a file cannot be read. The error is attributed to the compose key that refers to the file. */
-export type Report = (reason: string) => void;
+export type Report = (reason: string, details?: ErrorDetails) => void;
+
+/** The smallest size that is rejected, and the advice to print for such a file. */
+interface SizeLimit {
+  readonly bytes: number;
+  readonly advice: string;
+}
+
+const TEXT_LIMIT: SizeLimit = { bytes: MAX_FILE_BYTES, advice: "split it into smaller files" };
+const exceeds = ({ bytes, advice }: SizeLimit): string =>
+  `is too large: the limit is ${bytes / KIB} KiB; ${advice}`;
 
 /** An env file that a compose file refers to. */
 export interface EnvFile {
@@ -36,7 +48,7 @@ export class Disk {
    * The variables in `.env` and in each `env_file`. They are treated as secrets, because such files often hold passwords.
    */
   public readonly values: [name: string, value: string][] = [];
-  /** The paths of the env files that were read and define at least one variable. */
+  /** The absolute paths of the env files that were read and define at least one variable. */
   public readonly envPaths = new Set<string>();
   private readonly recorded = new Set<string>();
   private readonly settings = new Map<string, readonly Setting[]>();
@@ -45,15 +57,12 @@ export class Disk {
   public constructor(
     private readonly errors: ErrorCollector,
     private readonly hides: boolean,
+    public readonly stored = new StoredFiles(),
   ) {}
 
-  /**
-   * Returns the contents of a file. If the file cannot be read, reports an error and returns `undefined`.
-   *
-   * @param tooLarge - The smallest size that is rejected, and the advice to print for such a file.
-   */
-  public read(file: string, report: Report, tooLarge: { bytes: number; advice: string }): Buffer | undefined {
-    const refuse = (reason: string) => report(`${path.resolve(file)} ${reason}`);
+  /** Returns the contents of a local file. If the file cannot be read, reports an error and returns `undefined`. */
+  public read(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
+    const refuse: Report = (reason, details) => report(`${path.resolve(file)} ${reason}`, details);
     let content: Buffer;
     try {
       const stats = statSync(file);
@@ -63,24 +72,54 @@ export class Disk {
         return;
       }
       if (stats.size >= tooLarge.bytes) {
-        refuse(`is too large: the limit is ${tooLarge.bytes / KIB} KiB; ${tooLarge.advice}`);
+        refuse(exceeds(tooLarge));
         return;
       }
       content = readFileSync(file);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      refuse(code === "ENOENT" ? "does not exist" : `cannot be read (${code})`);
+      if (code === "ENOENT") refuse("does not exist", { kind: "missing-file", file: path.resolve(file) });
+      else refuse(`cannot be read (${code})`);
       return;
     }
     this.budget.spend(1, content.length);
     return content;
   }
 
-  /** Returns the text of a file, accepting UTF-16 and Windows line endings. Returns "" after reporting an error. */
+  /** Returns the contents of a secret: the stored copy, whose values are then masked, or else the local file. */
+  public readSecret(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
+    const content = this.readCopyOrFile(file, report, tooLarge);
+    if (content) for (const [name, value] of this.storedEntries(file)) this.record(name, value);
+    return content;
+  }
+
+  /** Returns whether a file has been read as an env file, or is named like one. */
+  public isEnvFile(file: string): boolean {
+    return isEnvFile(file) || this.envPaths.has(path.resolve(file));
+  }
+
+  /** Returns the entries of a stored env file as they are written. Any other file has none. */
+  public storedEntries(file: string): Map<string, string> {
+    return lenientEntries(this.isEnvFile(file) ? (this.stored.read(file) ?? "") : "");
+  }
+
+  private readCopyOrFile(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
+    const copy = this.stored.read(file);
+    if (copy === undefined) return this.read(file, report, tooLarge);
+
+    const content = Buffer.from(copy);
+    this.budget.spend(1, content.length);
+    if (content.length < tooLarge.bytes) return content;
+    report(`${this.stored.settingOf(file)} ${exceeds(tooLarge)}`);
+    return undefined;
+  }
+
+  /** Returns the text of a local file, accepting UTF-16 and Windows line endings. Returns "" after reporting an error. */
   public text(file: string, report: Report): string {
-    const bytes =
-      this.read(file, report, { bytes: MAX_FILE_BYTES, advice: "split it into smaller files" }) ??
-      Buffer.alloc(0);
+    return this.decode(file, this.read(file, report, TEXT_LIMIT));
+  }
+
+  private decode(file: string, bytes: Buffer = Buffer.alloc(0)): string {
     const mark = bytes.toString("hex", 0, 2);
     const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
     const text = new TextDecoder(encoding).decode(bytes);
@@ -101,27 +140,47 @@ export class Disk {
   public envFiles(files: readonly EnvFile[], lookUp: LookUp): Map<string, string> {
     const all = new Map<string, string>();
     for (const file of files)
-      for (const [name, value] of valuesOf(this.settingsOf(file), file.path, lookUp, all)) {
+      for (const [name, value] of valuesOf(this.settingsOf(file), this.nameOf(file.path), lookUp, all)) {
         this.budget.spend(1, value.length);
         all.set(name, value);
-        const line = `${name}=${value}`;
-        if (!hasErrorMarker(value) && !this.recorded.has(line)) this.values.push([name, value]);
-        this.recorded.add(line);
+        if (this.replacementIn(file.path, name) === undefined) this.record(name, value);
       }
     // COMPOSE_PROFILES is never masked, because the masked stack in a preview must have the same services as the real one.
     if (this.hides) for (const name of all.keys()) if (name !== "COMPOSE_PROFILES") all.set(name, HIDDEN);
     return all;
   }
 
+  private record(name: string, value: string): void {
+    const line = `${name}=${value}`;
+    if (!hasErrorMarker(value) && !this.recorded.has(line)) this.values.push([name, value]);
+    this.recorded.add(line);
+  }
+
+  /** Returns what an error in an env file calls that file. */
+  private nameOf(file: string): string {
+    return this.stored.has(file) ? this.stored.settingOf(file) : file;
+  }
+
+  private replacementIn(file: string, name: string): string | undefined {
+    return this.stored.has(file) ? this.stored.replacementOf(name) : undefined;
+  }
+
   private settingsOf({ path: file, report, format }: EnvFile): readonly Setting[] {
     const key = `${format} ${file}`;
     const parse = format === "raw" ? parseRawFile : parseEnvFile;
+    const shown = this.nameOf(file);
     const settings =
       this.settings.get(key) ??
-      parse(this.text(file, report), (line, reason) => this.errors.add(file, `line ${line}`, reason));
+      parse(this.decode(shown, this.readCopyOrFile(file, report, TEXT_LIMIT)), (line, reason) =>
+        this.errors.add(shown, `line ${line}`, reason),
+      );
     this.settings.set(key, settings);
-    if (settings.length > 0) this.envPaths.add(file);
+    if (settings.length > 0) this.envPaths.add(path.resolve(file));
     this.budget.spend(settings.filter(({ value }) => value === undefined).length);
-    return settings;
+
+    return settings.map(setting => {
+      const value = this.replacementIn(file, setting.name);
+      return value === undefined ? setting : { name: setting.name, value, isLiteral: true };
+    });
   }
 }

@@ -9,6 +9,7 @@ import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
 import { type Disk, type EnvFile, isRemote, type Report, within } from "./disk";
 import { type Layer, layerOf } from "./layer";
 import { merge, mergeService, without } from "./merge";
+import { Removals } from "./removals";
 import type { LookUp } from "./variables";
 import { parseYaml } from "./yaml";
 
@@ -60,17 +61,26 @@ export function overridesBeside([first = "", ...others]: readonly string[]): str
 
 /** Loads and merges the compose files of one stack. */
 export class Files {
+  public readonly removals: Removals;
+  /** The paths of the env files that variables are read from. */
+  public readonly variableFiles: string[] = [];
+
   /** @param project - The folder of the stack's first compose file. */
   public constructor(
     private readonly project: string,
     private readonly disk: Disk,
     private readonly errors: ErrorCollector,
-  ) {}
+    private readonly keepsReferences: boolean,
+  ) {
+    this.removals = new Removals(project);
+  }
 
   /** Returns a variable lookup that tries `given` first, then the env files. `files` defaults to the `.env` in `folder`. */
   public variables(given: LookUp, folder: string, files?: readonly EnvFile[]): LookUp {
     const dotEnv = path.join(folder, ".env");
-    const usual = isFile(dotEnv) ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
+    const exists = this.disk.stored.has(dotEnv) || isFile(dotEnv);
+    const usual = exists ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
+    this.variableFiles.push(...(files ?? usual).map(file => file.path));
     const values = this.disk.envFiles(files ?? usual, given);
     return name => given(name) ?? values.get(name);
   }
@@ -95,22 +105,22 @@ export class Files {
       const included = listOf(include).map((entry, i) =>
         this.included(entry, `include[${i}]`, layer.file, scope),
       );
-      const tree = merge(treeOf(without(mergeAll(included.reverse()), layer.resets)), written);
+      const tree = merge(this.removals.apply(mergeAll(included.reverse()), layer), written);
       const extending = { ...layer, tree, folder, done: new Map<string, unknown>() };
       if (isTree(tree.services))
         tree.services = mapValues(tree.services, (_, name) => this.extended(extending, name, scope, 0));
       this.errors.layers.push(layer);
-      all = merge(treeOf(without(all, layer.resets)), tree);
+      all = merge(this.removals.apply(all, layer), tree);
     }
     return all;
   }
 
   private reportAt(file: string, at: string): Report {
-    return reason => this.errors.add(file, at, reason);
+    return (reason, details) => this.errors.add(file, at, reason, details);
   }
 
   private layers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
-    const { errors, disk, project } = this;
+    const { errors, disk, project, keepsReferences } = this;
     const file = isText(source) ? "compose" : source;
     const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
       errors.add(file, line, reason),
@@ -122,14 +132,14 @@ export class Files {
         "",
         "is not a compose file: its top level must be a mapping with keys such as `services`",
       );
-    const layerContext = { file, folder, project, lookUp, errors, budget: disk.budget };
+    const layerContext = { file, folder, project, lookUp, errors, keepsReferences, budget: disk.budget };
     return documents.filter(isTree).map(document => layerOf(document, layerContext));
   }
 
   private included(entry: unknown, at: string, file: string, { folder, lookUp, chain }: Scope): Tree {
     const report = this.reportAt(file, at);
     const refuse = (reason: string): Tree => (report(reason), {});
-    const read = INCLUDE(entry, at, (here, reason) => this.errors.add(file, here, reason));
+    const read = INCLUDE(entry, at, (...error) => this.errors.add(file, ...error));
     const {
       path: named = [],
       env_file,
@@ -167,7 +177,7 @@ export class Files {
     among.done.set(name, undefined);
     const { extends: written, ...rest } = service;
     const at = `services.${name}.extends`;
-    const read = EXTENDS(written, at, (here, reason) => this.errors.add(among.file, here, reason));
+    const read = EXTENDS(written, at, (...error) => this.errors.add(among.file, ...error));
     const { file, service: baseName = "" } = typeof read === "string" ? { service: read } : { ...read };
     const others = file
       ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at))
@@ -178,7 +188,7 @@ export class Files {
     this.errors.layers.push({ file: others.file, tree: { services: { [name]: base } } });
     const resets = among.resets.get("services");
     const kept = without(this.disk.budget.count(base), resets === true ? undefined : resets?.get(name));
-    const merged = mergeService(kept, rest);
+    const merged = mergeService(this.removals.fromService(name, kept, among), rest);
     among.done.set(name, merged);
     return merged;
   }
@@ -189,7 +199,15 @@ export class Files {
     const folder = path.dirname(file);
     const layers = this.layers(file, { ...scope, folder }, report);
     const tree = layers.reduce((all, layer) => merge(treeOf(without(all, layer.resets)), layer.tree), {});
-    const read = { file, folder, tree, resets: layers.at(-1)?.resets ?? new Map(), done: new Map() };
+    const removals = layers.flatMap(layer => layer.removals);
+    const read = {
+      file,
+      folder,
+      tree,
+      removals,
+      resets: layers.at(-1)?.resets ?? new Map(),
+      done: new Map(),
+    };
     scope.bases.set(file, read);
     return read;
   }

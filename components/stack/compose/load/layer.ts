@@ -7,7 +7,8 @@ import * as path from "node:path";
 import { errorMarker, hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { type Budget, MAX_DEPTH } from "../limits";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import * as shapes from "../shapes";
+import { type Complain, isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
 import { type Resets, withoutRepeats } from "./merge";
@@ -19,6 +20,16 @@ export interface Layer {
   readonly file: string;
   readonly tree: Tree;
   readonly resets: Resets;
+  /** The entries of each `x-remove`. */
+  readonly removals: readonly ListItem[];
+}
+
+/** An item of a service's or a job's list, in the long syntax. */
+export interface ListItem {
+  readonly file: string;
+  readonly service: string;
+  readonly key: "volumes" | "ports" | "env_file";
+  readonly item: Tree;
 }
 
 /** The context needed to read one YAML document of a compose file. */
@@ -31,14 +42,33 @@ export interface LayerContext {
   readonly lookUp: LookUp;
   readonly errors: ErrorCollector;
   readonly budget: Budget;
+  /** Whether the values that `isPassedOn` selects are left uninterpolated. */
+  readonly keepsReferences: boolean;
 }
 
-/** Top-level `x-` extensions are skipped. Their contents matter only where a YAML alias refers to them. */
-const isUnread = (keys: readonly string[]): boolean => keys.length === 1 && keys.join().startsWith("x-");
+/** Unknown top-level `x-` extensions are skipped. Their contents matter only where a YAML alias refers to them. */
+const isUnread = (keys: readonly string[]): boolean =>
+  keys.length === 1 && keys.join().startsWith("x-") && keys[0] !== "x-local-variables";
+
+/** Returns whether a key path leads to a value that a service's processes or its build get. */
+const isPassedOn = ([section, , ...keys]: readonly string[]): boolean =>
+  (section === "services" || section === "jobs") &&
+  /^(environment|build\.args|command|entrypoint|healthcheck\.test)(\.|$)/.test(keys.join("."));
+
+const removedItems = shapes.list((item, at, complain) => {
+  if (typeof item === "string" || isTree(item)) return item;
+  complain(at, "must be a mount or a port, in the short or the long syntax");
+  return undefined;
+});
+const REMOVE = shapes.keys(
+  { volumes: removedItems, ports: removedItems },
+  "a mapping with `volumes` or `ports`",
+);
 
 export function layerOf(document: Tree, layerContext: LayerContext): Layer {
   const resets: Resets = new Map();
   const tree = treeOf(interpolated(document, [], [], resets, layerContext));
+  const removals = ["services", "jobs"].flatMap(section => takeRemovals(tree, section, layerContext));
   const each = (kind: string, change: (entry: Tree) => Tree) => {
     if (isTree(tree[kind]))
       tree[kind] = mapValues(tree[kind], entry => (isTree(entry) ? change(entry) : entry));
@@ -54,7 +84,24 @@ export function layerOf(document: Tree, layerContext: LayerContext): Layer {
     each(kind, entry =>
       typeof entry.file === "string" ? { ...entry, file: within(layerContext.folder, entry.file) } : entry,
     );
-  return { file: layerContext.file, tree, resets };
+  return { file: layerContext.file, tree, resets, removals };
+}
+
+/** Deletes `x-remove` from the services or the jobs, and returns its entries. */
+function takeRemovals(tree: Tree, section: string, layerContext: LayerContext): ListItem[] {
+  const { file, errors } = layerContext;
+  const complain: Complain = (...error) => errors.add(file, ...error);
+
+  return Object.entries(treeOf(tree[section])).flatMap(([service, definition]) => {
+    if (!isTree(definition) || definition["x-remove"] === undefined) return [];
+    const written = REMOVE(definition["x-remove"], `${section}.${service}.x-remove`, complain);
+    delete definition["x-remove"];
+
+    const lists = withLongItems(written ?? {}, layerContext);
+    return (["volumes", "ports"] as const).flatMap(key =>
+      listOf(lists[key]).map(item => ({ file, service, key, item: treeOf(item) })),
+    );
+  });
 }
 
 /**
@@ -78,7 +125,10 @@ function interpolated(
   }
   if (typeof value === "number")
     return isDecimalMode(value, keys.join(".")) ? `0${value.toString(8)}` : String(value);
-  if (typeof value === "string") return layerContext.budget.count(interpolate(value, layerContext.lookUp));
+  if (typeof value === "string") {
+    const isKept = layerContext.keepsReferences && isPassedOn(keys);
+    return layerContext.budget.count(isKept ? value : interpolate(value, layerContext.lookUp));
+  }
   layerContext.budget.spend(1);
   if (value === null || isUnread(keys)) return null;
   if (above.includes(value) || above.length > MAX_DEPTH) {
@@ -117,8 +167,8 @@ function recordReset(resets: Resets, [first = "", ...rest]: readonly string[]): 
  * Gives each `environment` entry without a value, as in `environment: [NAME]`, the value of the variable NAME. This
  * must happen before files are merged, because an included file has its own variables.
  */
-function withInheritedEnvironment(service: Tree, { lookUp }: LayerContext): Tree {
-  if (!Array.isArray(service.environment)) return service;
+function withInheritedEnvironment(service: Tree, { lookUp, keepsReferences }: LayerContext): Tree {
+  if (keepsReferences || !Array.isArray(service.environment)) return service;
   const environment = service.environment.map((item: unknown) => {
     const value = typeof item === "string" ? lookUp(item) : undefined;
     return value === undefined ? item : `${String(item)}=${value}`;

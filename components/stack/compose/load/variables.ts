@@ -20,8 +20,8 @@ const TOO_LONG = errorMarker(
  * @param reason - Replaces the markers' default messages, which would reveal the variables' names.
  */
 export function interpolate(text: string, lookUp: LookUp, reason?: string, depth = 0): string {
-  const marker = (why: string, variable?: string) =>
-    reason === undefined ? errorMarker(why, variable) : errorMarker(reason);
+  const marker = (why: string, variable?: string, isRequired?: boolean) =>
+    reason === undefined ? errorMarker(why, variable, isRequired) : errorMarker(reason);
   if (depth > MAX_DEPTH) return marker(`has variables nested more than ${MAX_DEPTH} levels deep`);
   const start = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
   let [done, from] = ["", 0];
@@ -37,7 +37,7 @@ export function interpolate(text: string, lookUp: LookUp, reason?: string, depth
     const value = colon && set === "" ? undefined : set;
     if (operator === "+") done += value === undefined ? "" : interpolate(other, lookUp, reason, depth + 1);
     else if (operator === "-") done += value ?? interpolate(other, lookUp, reason, depth + 1);
-    else done += value ?? marker(unset(String(name), operator && other), operator ? undefined : name);
+    else done += value ?? marker(unset(String(name), operator && other), name, operator === "?");
     if (done.length > MAX_VALUE_BYTES) return TOO_LONG;
   }
   done += text.slice(from);
@@ -96,6 +96,8 @@ export const passwordsIn = (entries: readonly (readonly [string, string])[]): (r
  */
 export function plainValues(entries: readonly (readonly [string, string])[]): string[] {
   const secret = new Set(passwordsIn(entries).map(([, value]) => value));
+  // As in `MAIL_PASSWORD=null`, these words stand for no password.
+  for (const word of ["null", "true", "false"]) secret.delete(word);
   const isMixed = (value: string) => /[a-z].*[A-Z]/.test(value);
   return entries
     .map(([, value]) => value)

@@ -1,11 +1,12 @@
 /** Parses the `build` key of services. It is used only if the stack sets `build.repository`. */
 import * as path from "node:path";
 
-import { markedErrors } from "../error-markers";
+import { reportMarkers } from "../error-markers";
 import { isRemote } from "../load/disk";
 import { all, boolean, dropped, items, keys, list, refused, string } from "../shapes";
 import { type ComposeFile, environment, values } from "../table";
 import { mapValues, own } from "../tree";
+import { TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
 
 /** The settings for building one image. */
@@ -47,7 +48,10 @@ const BUILD = keys({
 });
 
 /** Returns the build settings of each service that has a `build`, indexed by service name. */
-export function buildsOf(file: ComposeFile, { lookUp, complain }: TranslationContext): Record<string, Build> {
+export function buildsOf(
+  file: ComposeFile,
+  { disk, lookUp, complain }: TranslationContext,
+): Record<string, Build> {
   const builds = Object.entries(file.services ?? {}).flatMap(([name, service]): [string, Build][] => {
     const at = `services.${name}.build`;
     if (service.build === undefined) return [];
@@ -61,8 +65,7 @@ export function buildsOf(file: ComposeFile, { lookUp, complain }: TranslationCon
     } = build;
     if (isRemote(context)) complain(`${at}.context`, "is a remote URL; clone it, and use the local folder");
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
-    for (const [key, value = ""] of args)
-      for (const reason of markedErrors(value)) complain(`${at}.args.${key}`, reason);
+    for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, complain);
     const secrets = (build.secrets ?? []).map(({ source = "", target: id = source }, i) => {
       const {
         file: secretFile,
@@ -73,8 +76,17 @@ export function buildsOf(file: ComposeFile, { lookUp, complain }: TranslationCon
         complain(
           `${at}.secrets[${i}]`,
           "needs a secret at the top level of the file, with a `file` or a variable that has a value",
+          variable && content === undefined ? { kind: "unset-variable", variable } : {},
         );
-      for (const reason of markedErrors(content ?? "")) complain(`${at}.secrets[${i}]`, reason);
+      reportMarkers(content ?? "", `${at}.secrets[${i}]`, complain);
+      if (secretFile && disk.stored.has(secretFile)) {
+        const copy = disk.readSecret(
+          secretFile,
+          reason => complain(`${at}.secrets[${i}]`, reason),
+          TOO_LARGE.secrets,
+        );
+        return [id, { value: copy?.toString() ?? "" }] as const;
+      }
       return [id, secretFile ? { file: path.resolve(secretFile) } : { value: content ?? "" }] as const;
     });
     const flags = {

@@ -1,6 +1,7 @@
 /** Reads the configs and secrets of a stack. */
-import { markedErrors } from "../error-markers";
+import { reportMarkers } from "../error-markers";
 import { KIB } from "../limits";
+import type { Disk, Report } from "../load/disk";
 import type { ComposeFile } from "../table";
 import type { Tree } from "../tree";
 import type { TranslationContext } from "./context";
@@ -27,6 +28,16 @@ export function withName(declaration: { readonly external?: boolean | object }):
     : declaration;
 }
 
+function readFile(kind: Kind, file: string, disk: Disk, report: Report): Buffer | undefined {
+  if (kind === "secrets") return disk.readSecret(file, report, TOO_LARGE.secrets);
+  if (!disk.stored.has(file)) return disk.read(file, report, TOO_LARGE.configs);
+
+  report(
+    `${disk.stored.settingOf(file)} is secret, but a config is not; move this entry and its mounts from \`configs\` to \`secrets\`, with the file's absolute path in the container as \`target\``,
+  );
+  return undefined;
+}
+
 /** Reads the configs or the secrets that services use. */
 export function readContents(
   kind: Kind,
@@ -51,17 +62,16 @@ export function readContents(
         "must have only one of `file`, `content` and `environment`; remove the others (in an override file, with `!reset`)",
       );
     const text = content ?? lookUp(environment ?? "") ?? "";
-    for (const reason of markedErrors(text)) complain(at, reason);
-    const bytes = file
-      ? disk.read(file, reason => complain(`${at}.file`, reason), TOO_LARGE[kind])
-      : Buffer.from(text);
-    if (bytes?.length === 0)
-      complain(
-        at,
-        environment
-          ? `the variable ${environment} has no value; add it to \`variables\``
-          : "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`",
-      );
+    reportMarkers(text, at, complain);
+    const report: Report = (reason, details) => complain(`${at}.file`, reason, details);
+    const bytes = file ? readFile(kind, file, disk, report) : Buffer.from(text);
+    if (bytes?.length === 0 && environment)
+      complain(at, `the variable ${environment} has no value; add it to \`variables\``, {
+        kind: "unset-variable",
+        variable: environment,
+      });
+    else if (bytes?.length === 0)
+      complain(at, "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`");
     if (bytes && bytes.length >= TOO_LARGE[kind].bytes)
       complain(
         at,

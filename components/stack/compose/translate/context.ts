@@ -6,6 +6,8 @@ import type { Complain } from "../tree";
 export interface TranslationContext {
   /** The stack's name in the swarm. */
   readonly stack: string;
+  /** The start of the stack's configuration keys. Empty for a stack in a program. */
+  readonly settingPrefix: string;
   /** The folder of the stack's first compose file. */
   readonly project: string;
   readonly lookUp: LookUp;

@@ -7,16 +7,18 @@ import * as path from "node:path";
 import { within } from "../load/disk";
 import type { Service } from "../table";
 import { TOO_LARGE } from "./contents";
+import type { TranslationContext } from "./context";
 import { filesToUpload, foldersAbove, hasFiles, statsOf, unlessUnreadable } from "./folders";
 import { digest } from "./uploads";
 
 export type Mount = NonNullable<Service["volumes"]>[number];
 
 /** Matches container paths where images usually expect read-only configuration. */
-const CONFIG_TARGET = /^\/(docker-entrypoint[^/]*|etc\/(?!letsencrypt)[^/]+)(\/|$)/;
+export const CONFIG_TARGET = /^\/(docker-entrypoint[^/]*|etc\/(?!letsencrypt)[^/]+)(\/|$)/;
 const DATA_NAME =
   /data|(^|[^a-z])(db|storage|state|store|uploads?|media|files|attachments|backups?|dumps?|logs?|cache|letsencrypt|acme)([^a-z]|$)/i;
 const DATA_TARGET = /^\/var\/(lib|log|spool)(\/[^/]+)?$/;
+export const DATABASE_FILE = /\.(db|sqlite3?)$/;
 const DATA_FILE =
   /\.(db|sqlite3?|rdb|aof|wal|ldb|mdb|wt|ibd|log|lock|pid|dump|bak)$|\/(PG_VERSION|ibdata1|WiredTiger|acme\.json|LOCK)$/;
 
@@ -60,7 +62,7 @@ export class FolderKinds {
    * @param former - The keys of the volumes that the last deployment mounted in place of local folders.
    */
   public constructor(
-    private readonly project: string,
+    private readonly translation: TranslationContext,
     deployed: readonly Service[],
     all: readonly Service[],
     former: readonly string[],
@@ -91,7 +93,7 @@ export class FolderKinds {
   }
 
   public absolutePathOf({ source = "" }: Mount): string {
-    return path.resolve(within(this.project, source));
+    return path.resolve(within(this.translation.project, source));
   }
 
   /** Returns the path of a mounted folder as the user would write it. */
@@ -108,6 +110,7 @@ export class FolderKinds {
     const folders = new Map<string, Mount[]>();
     for (const mount of services.flatMap(({ volumes = [] }) => volumes.filter(isLocal))) {
       const absolutePath = this.absolutePathOf(mount);
+      if (this.translation.disk.stored.has(absolutePath)) continue;
       if (unlessUnreadable(() => statsOf(absolutePath)?.isDirectory()) !== false)
         folders.set(absolutePath, [...(folders.get(absolutePath) ?? []), mount]);
     }

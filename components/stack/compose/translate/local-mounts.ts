@@ -6,10 +6,18 @@ import * as path from "node:path";
 
 import { MIB } from "../limits";
 import type { ComposeFile, Service } from "../table";
-import { own } from "../tree";
+import { type ErrorDetails, own } from "../tree";
 import type { Kind } from "./contents";
 import type { TranslationContext } from "./context";
-import { type FolderKinds, isLocal, keyOf, type Mount, shownPath } from "./folder-kinds";
+import {
+  CONFIG_TARGET,
+  DATABASE_FILE,
+  type FolderKinds,
+  isLocal,
+  keyOf,
+  type Mount,
+  shownPath,
+} from "./folder-kinds";
 import {
   filesToUpload,
   foldersAbove,
@@ -83,6 +91,8 @@ export class LocalMounts {
   /** The local folders that become volumes, indexed by volume key. */
   public readonly folders = new Map<string, Folder>();
   public readonly uploaded: UploadedMount[] = [];
+  /** The local paths that have got their warning, which other mounts of them do not repeat. */
+  private readonly warned = new Set<string>();
 
   public constructor(
     private readonly file: ComposeFile,
@@ -114,7 +124,7 @@ export class LocalMounts {
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
         if (!code) throw error;
-        this.translation.complain(use.at, `${use.absolutePath} cannot be read (${code})`);
+        this.translation.complain(use.at, `${use.absolutePath} cannot be read (${code})`, detailsOf(use));
         return {};
       }
     });
@@ -132,26 +142,39 @@ export class LocalMounts {
   }
 
   private translate(use: Use): Translated {
+    if (this.translation.disk.stored.has(use.absolutePath)) return this.uploadFile(use);
     const stats = statsOf(use.absolutePath);
     if (stats && !stats.isDirectory()) return this.uploadFile(use, stats.size);
     if (!stats && FILE_NAME.test(use.absolutePath))
       return this.refuse(use, "does not exist; if it is meant to be a data folder, create it");
+    if (!stats && DATABASE_FILE.test(use.absolutePath) && this.kinds.volumes.has(use.absolutePath))
+      this.warnOnce(
+        use,
+        `${shownPath(use.mount)} does not exist, so ${use.mount.target} becomes a folder, which cannot be opened as a database file. Keep the database in a folder of its own, and mount that folder. If a folder is intended, create it`,
+      );
     if (this.kinds.volumes.has(use.absolutePath)) return this.mountVolume(use);
     if (!stats) return this.refuse(use, "does not exist, and no service writes to it; create it");
     return this.uploadFolder(use);
   }
 
-  private refuse({ at, mount, isSource }: Use, reason: string): Translated {
+  private warnOnce({ absolutePath, list }: Use, text: string): void {
+    if (!this.warned.has(absolutePath)) this.translation.warn(list, text);
+    this.warned.add(absolutePath);
+  }
+
+  private refuse(use: Use, reason: string): Translated {
+    const { at, mount, isSource } = use;
     this.translation.complain(
       at,
       `${shownPath(mount)} ${isSource ? `cannot be mounted on a swarm. ${REMOVE_SOURCE}` : reason}`,
+      detailsOf(use),
     );
     return {};
   }
 
-  private uploadFile(use: Use, size: number): Translated {
+  private uploadFile(use: Use, size?: number): Translated {
     const { mount, absolutePath, at, list } = use;
-    if (!mount.read_only && (size === 0 || /\.(db|sqlite3?)$/.test(absolutePath)))
+    if (!mount.read_only && (size === 0 || DATABASE_FILE.test(absolutePath)))
       return this.refuse(
         use,
         "looks like a file that the service writes to, but uploaded files are read-only; mount its folder instead, or add `:ro`",
@@ -160,7 +183,8 @@ export class LocalMounts {
     if (!upload) return {};
     const text = `${shownPath(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
     if (mount.read_only) this.translation.note(list, text);
-    else this.translation.warn(list, `${text}, ${WRITES_FAIL}`);
+    else if (isConfiguration(mount)) this.translation.note(list, `${text}, which is read-only`);
+    else this.warnOnce(use, `${text}, ${WRITES_FAIL}`);
     return { files: [{ ...upload, target: mount.target ?? "" }] };
   }
 
@@ -229,7 +253,13 @@ export class LocalMounts {
         `has more than ${MAX_FILES} files or ${MAX_FOLDER_BYTES / MIB} MiB, which is too much to upload; put the files into the image, or into a volume`,
       );
     this.translation.disk.budget.spend(4 * paths.length);
-    const all = paths.flatMap(file => {
+    const stored = [...this.translation.disk.stored.keys.keys()].filter(
+      file =>
+        isInside(file, absolutePath) &&
+        !this.kinds.volumesIn(absolutePath).some(inner => isInside(file, inner)),
+    );
+    // The order must not depend on whether this machine has a stored file too.
+    const all = [...paths.filter(file => !stored.includes(file)), ...stored].flatMap(file => {
       const upload = this.uploads.add(file, at);
       return upload ? { ...upload, target: targetOf(file, absolutePath, mount) } : [];
     });
@@ -251,8 +281,8 @@ export class LocalMounts {
     const key = keyOf(shown);
     const volume = `${this.translation.stack}_${key}`;
     if (!use.isSource)
-      this.translation.warn(
-        list,
+      this.warnOnce(
+        use,
         `${text}, ${WRITES_FAIL}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
       );
     const targets = files.map(file => file.target);
@@ -268,6 +298,15 @@ export class LocalMounts {
     return { mounts: [{ type: "tmpfs", target, read_only: true }], files };
   }
 }
+
+const detailsOf = ({ service, mount }: Use): ErrorDetails => ({
+  kind: "local-mount",
+  service,
+  target: mount.target,
+});
+
+const isConfiguration = ({ target = "" }: Mount): boolean =>
+  CONFIG_TARGET.test(target.replace(/^\/usr\/local/, "")) || /\.(conf|cnf)$/.test(target);
 
 const WRITES_FAIL =
   "so writes to it fail. If the service only reads it, add `:ro`; if it writes, use a named volume";

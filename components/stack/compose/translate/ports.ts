@@ -5,7 +5,7 @@ import type { TranslationContext } from "./context";
 type Ports = NonNullable<Service["ports"]>;
 
 const ALL_ADDRESSES = ["", "0.0.0.0", "::"];
-const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
+export const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
 
 /**
  * Returns the ports to publish, without their host addresses. Ports bound to a loopback address are meant to be private, so

@@ -101,6 +101,12 @@ export class Routes {
   }
 }
 
+/** Returns the container ports that a service's `x-ports` lead to. */
+export const routedPorts = (service: Service): number[] =>
+  (service["x-ports"] ?? [])
+    .map(parse)
+    .flatMap(route => (typeof route === "string" ? [] : Number(route.port)));
+
 /** Parses one entry of `x-ports`. Returns an error message if the entry is invalid. */
 function parse(text: string): Route | string {
   const [, written = "", folder = "", port = "", protocol = "https"] =

@@ -3,24 +3,25 @@ import type { ComposeFile, Service } from "../table";
 import { mapValues, own } from "../tree";
 import type { TranslationContext } from "./context";
 
+export const deployedName = (name: string): string => name.replaceAll(".", "-");
+
 /**
  * Swarm does not allow dots in service names. This function replaces the dots with hyphens, and adds the original name
  * as a network alias.
  */
 export function withoutDots(file: ComposeFile, translation: TranslationContext): ComposeFile {
   const { services = {} } = file;
-  const renamed = (name: string) => name.replaceAll(".", "-");
   const rekeyed = <T>(values: Readonly<Record<string, T>>) =>
-    Object.fromEntries(Object.entries(values).map(([name, value]) => [renamed(name), value]));
+    Object.fromEntries(Object.entries(values).map(([name, value]) => [deployedName(name), value]));
   const dotted = Object.keys(services).filter(name => name.includes("."));
   if (dotted.length === 0) return file;
   for (const name of dotted)
-    if (Object.keys(services).some(other => other !== name && renamed(other) === renamed(name)))
+    if (Object.keys(services).some(other => other !== name && deployedName(other) === deployedName(name)))
       translation.complain(
         `services.${name}`,
-        `would be deployed as ${renamed(name)}, which collides with another service; rename one of them`,
+        `would be deployed as ${deployedName(name)}, which collides with another service; rename one of them`,
       );
-    else translation.note(`services.${name}`, `is deployed as ${renamed(name)}, with the alias ${name}`);
+    else translation.note(`services.${name}`, `is deployed as ${deployedName(name)}, with the alias ${name}`);
   const withAlias = (name: string, { networks = {} }: Service) =>
     mapValues(Object.keys(networks).length > 0 ? networks : { default: {} }, (attachment, key) =>
       // Do not add the alias on an external network. Other stacks share that network, and a second stack deployed from the
@@ -32,7 +33,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
   const changed = mapValues(services, (service, name) => ({
     ...service,
     ...(service.depends_on && { depends_on: rekeyed(service.depends_on) }),
-    ...(service.links && { links: service.links.map(renamed) }),
+    ...(service.links && { links: service.links.map(deployedName) }),
     ...(dotted.includes(name) && { networks: withAlias(name, service) }),
   }));
   return { ...file, services: rekeyed(changed) };

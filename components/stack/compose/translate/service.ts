@@ -1,7 +1,8 @@
 /** Translates a Docker Compose service into a Swarm service. */
 import { existsSync } from "node:fs";
 
-import { markedErrors } from "../error-markers";
+import { reportMarkers } from "../error-markers";
+import type { Report } from "../load/disk";
 import { mergeService } from "../load/merge";
 import type { LookUp, Variables } from "../load/variables";
 import { bytes } from "../shapes";
@@ -25,7 +26,7 @@ export function translate(
   translation: TranslationContext,
 ): Tree {
   const at = `services.${name}`;
-  const complain: Complain = (key, reason) => translation.complain(`${at}.${key}`, reason);
+  const complain: Complain = (key, reason, details) => translation.complain(`${at}.${key}`, reason, details);
   const {
     container_name,
     cpus,
@@ -57,16 +58,17 @@ export function translate(
   const withValues = (written: typeof environment = {}) =>
     mapValues(written, (value, key) => value ?? translation.lookUp(key));
   const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
+    const report: Report = (reason, details) => complain(key, reason, details);
     const files = entries.flatMap(({ path, required = true, format }) =>
-      path !== undefined && (required || existsSync(path))
-        ? { path, format, report: (reason: string) => complain(key, reason) }
+      path !== undefined && (required || translation.disk.stored.has(path) || existsSync(path))
+        ? { path, format, report }
         : [],
     );
     return Object.fromEntries(translation.disk.envFiles(files, lookUp));
   };
   const reportMarkedErrors = (key: string, values: Tree): Tree => {
     for (const [variable, value] of Object.entries(values))
-      for (const reason of markedErrors(String(value))) complain(`${key}.${variable}`, reason);
+      reportMarkers(String(value), `${key}.${variable}`, complain);
     return values;
   };
   const fromFiles = valuesOf(

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import * as path from "node:path";
 
+import type { Report } from "../load/disk";
 import type { Service } from "../table";
 import type { Tree } from "../tree";
 import { type Contents, type Kind, TOO_LARGE } from "./contents";
@@ -35,19 +36,23 @@ export class Uploads {
   ) {}
 
   /**
-   * Adds a file as a config, or as a secret if it looks like a key or contains a password. Reports an error if it cannot be
+   * Adds a file as a config, or as a secret if it is stored, looks like a key or contains a password. Reports an error if it cannot be
    * read.
    */
   public add(file: string, at: string): Omit<Upload, "target"> | undefined {
     if (this.byFile.has(file)) return this.byFile.get(file);
-    const report = (reason: string) => this.translation.complain(at, reason);
-    const bytes = this.translation.disk.read(file, report, TOO_LARGE.configs);
+    const { disk, complain } = this.translation;
+    const report: Report = (reason, details) => complain(at, reason, details);
+    const isStored = disk.stored.has(file);
+    const bytes = isStored
+      ? disk.readSecret(file, report, TOO_LARGE.secrets)
+      : disk.read(file, report, TOO_LARGE.configs);
     if (!bytes) return undefined;
     const name = path.relative(this.translation.project, file);
     const text = bytes.toString();
     const [isKey, hasSecret] = [
       KEY_NAME.test(`/${name}`),
-      this.secrets.some(secret => text.includes(secret)),
+      isStored || this.secrets.some(secret => text.includes(secret)),
     ];
     // An image needs source files such as token.js and password_reset.html.
     if (hasSecret || (isKey && !CODE_FILE.test(name) && !TEMPLATE.test(name))) this.secretFiles.push(file);
@@ -62,7 +67,7 @@ export class Uploads {
     this.contents[kind].data[source] = data.toString("base64");
     // Clear the write permission for group and others. Those bits depend on the user's umask, so they would differ between
     // machines, and a config is read-only anyway.
-    const upload = { kind, source, mode: (statsOf(file)?.mode ?? 0) & 0o755 } as const;
+    const upload = { kind, source, mode: isStored ? 0o444 : (statsOf(file)?.mode ?? 0) & 0o755 } as const;
     this.byFile.set(file, upload);
     return upload;
   }

@@ -1,9 +1,11 @@
 /** Warns about settings that work with Docker Compose but may not work on a swarm. */
 import { isTypoOf } from "../../../common/typos";
-import type { ComposeFile, Service } from "../table";
-import { listOf, own, type Tree, treeOf } from "../tree";
+import type { Service } from "../table";
+import { own, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 
+const SERVICE_EXTENSIONS = ["x-ports", "x-remove"];
+const LOCAL_VARIABLES = "x-local-variables";
 const DOCKER_SOCKET = /^(\/var)?\/run\/docker\.sock$/;
 /** Matches the paths that exist on every node. Block volumes are mounted under /mnt. */
 const ON_EVERY_NODE = new RegExp(
@@ -52,17 +54,33 @@ function knowsTheSwarm({ deploy = {}, command, environment, image = "" }: Servic
 }
 
 /**
- * Warns about a misspelled or misplaced `x-ports`. Unknown `x-` keys are ignored, so a typo would silently leave the service
- * without its URL.
+ * Warns about a misspelled or misplaced extension. Unknown `x-` keys are ignored, so a typo would silently have no effect.
  * @param service - The service as written, before validation.
  */
 export function warnOfExtensions(name: string, service: Tree, { warn }: TranslationContext): void {
-  const isOurs = (key: string) => key.startsWith("x-") && isTypoOf(key, "x-ports");
-  for (const key of Object.keys(service).filter(key => key !== "x-ports" && isOurs(key)))
-    warn(`services.${name}.${key}`, "is ignored; did you mean x-ports?");
-  for (const key of Object.keys(treeOf(service.deploy)).filter(isOurs))
-    warn(`services.${name}.deploy.${key}`, "is ignored; `x-ports` belongs next to `deploy`, not under it");
+  for (const extension of SERVICE_EXTENSIONS) {
+    for (const key of keysLike(extension, service).filter(key => key !== extension))
+      warn(`services.${name}.${key}`, `is ignored; did you mean ${extension}?`);
+    for (const key of keysLike(extension, treeOf(service.deploy)))
+      warn(
+        `services.${name}.deploy.${key}`,
+        `is ignored; \`${extension}\` belongs next to \`deploy\`, not under it`,
+      );
+  }
+  for (const key of keysLike(LOCAL_VARIABLES, service))
+    warn(
+      `services.${name}.${key}`,
+      `is ignored; \`${LOCAL_VARIABLES}\` belongs at the top level of the file`,
+    );
 }
+
+export function warnOfTopLevelExtensions(file: Tree, { warn }: TranslationContext): void {
+  for (const key of keysLike(LOCAL_VARIABLES, file).filter(key => key !== LOCAL_VARIABLES))
+    warn(key, `is ignored; did you mean ${LOCAL_VARIABLES}?`);
+}
+
+const keysLike = (extension: string, tree: Tree): string[] =>
+  Object.keys(tree).filter(key => key.startsWith("x-") && isTypoOf(key, extension));
 
 /** Warns about each of the stack's `variables` for which a service gets another value from its `env_file`. */
 export function warnOfContradictions(
@@ -79,30 +97,15 @@ export function warnOfContradictions(
       );
 }
 
-/**
- * Warns about a named volume that a service loses because a later file replaces its `volumes`. The volume may have been
- * added after that file was written.
- */
-export function warnOfDiscardedVolumes(
-  file: ComposeFile,
-  layers: readonly { readonly tree: Tree }[],
-  { warn }: TranslationContext,
-): void {
-  const mounted = new Set(
-    Object.values(file.services ?? {}).flatMap(({ volumes = [] }) => volumes.map(({ source }) => source)),
-  );
-  for (const [name, { volumes = [] }] of Object.entries(file.services ?? {})) {
-    const written = layers.flatMap(({ tree }) => listOf(treeOf(own(treeOf(tree.services), name)).volumes));
-    for (const { source, target } of written.map(treeOf))
-      if (
-        typeof source === "string" &&
-        own(file.volumes, source) &&
-        !mounted.has(source) &&
-        !volumes.some(mount => mount.target === target)
-      )
-        warn(
-          `services.${name}.volumes`,
-          `an override file replaces this list, so the volume ${source} is not mounted, and its files are lost at each release. Add the mount to that file, or \`${source}: !reset null\` to its top-level \`volumes\``,
-        );
-  }
+/** Warns about uploads, configs and secrets that others cannot read, unless the service's user ID is known. */
+export function warnOfPrivateFiles(name: string, service: Service, { warn }: TranslationContext): void {
+  const { user = "", configs = [], secrets = [] } = service;
+  if (/^(\d+|root)(:|$)/.test(user)) return;
+
+  const [first, ...more] = [...configs, ...secrets].filter(({ mode = 0o444 }) => (mode & 0o004) === 0);
+  if (first)
+    warn(
+      `services.${name}`,
+      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and its mode does not let others read it. Set \`user\` to the numeric ID that the service runs as, or "0" for root. That user owns mounted files; an entry of \`secrets\` or \`configs\` needs the same \`uid\``,
+    );
 }

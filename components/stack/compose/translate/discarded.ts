@@ -1,0 +1,143 @@
+/** Reports the mounts and ports that an override file discards, and the entries of `x-remove` without an effect. */
+import * as path from "node:path";
+
+import { destinationsOf, imageOf } from "../../build/dockerfile";
+import type { ErrorCollector } from "../errors";
+import { within } from "../load/disk";
+import { type Discarded, identityOf, type Removals } from "../load/removals";
+import { type ComposeFile, type Service, SERVICE_KEYS } from "../table";
+import { type Complain, own, type Tree } from "../tree";
+import type { Build } from "./builds";
+import type { TranslationContext } from "./context";
+import { DATABASE_FILE, isLocal, type Mount, shownPath } from "./folder-kinds";
+import { isFolder, isInside, statsOf, unlessUnreadable } from "./folders";
+import { LOOPBACK } from "./ports";
+import { routedPorts } from "./routes";
+import { sourceMountsOf } from "./source-mounts";
+
+type Port = NonNullable<Service["ports"]>[number];
+
+/** A deployed service, with what it gets and what override files have taken from it. */
+export interface DeployedService {
+  readonly name: string;
+  /** The service before its translation. */
+  readonly declared: Service;
+  /** Includes the values of its `env_file`. */
+  readonly environment: Tree;
+  readonly build?: Build;
+  readonly discarded: readonly Discarded[];
+}
+
+/** A discarded item is not deployed, so it need not be valid. */
+const ignore: Complain = () => undefined;
+
+const itemsOf = ({ discarded }: DeployedService, list: string): Tree[] =>
+  discarded.filter(({ key }) => key === list).map(({ item }) => item);
+
+export const discardedMounts = (service: DeployedService): Mount[] =>
+  SERVICE_KEYS.volumes(itemsOf(service, "volumes"), "", ignore) ?? [];
+
+/** Validates the entries of `x-remove` that match nothing, and adds a note for each. */
+export function reportUnmatched(
+  { unmatched }: Removals,
+  errors: ErrorCollector,
+  { note }: TranslationContext,
+): void {
+  for (const { file, service, key, item } of unmatched) {
+    const at = `services.${service}.x-remove.${key}[${errors.origins.get(item)?.index}]`;
+    const complain: Complain = (below, reason, details) =>
+      errors.add(
+        file,
+        below.replace("[0]", () => at),
+        reason,
+        details,
+      );
+
+    SERVICE_KEYS[key]([item], "", complain);
+    if (item.target) note(at, `matches nothing in the earlier files, so you can delete it from ${file}`);
+    else errors.add(file, at, "needs a `target`");
+  }
+}
+
+/** Warns about the items that are lost with a replaced list. They may have been added after the override was written. */
+export function warnOfDiscarded(
+  service: DeployedService,
+  file: ComposeFile,
+  { project, warn }: TranslationContext,
+): void {
+  const report = (list: string, items: readonly string[], effect: string) => {
+    if (items.length === 0) return;
+    const override = service.discarded.findLast(({ key }) => key === list)?.file;
+    const quoted = [...new Set(items)].map(item => JSON.stringify(item.replaceAll("$", "$$$$"))).join(", ");
+    warn(
+      `services.${service.name}.${list}`,
+      `${override} replaces this list, so ${effect}: ${quoted}. Add what production needs to that file's \`${list}: !override [...]\`, and list the rest beside it: \`x-remove: { ${list}: [${quoted}] }\``,
+    );
+  };
+
+  report(
+    "volumes",
+    lostMounts(service, file, project).map(mount => `${shownPath(mount)}:${mount.target}`),
+    "these mounts are not deployed, and files written there are lost at each release",
+  );
+  report("ports", lostPorts(service, project).map(shortPort), "these ports are not published");
+}
+
+const shortPort = ({ published, target, protocol = "tcp" }: Port): string =>
+  `${published ? `${published}:` : ""}${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
+
+function difference<Item extends Tree>(
+  list: string,
+  items: readonly Item[],
+  others: readonly Item[],
+  project: string,
+): Item[] {
+  const identities = new Set(others.map(item => identityOf(list, item, project)));
+  return items.filter(item => !identities.has(identityOf(list, item, project)));
+}
+
+function lostMounts(service: DeployedService, file: ComposeFile, project: string): Mount[] {
+  const { declared, build } = service;
+  const { volumes = [], configs = [], secrets = [] } = declared;
+  const discarded = discardedMounts(service);
+  const added = difference("volumes", volumes, discarded, project);
+  const code = sourceMountsOf({ ...declared, volumes: discarded }, build, project);
+
+  return difference("volumes", discarded, volumes, project).filter(mount => {
+    const { type, source, target } = mount;
+    if (!source || !target || code.has(mount)) return false;
+
+    const isMoved = added.some(other => other.source === source);
+    const isReplaced = [...added, ...configs, ...secrets].some(other => other.target === target);
+    if (isMoved || isReplaced) return false;
+
+    if (type === "volume") return own(file.volumes, source) !== undefined;
+    return !isLocal(mount) || !comesFromImage(path.resolve(within(project, source)), target, build, project);
+  });
+}
+
+/** Returns whether a path is the whole project, which cannot be mounted, or a file that the build copies to `target`. */
+function comesFromImage(local: string, target: string, build: Build | undefined, project: string): boolean {
+  if (isFolder(local)) return isInside(path.resolve(project), local);
+  if (!build || DATABASE_FILE.test(local) || !unlessUnreadable(() => statsOf(local))) return false;
+
+  const { copies, inputs } = imageOf(build);
+  return destinationsOf(local, build, [...copies, ...inputs]).includes(target);
+}
+
+function lostPorts(service: DeployedService, project: string): Port[] {
+  const { ports = [] } = service.declared;
+  const discarded = SERVICE_KEYS.ports(itemsOf(service, "ports"), "", ignore) ?? [];
+  const added = difference("ports", ports, discarded, project);
+  const routed = routedPorts(service.declared);
+
+  return difference("ports", discarded, ports, project).filter(port => {
+    const { host_ip = "", published, target, protocol = "tcp" } = port;
+    if (!target || LOOPBACK.test(host_ip) || (protocol === "tcp" && routed.includes(target))) return false;
+
+    const isRemapped = added
+      .filter(other => (other.protocol ?? "tcp") === protocol)
+      .some(other => other.target === target || (published && other.published === published));
+    return !isRemapped;
+  });
+}

@@ -1,0 +1,187 @@
+/** Compares production with the local env files that it does not read. Messages have names, and never values. */
+import * as path from "node:path";
+
+import { imageOf } from "../../build/dockerfile";
+import { Disk, within } from "../load/disk";
+import { ErrorCollector } from "../errors";
+import { lenientEntries } from "../load/env-file";
+import { isFile } from "../load/files";
+import type { ComposeFile } from "../table";
+import { own, treeOf } from "../tree";
+import type { TranslationContext } from "./context";
+import { type DeployedService, discardedMounts } from "./discarded";
+import { isLocal } from "./folder-kinds";
+import { isInside } from "./folders";
+import { editCopy, mountedCopies, passVariable, setVariable } from "./stored-copies";
+
+/** The config that `init` of version 0.7.0 mounts in place of an application's `.env`. */
+const EMPTY_ENV_FILE = "empty-env-file";
+
+/** A name in a local file that production lacks: in a service, or else as a variable of the compose files. */
+interface Missing {
+  readonly file: string;
+  readonly name: string;
+  readonly service?: string;
+}
+
+export class LocalVariables {
+  private readonly entries = new Map<string, Map<string, string>>();
+
+  public constructor(
+    private readonly services: readonly DeployedService[],
+    private readonly compose: ComposeFile,
+    private readonly translation: TranslationContext,
+  ) {}
+
+  /**
+   * @param used - The names of the variables that the compose files refer to.
+   * @param variableFiles - The env files that those variables are read from.
+   */
+  public report(used: ReadonlySet<string>, variableFiles: readonly string[]): void {
+    const missing = [
+      ...this.services.flatMap(service => this.missingIn(service)),
+      ...this.missingVariables(used, variableFiles),
+    ];
+    for (const file of new Set(missing.map(entry => entry.file)))
+      this.warnOfMissing(
+        file,
+        missing.filter(entry => entry.file === file),
+      );
+
+    for (const service of this.services) this.warnOfHiddenEntries(service);
+    for (const file of this.translation.disk.stored.used) this.noteDifferences(file);
+  }
+
+  /** Returns the entries of a local file, except those that are meant only for this machine. */
+  private localEntries(file: string): Map<string, string> {
+    const known = this.entries.get(file);
+    if (known) return known;
+
+    // Production does not need this file, so it may be missing or invalid.
+    const text = new Disk(new ErrorCollector(), false).text(file, () => undefined);
+    const isLocalOnly = (name: string) =>
+      name.startsWith("COMPOSE_") || this.compose["x-local-variables"]?.includes(name);
+    const entries = new Map([...lenientEntries(text)].filter(([name]) => !isLocalOnly(name)));
+    this.entries.set(file, entries);
+    return entries;
+  }
+
+  private missingIn(service: DeployedService): Missing[] {
+    const { disk, project } = this.translation;
+    const mounted = mountedCopies(service, this.compose, this.translation).filter(file =>
+      disk.isEnvFile(file),
+    );
+    const listed = (service.declared.env_file ?? []).map(entry => path.resolve(entry.path ?? ""));
+    const given = new Set([
+      ...Object.keys(service.environment),
+      ...Object.keys(service.declared.environment ?? {}),
+      ...mounted.flatMap(file => [...disk.storedEntries(file).keys()]),
+    ]);
+    const missingFrom = (file: string): Missing[] =>
+      [...this.localEntries(file).keys()]
+        .filter(name => !given.has(name))
+        .map(name => ({ file, name, service: service.name }));
+
+    const unread = [
+      ...listed.filter(file => disk.stored.has(file)),
+      ...resetFiles(service).filter(file => !listed.includes(file)),
+    ];
+    // An application that loads the file itself keeps the values of its image's `ENV`.
+    const opened = [...mounted, ...emptiedFiles(service, project)]
+      .flatMap(missingFrom)
+      .filter(({ name }) => !service.build || !Object.hasOwn(imageOf(service.build).environment, name));
+    return [...unread.flatMap(missingFrom), ...opened];
+  }
+
+  private missingVariables(used: ReadonlySet<string>, variableFiles: readonly string[]): Missing[] {
+    const { disk, project, lookUp } = this.translation;
+    const read = variableFiles.map(file => path.resolve(file));
+    const leftOut = [path.resolve(project, ".env")].filter(file => !read.includes(file));
+
+    return [...read.filter(file => disk.stored.has(file)), ...leftOut].flatMap(file => {
+      const inCopy = read.includes(file) ? disk.storedEntries(file) : undefined;
+      return [...this.localEntries(file).keys()]
+        .filter(name => used.has(name) && !inCopy?.has(name) && lookUp(name) === undefined)
+        .map(name => ({ file, name }));
+    });
+  }
+
+  private warnOfMissing(file: string, missing: readonly Missing[]): void {
+    const names = [...new Set(missing.map(({ name }) => name))];
+    const [first = ""] = names;
+    const services = [
+      ...new Set(missing.filter(({ name }) => name === first).flatMap(({ service }) => service ?? [])),
+    ];
+    const steps = [
+      setVariable(first, this.translation),
+      ...(services.length > 0 ? [`${passVariable(first, services)} in an override file`] : []),
+    ];
+
+    this.translation.warn(
+      path.relative(".", file),
+      `production does not read this local file, and lacks ${names.join(", ")}. To give it a value, ${steps.join(", and ")}${names.length > 1 ? "; likewise for the other names" : ""}. List what production does not need at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
+    );
+  }
+
+  /** `environment` outranks an `env_file`, but not the `NAME: ${NAME}` with which an override file replaces that file. */
+  private warnOfHiddenEntries(service: DeployedService): void {
+    const { variables, warn } = this.translation;
+    const reset = service.discarded.find(({ key }) => key === "env_file");
+    if (!reset) return;
+
+    for (const [name, written] of Object.entries(treeOf(reset.earlier.environment))) {
+      const value = own(service.environment, name);
+      if (written === null || written === value) continue;
+
+      // If services had different values, the variable is named SERVICE__NAME.
+      const variable = Object.keys(variables).find(
+        key => `__${key}`.endsWith(`__${name}`) && variables[key] === value,
+      );
+      if (variable && resetFiles(service).some(file => this.localEntries(file).has(name)))
+        warn(
+          `services.${service.name}.environment.${name}`,
+          `\`${name}: \${${variable}}\` in ${reset.file} hides the value of an earlier compose file. To deploy that value, delete the line. Otherwise add \`x-local-variables: [${name}]\` at the top level`,
+        );
+    }
+  }
+
+  private noteDifferences(file: string): void {
+    const { disk, variables, note } = this.translation;
+    const names = [...disk.storedEntries(file)]
+      .filter(([name, value]) => (this.localEntries(file).get(name) ?? value) !== value)
+      .map(([name]) => name)
+      .filter(name => !Object.hasOwn(variables, name));
+    const [first] = names;
+    if (!first) return;
+
+    const isMounted = this.services.some(service =>
+      mountedCopies(service, this.compose, this.translation).includes(file),
+    );
+    const advice = isMounted ? editCopy(file, this.translation) : setVariable(first, this.translation);
+    note(
+      disk.stored.settingOf(file),
+      `the local file is not read, and differs from this copy in ${names.join(", ")}. To change production's ${first}, ${advice}`,
+    );
+  }
+}
+
+const resetFiles = ({ discarded }: DeployedService): string[] =>
+  discarded.flatMap(({ key, item }) =>
+    key === "env_file" && typeof item.path === "string" ? path.resolve(item.path) : [],
+  );
+
+/** Returns the local file that a source mount or the build would have put where the empty config is mounted. */
+function emptiedFiles(service: DeployedService, project: string): string[] {
+  const target = service.declared.configs?.find(({ source }) => source === EMPTY_ENV_FILE)?.target;
+  if (!target) return [];
+
+  const image = service.build && imageOf(service.build);
+  const mounts = discardedMounts(service)
+    .filter(isLocal)
+    .map(mount => ({ from: within(project, mount.source ?? ""), to: mount.target ?? "" }));
+  return [...mounts, ...(image?.copies ?? []), ...(image?.inputs ?? [])]
+    .filter(({ to }) => isInside(target, to))
+    .map(({ from, to }) => path.resolve(from, path.relative(to, target)))
+    .filter(isFile)
+    .slice(0, 1);
+}
