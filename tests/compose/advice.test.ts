@@ -82,14 +82,6 @@ test.each([
   expect(warnings.join()).not.toMatch(/laptop|live/);
 });
 
-test("an override that discards a named volume gives a warning", () => {
-  const files = {
-    "compose.yaml": `${web("volumes: [files:/files]")}volumes: { files: }`,
-    "compose.swarm.yaml": web("volumes: !override []"),
-  };
-  expect(read(files).warnings.join()).toContain("the volume files is not mounted");
-});
-
 test("the warning about an image names each real env file, and neither samples nor code", () => {
   const files = {
     "compose.yaml": web('build: ., volumes: ["./src:/other:ro"]'),

@@ -38,6 +38,10 @@ export function read(files: Contents, more: Partial<Sources> = {}) {
       variables: { A: "a", EMPTY: "" },
       profiles: [],
       ...more,
+      envFiles: more.envFiles?.map(file => path.resolve(folder, file)),
+      storedFiles: Object.fromEntries(
+        Object.entries(more.storedFiles ?? {}).map(([file, text]) => [path.resolve(folder, file), text]),
+      ),
     });
     return { ...rest, faults: faults.map(one => `${one.path}: ${one.reason}`.replaceAll(`${folder}/`, "")) };
   });

@@ -174,3 +174,30 @@ test("a service that mounts a folder also gets the volumes inside it", () => {
     { source: "data-db", target: "/all/db" },
   ]);
 });
+
+test("a writable file gets one warning for all services, and a configuration file gets none", () => {
+  const service = { image: "i", volumes: ["./a.json:/app/a.json", "./b.json:/etc/app/b.json"] };
+  const compose = JSON.stringify({ services: { web: service, worker: service } });
+  expect(read({ "compose.yaml": compose, "a.json": "1", "b.json": "1" }).warnings).toEqual([
+    expect.stringContaining("./a.json is uploaded"),
+  ]);
+});
+
+test("a missing database file stays a volume, with a warning unless the folder exists", () => {
+  const files = { "compose.yaml": web('volumes: ["./shop.db:/app/shop.db"]') };
+  expect(read(files)).toMatchObject({
+    folders: { "shop.db": {} },
+    warnings: [expect.stringContaining("becomes a folder")],
+  });
+  expect(read({ ...files, "shop.db/": "" }).warnings).toEqual([]);
+});
+
+test.each([
+  ["user: app", "0400", 1],
+  ["", "0440", 1],
+  ["user: 1000", "0400", 0],
+  ["", "0444", 0],
+])("with %j, a secret of mode %s gives %i warnings", (user, mode, count) => {
+  const compose = `${web(`secrets: [{ source: s, uid: 1000, mode: ${mode} }], ${user}`)}secrets: { s: { environment: A } }`;
+  expect(read({ "compose.yaml": compose }).warnings).toHaveLength(count);
+});

@@ -125,3 +125,26 @@ test("a preview warns of an unused variable, and of a closed port from one of th
     expect.stringContaining("services.web publishes 6868/tcp"),
   ]);
 });
+
+test.each([(text: string) => text, (text: string) => pulumi.secret(text)])(
+  "a stored file is secret, and the preview and the messages stay readable (%#)",
+  async wrap => {
+    const text = "PSW=hunter2\nPREFIX=shop_\nDISK=media2\nMAIL_PASSWORD=null\nTYPE=postgres\nSIZE=1\n";
+    const world = await preview(() => ({
+      compose: JSON.stringify({
+        services: { web: { image: "web", env_file: "a.env", secrets: ["env"], volumes: ["media2:/a"] } },
+        secrets: { env: { file: "a.env" } },
+        volumes: { media2: {} },
+      }),
+      variables: { SIZE: "2" },
+      storedFiles: { "a.env": wrap(text) },
+    }));
+    const { inputs, secrets } = world.get("shop-stack-deploy");
+    const { hidden, plain } = JSON.parse(inputs.stdin as string) as Record<"hidden" | "plain", string[]>;
+
+    expect([...secrets].sort()).toEqual(["connection", "stdin"]);
+    expect(JSON.stringify(inputs.triggers)).toContain('"PSW":"[secret]"');
+    expect(hidden.filter(value => !plain.includes(value))).toEqual(["hunter2"]);
+    expect(world.warnings).toEqual([]);
+  },
+);

@@ -8,7 +8,7 @@ import { overridesBeside } from "./load/files";
 import { loadSources, type Sources } from "./load/sources";
 import { type LookUp, passwordsIn, plainValues } from "./load/variables";
 import { emptyOptionalVariables } from "./optional-variables";
-import { type ComposeFile, FILE } from "./table";
+import { type ComposeFile, FILE, type Service } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
 import { checkService } from "./translate/checks";
 import { type Kind, readContents, withName } from "./translate/contents";
@@ -164,6 +164,8 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   const local = new LocalMounts(file, kinds, uploads, translation);
   const routes = new Routes(translation);
   const builds = sources.builds ? buildsOf(file, translation) : {};
+  // From here on, `used` also gets the names that the lines of an `env_file` refer to.
+  const referenced = new Set([...used, ...deployed.flatMap(inheritedNames)]);
   const awaited = awaitedIn(file);
   const services = mapValues(file.services ?? {}, (service, name) => {
     if (!service.image && !own(builds, name))
@@ -193,7 +195,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   }));
   for (const service of results) warnOfDiscarded(service, file, translation);
   warnOfStoredFiles(results, file, translation);
-  new LocalVariables(results, file, translation).report(used, files.variableFiles);
+  new LocalVariables(results, file, translation).report(referenced, files.variableFiles);
 
   const folders = Object.fromEntries(local.folders);
   const forSwarm = {
@@ -230,6 +232,9 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     urls: routes.urls,
   };
 }
+
+const inheritedNames = ({ environment = {} }: Service): string[] =>
+  Object.keys(environment).filter(name => environment[name] === null);
 
 /**
  * Returns the services that have no profile or an active one. If the stack sets no `profiles`, COMPOSE_PROFILES selects
