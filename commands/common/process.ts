@@ -11,6 +11,13 @@ export class CommandFailed extends Error {
   public override readonly name = "CommandFailed";
 }
 
+/** The user has pressed Ctrl-C, or the process was asked to terminate. */
+export class Interrupted extends CommandFailed {
+  public constructor() {
+    super("interrupted");
+  }
+}
+
 /** Returns an error's message. A thrown value that is not an Error is converted to a string. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
@@ -25,7 +32,7 @@ export const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  */
 export async function interruptible<T>(act: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
-  const end = () => controller.abort(new CommandFailed("interrupted"));
+  const end = () => controller.abort(new Interrupted());
   for (const name of TERMINATION_SIGNALS) process.on(name, end);
   try {
     return await act(controller.signal);

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 
-import { CommandFailed } from "./process";
+import { CommandFailed, Interrupted } from "./process";
 
 /** Reads one line from the terminal. @throws CommandFailed after Ctrl-C or Ctrl-D. */
 export function prompt(question: string, isSecret = false): Promise<string> {
@@ -12,7 +12,7 @@ export function prompt(question: string, isSecret = false): Promise<string> {
     let answer: string | undefined;
     terminal.once("close", () => {
       if (isSecret || answer === undefined) process.stdout.write("\n");
-      if (answer === undefined) reject(new CommandFailed("interrupted"));
+      if (answer === undefined) reject(new Interrupted());
       else resolve(answer);
     });
     terminal.question(question, line => {

@@ -1,21 +1,34 @@
 /** Asks all questions of `init`, in order. */
+import { type AccountDroplet, checkSameName } from "../../../components/account/checks";
+import type { Api } from "../../common/api";
 import { wantedOf } from "../../pulumi/wanted";
 import { checkAccount } from "../doctor/account";
 import { askApplication } from "./application";
 import { askBackend, type Backend, currentState } from "./backend";
+import type { Draft } from "./draft/draft";
+import type { Finding } from "./draft/finding";
 import { apiOf, askDroplet, askToken, type Droplet } from "./droplet";
 import { askImages, type Images } from "./images";
 import { askAlerts, askBackups, askDeletionProtection, type Backups } from "./protection";
-import { type Questions, requirePassed } from "./questions";
-import type { Review } from "./review/review";
-import { askSite, checkSiteFlags, type Site } from "./site";
+import { type Questions, requirePassed, say } from "./questions";
+import { unreadEnvFiles } from "./review/env-files";
+import { printWarnings, type Review } from "./review/review";
+import { doubtfulValues } from "./review/values";
+import { addressesInCode } from "./site/addresses";
+import { askSite, checkSiteFlags, type Site } from "./site/site";
+import { askValues } from "./values";
 
-export interface Answers {
-  readonly review: Review;
+const DEFAULT_CLUSTER = "swarm";
+
+interface Cluster {
+  readonly clusterName: string;
+  readonly droplet: Droplet;
+  readonly site: Omit<Site, "draft">;
+}
+
+export interface Answers extends Review, Cluster {
   readonly backend: Backend;
   readonly token: string;
-  readonly droplet: Droplet;
-  readonly site: Site;
   readonly images: Images;
   readonly backups?: Backups;
   readonly isProtected: boolean;
@@ -25,45 +38,72 @@ export interface Answers {
 export async function askAll(questions: Questions): Promise<Answers> {
   const state = await currentState(questions.flags);
   const review = await askApplication(questions);
-  const { draft } = review;
-  const { compose } = draft.read();
-  checkSiteFlags(questions.flags, compose);
-  const backend = await askBackend(questions, draft.name, state);
+  const { name } = review.draft.application;
+  checkSiteFlags(questions.flags, review.draft.view.compose);
+
+  const backend = await askBackend(questions, name, state);
   let token = await askToken(questions);
   // A token may lack a scope that only a later step needs.
-  const api = async (isRepeated: boolean) =>
-    apiOf((token = (isRepeated && (await askToken(questions, true))) || token));
+  const api = async (isRepeated: boolean) => {
+    if (isRepeated) token = (await askToken(questions, true)) || token;
+    return apiOf(token);
+  };
   const droplet = await questions.retry(async isRepeated => askDroplet(questions, await api(isRepeated)));
-  const site = await askSite(questions, api, draft);
-  const config = Object.entries(clusterOf(droplet, site)).map(
+  const clusterName = await questions.retry(async isRepeated =>
+    nameCluster(await api(isRepeated), name, backend.stack),
+  );
+
+  const site = await askSite(questions, api, review.draft);
+  const { draft, open } = await reviewValues(questions, site, review.open);
+  const cluster = { clusterName, droplet, site };
+  const config = Object.entries(configOf(cluster)).map(
     ([key, value]) => [key, { value, secret: false }] as const,
   );
-  await questions.check(async isRepeated => {
-    const checks = await checkAccount(await api(isRepeated), wantedOf(Object.fromEntries(config)));
-    const how =
-      "run `pulumi config set name NAME` before the first `pulumi up` to tell them apart. NAME then replaces `swarm` in the backups' prefix";
-    requirePassed(
-      checks.map(check => ({
-        ...check,
-        todo: check.todo?.replace("give this cluster another name to tell them apart", how),
-      })),
-    );
-  });
-  const images = await askImages(questions, compose);
+  await questions.check(async isRepeated =>
+    requirePassed(await checkAccount(await api(isRepeated), wantedOf(Object.fromEntries(config)))),
+  );
+
+  const images = await askImages(questions, draft.view.compose);
   const backups = await askBackups(questions, backend.url);
-  const isProtected = await askDeletionProtection(questions, compose);
+  const isProtected = await askDeletionProtection(questions, draft.view.compose);
   const alertUrl = await askAlerts(questions);
-  return { review, backend, token, droplet, site, images, backups, isProtected, alertUrl };
+  return { ...cluster, draft, open, backend, token, images, backups, isProtected, alertUrl };
 }
 
-export function clusterOf(
-  { region, size, sshFrom }: Droplet,
-  { port, ingress }: Site,
-): Record<string, unknown> {
+/** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
+async function reviewValues(questions: Questions, site: Site, earlier: readonly Finding[]): Promise<Review> {
+  const find = (draft: Draft) => [
+    ...doubtfulValues(draft, site.hosts),
+    ...unreadEnvFiles(draft),
+    ...addressesInCode(draft),
+  ];
+  const found = find(site.draft);
+  printWarnings(found);
+
+  const hasSample = site.draft.original().storedFiles.size > 0;
+  const isUnconfigured = site.draft.application.newFile !== undefined;
+  const asks = questions.mayChange && (found.length + earlier.length > 0 || hasSample || isUnconfigured);
+  const draft = asks ? await askValues(questions, site.draft) : site.draft;
+  return { draft, open: [...earlier, ...(draft === site.draft ? found : find(draft))] };
+}
+
+/** Two clusters with one name look like one whose state was lost. */
+async function nameCluster(api: Api, project: string, stack: string): Promise<string> {
+  const droplets = await api.list<AccountDroplet>("droplets", "droplets");
+  if (checkSameName(DEFAULT_CLUSTER, droplets).length === 0) return DEFAULT_CLUSTER;
+
+  const words = `${project.slice(0, 15)} ${stack.slice(0, 8)}`.toLowerCase().match(/[a-z\d]+/g) ?? [];
+  const name = words.join("-");
+  say(`The account already has a cluster named "${DEFAULT_CLUSTER}", so the new one is named "${name}".`);
+  return name;
+}
+
+export function configOf({ clusterName, droplet, site }: Cluster): Record<string, unknown> {
   return {
-    region,
-    managers: { count: 1, size, image: "debian-13-x64" },
-    firewall: { sshFrom: [sshFrom], publish: port && [`${port}/tcp`] },
-    ingress,
+    ...(clusterName !== DEFAULT_CLUSTER && { name: clusterName }),
+    region: droplet.region,
+    managers: { count: 1, size: droplet.size, image: "debian-13-x64" },
+    firewall: { sshFrom: [droplet.sshFrom], publish: site.open.length > 0 ? site.open : undefined },
+    ingress: site.ingress,
   };
 }

@@ -8,13 +8,17 @@ import { isInside } from "../../../components/stack/compose/translate/folders";
 import { run } from "../../common/process";
 import { requireValid } from "./checks";
 import { askFiles } from "./compose-files";
-import { Draft } from "./draft";
+import { type Application, Draft } from "./draft/draft";
+import { envFilesOf } from "./draft/env-files";
+import { linesIn } from "./draft/env-lines";
+import { namesOf } from "./draft/finding";
 import { COMPOSE_FOLDER, PRODUCTION } from "./guesses";
-import { pathsIn, shown } from "./local-files";
+import { pathsIn, shown, textOf } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
-import { deployedEnvFiles } from "./review/env-files";
-import { askChanges, type Review } from "./review/review";
-import { askVariables, dropUnusedVariables } from "./variables";
+import { askStages } from "./review/builds";
+import { unkeptData } from "./review/data";
+import { askChanges, printWarnings, type Review } from "./review/review";
+import { askPasswords, askVariables } from "./values";
 import { askVolumes } from "./volumes";
 
 export async function askApplication(questions: Questions): Promise<Review> {
@@ -25,26 +29,47 @@ export async function askApplication(questions: Questions): Promise<Review> {
   )
     refuse(`--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}`);
   for (const file of flags.envFile ?? []) if (!isFile(file)) refuse(`--env-file: ${file} is not a file`);
-  const files = await askFiles(questions);
-  const name = flags.name ?? nameOf(path.dirname(path.resolve(files[0] ?? "")));
-  const newDraft = () => new Draft(name, files, flags);
-  const hasBuilds = (draft: Draft) => draft.read().services.some(({ build }) => build);
-  const isChecked = hasBuilds(newDraft());
-  if (isChecked) await checkDocker(questions);
-  const review = await askChanges(questions, newDraft, draft => requireValid(draft, isInteractive));
-  const { draft } = review;
+
+  const chosen = await askFiles(questions);
+  const name = flags.name ?? nameOf(path.dirname(path.resolve(chosen.files[0] ?? "")));
+  const start = firstDraft({ ...chosen, name, flags });
+  const hasBuilds = ({ view }: Draft) => view.services.some(({ build }) => build);
+  if (hasBuilds(start)) await checkDocker(questions);
+
+  const staged = await askStages(questions, start);
+  const review = await askChanges(questions, staged, draft => requireValid(draft, isInteractive));
   // A change of profiles can add the first build.
-  if (!isChecked && hasBuilds(draft)) await checkDocker(questions);
-  await askVolumes(questions, draft);
-  const known = new Set(draft.variables.keys());
-  await questions.check(async () => {
-    for (const variable of draft.variables.keys()) if (!known.has(variable)) draft.variables.delete(variable);
-    await askVariables(questions, draft);
-    requireValid(draft);
+  if (!hasBuilds(start) && hasBuilds(review.draft)) await checkDocker(questions);
+
+  const withVolumes = await askVolumes(questions, review.draft);
+  const complete = await questions.retry(async () => {
+    const answered = await askVariables(questions, withVolumes.with());
+    requireValid(answered);
+    return answered;
   });
-  dropUnusedVariables(draft);
+  const unkept = [...unkeptData(complete)];
+  printWarnings(unkept);
+
+  const draft = await askPasswords(questions, complete);
   describe(draft);
-  return review;
+  return { draft, open: [...review.open, ...unkept] };
+}
+
+/** `.env` gives values to `${NAME}` only if the compose files use any of them. Otherwise it is the application's own. */
+export function firstDraft(application: Omit<Application, "envFiles">): Draft {
+  const { flags } = application;
+  if (flags.envFile)
+    return new Draft({ ...application, envFiles: flags.envFile.map(file => path.resolve(file)) });
+
+  const { folder, view } = new Draft({ ...application, envFiles: [], flags: { ...flags, profile: ["*"] } });
+  const dotEnv = path.join(folder, ".env");
+  const names = [...linesIn(textOf(dotEnv)).keys()];
+  // The parser must get an unreadable file, to report it.
+  const isUsed =
+    names.length === 0
+      ? view.used.size > 0
+      : names.some(name => view.used.has(name) || name === "COMPOSE_PROFILES");
+  return new Draft({ ...application, envFiles: isUsed && isFile(dotEnv) ? [dotEnv] : [] });
 }
 
 async function checkDocker(questions: Questions): Promise<void> {
@@ -60,11 +85,12 @@ async function checkDocker(questions: Questions): Promise<void> {
 }
 
 function describe(draft: Draft): void {
-  const { services, written } = draft.read();
-  say(`Deploying ${draft.files.join(" with ")}: ${services.map(({ name }) => name).join(", ")}.`);
+  const { services, written } = draft.view;
+  say(`Deploying ${draft.application.files.join(" with ")}: ${namesOf(services)}.`);
   const inactive = Object.keys(written).filter(name => !services.some(({ keys }) => keys[1] === name));
   if (inactive.length > 0) say(`Not deployed without --profile: ${inactive.join(", ")}.`);
-  const used = [...deployedEnvFiles(draft), ...draft.copied];
+
+  const used = envFilesOf(draft);
   for (const file of pathsIn(draft.folder))
     if (isEnvFile(file) && PRODUCTION.test(path.basename(file)) && !used.includes(file))
       say(

@@ -6,9 +6,10 @@ import { bucketIn, DEFAULT_REGION, readEndpoint } from "../../../components/swar
 import { run, runInTerminal } from "../../common/process";
 import { pulumi } from "../../pulumi/cli";
 import { textOf } from "./local-files";
-import { type Flags, type Questions, refuse, say } from "./questions";
+import { type Flags, type Questions, refuse, say, warn } from "./questions";
 
 const HOME = "file://~";
+const CLOUD = "https://api.pulumi.com";
 /**
  * Without a valid login, Pulumi signs up for a temporary account if it sees one of these variables, which some editors set
  * in every terminal: https://github.com/pulumi/pulumi/tree/v3.259.0/sdk/go/common/util/agentdetect
@@ -17,6 +18,8 @@ const SIGN_UP_VARIABLE = /^(CURSOR|GEMINI|CODEX|OPENCODE|CLAUDE|COPILOT|GOOSE|RE
 
 export interface Backend {
   readonly url: string;
+  /** The `backend.url` of the project, with which other machines find a shared state. */
+  readonly sharedUrl?: string;
   /** Where the state is, for the user. */
   readonly location: string;
   readonly hasPassphrase: boolean;
@@ -34,26 +37,17 @@ export async function currentState({ state }: Flags): Promise<string | undefined
   const { code, stdout, stderr } = await run("pulumi", ["whoami", "--json", "--non-interactive"]);
   if (code === 0) return (JSON.parse(stdout) as { url: string }).url;
   // A team's state that is unreachable for a moment must not be replaced by the default.
-  if (hasLogin())
+  if ([process.env.PULUMI_BACKEND_URL, process.env.PULUMI_ACCESS_TOKEN, savedLogin()].some(Boolean))
     refuse(
       `Pulumi cannot reach its state. Run \`pulumi login\`, or choose a state with --state:\n${stderr.trim()}`,
     );
   return undefined;
 }
 
-function hasLogin(): boolean {
-  const {
-    PULUMI_BACKEND_URL,
-    PULUMI_ACCESS_TOKEN,
-    PULUMI_CREDENTIALS_PATH,
-    PULUMI_HOME,
-    HOME: home = homedir(),
-  } = process.env;
+function savedLogin(): string | undefined {
+  const { PULUMI_CREDENTIALS_PATH, PULUMI_HOME, HOME: home = homedir() } = process.env;
   const folder = PULUMI_CREDENTIALS_PATH ?? PULUMI_HOME ?? path.join(home, ".pulumi");
-  return (
-    [PULUMI_BACKEND_URL, PULUMI_ACCESS_TOKEN].some(Boolean) ||
-    /"current":\s*"[^"]/.test(textOf(path.join(folder, "credentials.json")))
-  );
+  return /"current":\s*"([^"]+)/.exec(textOf(path.join(folder, "credentials.json")))?.[1];
 }
 
 /** Logs in if necessary, and puts the passphrase into this process's environment. */
@@ -77,20 +71,34 @@ export async function askBackend(questions: Questions, project: string, current?
       variable: "PULUMI_CONFIG_PASSPHRASE",
       isSecret: true,
       isNew: true,
+      parse: String,
     });
   return {
     url,
+    sharedUrl: sharedUrlOf(url),
     stack,
     location: url.replace(/^file:\/\/(.*?)\/?$/, "$1/.pulumi on this machine"),
     hasPassphrase,
   };
 }
 
+function sharedUrlOf(url: string): string | undefined {
+  if (url.startsWith("file:")) return undefined;
+  if (url.startsWith("https://app.pulumi.com")) return CLOUD;
+
+  // For another Pulumi Cloud, `pulumi whoami` has the address of the console, and the login that of the API.
+  const login = url.startsWith("http") ? (process.env.PULUMI_BACKEND_URL ?? savedLogin() ?? url) : url;
+  if (!/:[^/]*@|[?&](password|sig|token)=/i.test(login)) return login;
+  warn(
+    "the state's URL has a password, so it is not written into Pulumi.yaml. Other machines need it in PULUMI_BACKEND_URL",
+  );
+  return undefined;
+}
+
 /** Pulumi takes an https URL for a Pulumi Cloud, so the address of a bucket is rewritten. */
 function stateUrl(typed: string): string {
   const bucket = bucketIn(typed);
-  if (bucket === undefined)
-    return typed.replace(/^local$/i, HOME).replace(/^cloud$/i, "https://api.pulumi.com");
+  if (bucket === undefined) return typed.replace(/^local$/i, HOME).replace(/^cloud$/i, CLOUD);
   if (!bucket) refuse(`add the bucket's name, as in ${typed.replace(/\/$/, "")}/BUCKET`);
   const { endpoint, region = DEFAULT_REGION } = readEndpoint({ endpoint: typed, bucket }, refuse);
   return `s3://${bucket}?endpoint=${endpoint}&region=${region}`;

@@ -5,6 +5,8 @@ import * as path from "node:path";
 import { inspectCompose } from "../../../components/stack/compose/compose";
 import { isFile, overridesBeside } from "../../../components/stack/compose/load/files";
 import { listOf, own, treeOf } from "../../../components/stack/compose/tree";
+import { offerComposeFile } from "./dockerfile";
+import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
 import { codeOf, pathsIn, shown } from "./local-files";
 import { itemsOf, type Questions, refuse, say, warn } from "./questions";
@@ -12,33 +14,47 @@ import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 /** In the order in which Docker Compose looks for them. */
 const DEFAULT_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
-/** Returns the files in the order in which they are merged. */
-export async function askFiles(questions: Questions): Promise<string[]> {
+export async function askFiles(questions: Questions): Promise<ComposeFiles> {
   const found = findFiles();
+  const given = [questions.flags.compose ?? []].flat().map(shown);
+  if (given.length > 0) warnOfLoneOverlay(given, found);
+  const chosen = given.length > 0 ? { files: given } : await propose(questions, found);
+
+  // A file may be used through `include` or `extends`.
+  const text = chosen.files.map(codeOf).join("\n");
+  const unused = found.filter(file => !chosen.files.includes(file) && !text.includes(file));
+  if (unused.length > 0) say(`Not used: ${unused.join(", ")}.`);
+  return chosen;
+}
+
+async function propose(questions: Questions, found: readonly string[]): Promise<ComposeFiles> {
   const usual = DEFAULT_NAMES.find(name => existsSync(name));
   const production = found.find(isForProduction);
-  const given = [questions.flags.compose ?? []].flat().map(shown);
-  let files = given;
-  if (given.length > 0) warnOfLoneOverlay(given, found);
-  else if (questions.isInteractive && found.some(file => file !== usual))
-    files = await choose(questions, found, production ?? usual ?? found[0] ?? "");
-  else {
-    const flags = production && flagsFor(withBase(production, found));
+  const main = production ?? usual;
+  const written = await offerComposeFile(
+    questions,
+    [...new Set([usual ?? [], found].flat())],
+    main ? withBase(main, found) : [],
+  );
+  if (written) return written;
+
+  if (questions.isInteractive && found.some(file => file !== usual))
+    return { files: await choose(questions, found, main ?? found[0] ?? "") };
+
+  const flags = production && flagsFor(withBase(production, found));
+  if (!usual) {
+    const other = isFile("Dockerfile")
+      ? "Have `init` write one with --apply-changes"
+      : "Run `init` in the folder of your compose file or Dockerfile";
     const advice =
       found.length > 0
         ? `Choose from ${found.join(", ")} with ${flags ?? "--compose"}`
-        : "Run `init` in your application's folder, or name the file with --compose";
-    files = [usual ?? refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`)];
-    if (flags)
-      warn(
-        `${usual} is deployed, but ${production} seems to be for production. To deploy that, add ${flags}`,
-      );
+        : `${other}, or name the file with --compose`;
+    refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`);
   }
-  // A file may be used through `include` or `extends`.
-  const text = files.map(codeOf).join("\n");
-  const unused = found.filter(file => !files.includes(file) && !text.includes(file));
-  if (unused.length > 0) say(`Not used: ${unused.join(", ")}.`);
-  return files;
+  if (flags)
+    warn(`${usual} is deployed, but ${production} seems to be for production. To deploy that, add ${flags}`);
+  return { files: [usual] };
 }
 
 const flagsFor = (files: readonly string[]): string => files.map(file => `--compose ${file}`).join(" ");
@@ -96,7 +112,9 @@ function baseOf(file: string, found: readonly string[]): string | undefined {
     ...DEFAULT_NAMES,
   ].find(other => found.includes(other));
   if (!base || base === file) return undefined;
-  const [alone, below] = [servicesIn(file), servicesIn(base)];
+
+  const alone = servicesIn(file);
+  const below = servicesIn(base);
   if (!alone.isWhole) return servicesIn(base, file).isWhole ? base : undefined;
   const text = codeOf(file);
   if (text.includes(path.basename(base))) return undefined;
@@ -113,29 +131,29 @@ function warnOfLoneOverlay([file = "", ...others]: readonly string[], found: rea
   if (base) warn(`${file} seems to be an overlay of ${base}. To deploy both, use ${flagsFor([base, file])}`);
 }
 
-async function choose(questions: Questions, found: readonly string[], proposed: string): Promise<string[]> {
+function choose(questions: Questions, found: readonly string[], proposed: string): Promise<string[]> {
   say("Compose files:");
   for (const [i, file] of found.entries()) {
     const base = baseOf(file, found);
     say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base})` : ""}`);
   }
-  let files = withBase(proposed, found);
+
+  const files = withBase(proposed, found);
   if (!servicesIn(...files).isWhole) files.push(...overridesBeside(files));
-  await questions.ask({
+  return questions.ask({
     text: "Files to deploy, by name or number",
     byDefault: files.join(", "),
     parse(typed) {
       const names = typed.split(/\s*,\s*/).flatMap(part => (isFile(part) ? part : itemsOf(part)));
-      files = names.map(
+      const named = names.map(
         name =>
           found[Number(name) - 1] ??
           (isFile(name) ? shown(name) : refuse(`${name} is not a file, or a number of the list`)),
       );
-      const [first = refuse("name at least one file")] = files;
-      if (!servicesIn(first).isWhole) files = [...new Set([...withBase(first, found), ...files])];
-      warnOfLoneOverlay(files, found);
-      return typed;
+      const [first = refuse("name at least one file")] = named;
+      const chosen = servicesIn(first).isWhole ? named : [...new Set([...withBase(first, found), ...named])];
+      warnOfLoneOverlay(chosen, found);
+      return chosen;
     },
   });
-  return files;
 }

@@ -31,6 +31,7 @@ export function askToken(questions: Questions, isRepeated = false): Promise<stri
     variable: isRepeated ? undefined : variable,
     isSecret: true,
     async parse(token) {
+      if (!token) return "";
       // fetch would quote an invalid header in its error.
       if (!/^[!-~]+$/.test(token) || (await apiOf(token).request("GET", "account")).status === 401)
         refuse(`DigitalOcean refuses this token. Create one with full access at ${TOKENS}`);

@@ -3,6 +3,9 @@
 /** Matches any of the words as a part of a name, such as `dev` in `compose.dev.yaml`. */
 const word = (words: string) => new RegExp(`(?<![a-z])(${words})(?![a-z])`, "i");
 
+export const anyOf = (...patterns: RegExp[]): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join("|"));
+
 // Names of files, folders, profiles and build stages
 export const DEVELOPMENT = word(
   "dev|develop|development|devcontainer|local|debug|tests?|testing|ci|e2e|watch",
@@ -15,6 +18,8 @@ export const DEPENDENCY_FOLDER =
   /(^|\/)(node_modules|vendor|\.?venv|\.?bundle|\.next|\.nuxt|__pycache__|_build|deps|target|dist)\/?$/;
 export const DATA_FOLDER = /^(uploads?|media|mediafiles|storage|instance|data|attachments)$/;
 export const ASSET_FOLDER = /\/(public|dist|build|assets|static\w*)\/?$/;
+/** The env files that libraries load in production. A later one outranks an earlier one. */
+export const LOADED_FILES = [".env", ".env.prod", ".env.production", ".env.local", ".env.production.local"];
 export const DATABASE_FILE = /\.(db|sqlite3?)$/;
 
 // Names of services and images
@@ -25,7 +30,7 @@ export const DASHBOARD = word(
   "flower|grafana|prometheus|jaeger(tracing)?|zipkin|kibana|minio|portainer|dozzle|swagger|docs|admin|kafka-ui",
 );
 export const DATA_STORE = word(
-  "postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|mssql|mongo(db)?|redis\\w*|valkey|memcached|rabbitmq|nats|kafka|zookeeper|(elastic|open|meili)search",
+  "postgres(ql)?|postgis|pgvector?|timescaledb|mysql|mariadb|mssql|mongo(db)?|redis\\w*|valkey|memcached|rabbitmq|nats|kafka|zookeeper|(elastic|open|meili)search",
 );
 export const DATABASE = /^(postgres|postgis|pgvector|mysql|mariadb|mongo)$/;
 export const PROXY = word("nginx|caddy|traefik|haproxy|httpd|envoy|proxy|gateway");
@@ -34,8 +39,24 @@ export const FRONT = word("front|frontend|client|ui|web|www|site");
 export const DEBUG_PORTS = [2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729];
 
 // Commands and source files
-export const DEVELOPMENT_SERVER =
-  /\b(runserver\w*|flask (--\S+ (\S+ )?)*run|manage\.py run|fastapi dev|nodemon|ts-node-dev|tsx watch|(next|nuxt|nuxi|astro|remix) dev|(ng|webpack|artisan|vue-cli-service) serve|webpack-dev-server|react-scripts start|vite(?![\w./-]| build)|(npm|yarn|pnpm|bun)( run)? (\w+:)?(dev|debug|watch)|bin\/dev|dev\.sh|php -S|(dotnet|cargo) watch|bootRun|spring-boot:run|debugpy|watchfiles|watchmedo)\b|--(reload|watch|inspect|debug)\b|^air\b|\bdebug ?= ?True/;
+export const DEVELOPMENT_SERVER = anyOf(
+  /\b(runserver\w*|manage\.py run)\b/,
+  /\bflask (--\S+ (\S+ )?)*run\b/,
+  /\b(debugpy|watchfiles|watchmedo)\b/,
+  /\bdebug ?= ?True/,
+  /\b(fastapi|next|nuxt|nuxi|astro|remix) dev\b/,
+  /\b(nodemon|ts-node-dev|webpack-dev-server|react-scripts start)\b/,
+  /\b(ng|webpack|artisan|vue-cli-service) serve\b/,
+  /\bvite(?![\w./-]| build)/,
+  /\b(npm|yarn|pnpm|bun)( run)? (\w+:)?(dev|debug|watch)\b/,
+  /\b(bin\/dev|dev\.sh|php -S)\b/,
+  /\b(tsx|dotnet|cargo) watch\b/,
+  /\b(bootRun|spring-boot:run)\b/,
+  /--(reload|watch|inspect|debug)\b/,
+  /^air\b/,
+);
+/** Keeps a container alive for `docker compose exec`. */
+export const IDLE_COMMAND = /^((\/bin\/)?(ba)?sh|[^&;]*\b(tail -[fF] \/dev\/null|sleep infinity))$/;
 export const DELETES_DATA =
   /\b(manage\.py flush|migrate:(fresh|refresh)|db:(reset|drop)|schema:drop|migrate reset|ecto\.reset|drop_all|force-reset)\b/;
 /** A service with only this entrypoint exists for `docker compose run`. */
@@ -57,21 +78,31 @@ export const IN_SETTINGS: readonly (readonly [RegExp, string, RegExp])[] = [
   [/^SERVER_NAME\s*=[^=]*?["']localhost/m, "a local SERVER_NAME", /SERVER_NAME/],
 ];
 export const LOCAL_SERVER_NAME = /server_name\s+(\S+\.(lvh\.me|localhost|local|test))\s*;/;
-export const SQLITE = /sqlite[\w+]*:\/\/|backends\.sqlite3|^file:.*\.db$/m;
+/** Python code for which each text, even `False`, turns debugging on. */
+export const UNPARSED_DEBUG =
+  /^DEBUG\s*=\s*(?:bool\()?(?:os\.)?(?:getenv\(|environ\.get\(|environ\[)["'](\w+)["'][^()\n]*[)\]]+\s*(?:#.*)?$/m;
 
 // Environment variables
-/** A variable's name, its value in development, and its value in production. */
-export const SWITCHES: readonly (readonly [RegExp, RegExp, string])[] = [
-  [/(^|_)DEBUG(_MODE)?$/, /^1$/, "0"],
-  [/(^|_)DEBUG(_MODE)?$|_RELOAD$/, /^True$/, "False"],
-  [/(^|_)DEBUG(_MODE)?$|_RELOAD$/, /^(true|yes|on)$/i, "false"],
-  [/(^|_)ENV(IRONMENT)?$|^SPRING_PROFILES_ACTIVE$/, /^dev$/, "prod"],
-  [/(^|_)ENV(IRONMENT)?$/, /^Development$/, "Production"],
-  [/(^|_)ENV(IRONMENT)?$|^(APP_)?(MODE|STAGE)$/, /^(development|local)$/, "production"],
-  [/^DISABLE_AUTH$/, /^(true|yes|1)$/i, "false"],
+export const ON = /^(1|true|yes|on)$/i;
+/** The debug switches whose meaning is known, with the value that turns them off if that is a fixed one. */
+export const DEBUG_SWITCHES = new Map([
+  ["DEBUG", undefined],
+  ["APP_DEBUG", undefined],
+  ["DJANGO_DEBUG", undefined],
+  ["FLASK_DEBUG", undefined],
+  ["WORDPRESS_DEBUG", "0"],
+]);
+/** The frameworks' own variables for their mode: a name, its value in development, and its value in production. */
+export const MODES: readonly (readonly [RegExp, RegExp, string])[] = [
+  [/^(NODE|RAILS|RACK|FLASK)_ENV$/, /^(dev|development|local)$/, "production"],
+  [/^APP_ENV$/, /^(development|local)$/, "production"],
+  [/^APP_ENV$/, /^dev$/, "prod"],
+  [/^(ASPNETCORE|DOTNET)_ENVIRONMENT$/, /^Development$/, "Production"],
   [/^GIN_MODE$/, /^debug$/, "release"],
   [/^XDEBUG_MODE$/, /debug|develop/, "off"],
 ];
+export const OTHER_SWITCH = /(?<!(DISABLE|NO)_)DEBUG|_RELOAD$|^DISABLE_AUTH$/;
+export const ADDRESS_VARIABLE = /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i;
 export const SETTINGS_VARIABLE = /SETTINGS(_MODULE)?$|^FLASK_CONFIG$/;
 export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(yes|true|1)$/;
 export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
@@ -80,9 +111,11 @@ export const SIGNING_KEY =
   /^((DJANGO|FLASK|APP|JWT|JWT_ACCESS|SESSION|COOKIE|AUTH|NEXTAUTH|BETTER|REFRESH|FORGOT|CONFIRM_EMAIL)_)*SECRET(_KEY(_BASE)?)?$/;
 /** Further secrets that a stack usually shares with nobody else. */
 export const OWN_SECRET = /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;
-export const SAMPLE_SECRET =
-  /^.{1,11}$|^password|change|insecure|example|sample|secret|replace|your|dummy|laptop|12345|xxx|(\b|_)(dev|local|test)/i;
-export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b/;
+/** The variables with which the official images of data stores create a login. */
+export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
+export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
+export const SAMPLE_SECRET = /^.{1,11}$|password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
+export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b|\w\.(test|local)(?![\w.-])/;
 /** Bundlers read these variables during the build. */
 export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
 

@@ -1,4 +1,5 @@
 /** Asks where built images go, and for the logins with which the droplet pulls private images. */
+import type { Fault } from "../../../components/common/errors";
 import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/common/image-store";
 import { repositoryErrors } from "../../../components/stack/build/images";
 import { storeErrors } from "../../../components/stack/build/upload";
@@ -52,6 +53,8 @@ export async function askImages(questions: Questions, compose: Compose): Promise
 
 async function askRepository(questions: Questions, compose: Compose): Promise<string> {
   let name = CLUSTER_REPOSITORY;
+  if (questions.flags.repository === undefined && errorsInStore(compose).length === 0) return name;
+
   await questions.check(async isRepeated => {
     name = await questions.ask({
       text: "Repository for the built images (the cluster itself, or one such as ghcr.io/team/shop)",
@@ -80,8 +83,13 @@ async function askRepository(questions: Questions, compose: Compose): Promise<st
   return name;
 }
 
+const errorsInStore = (compose: Compose): Fault[] => [
+  ...storeErrors(compose.builds),
+  ...reservedPorts(compose, { store: STORE_PORT }),
+];
+
 function requireFitForStore(compose: Compose): void {
-  const errors = [...storeErrors(compose.builds), ...reservedPorts(compose, { store: STORE_PORT })];
+  const errors = errorsInStore(compose);
   if (errors.length > 0) refuse(errors.map(({ path, reason }) => `${path}: ${reason}`).join("\n"));
 }
 
@@ -99,6 +107,7 @@ async function askLogin(questions: Questions, repository: Repository, isFirst: b
       text: `User at ${server}, or none`,
       flag: variable && "registryUser",
       byDefault: login.username || undefined,
+      parse: String,
     });
     if (login.username === "none") return;
     login.password =
@@ -107,6 +116,7 @@ async function askLogin(questions: Questions, repository: Repository, isFirst: b
         variable,
         isSecret: true,
         byDefault: isRepeated ? "" : undefined,
+        parse: String,
       })) || login.password;
     const isFineGrained = server === GHCR && login.password.startsWith("github_pat_");
     if (isFineGrained || !(await mayPull(repository, login)))

@@ -1,18 +1,20 @@
 /** `digitalocean-swarm init`. It writes no file until it has asked and checked everything. */
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Source } from "../../pulumi/cli";
 import { checkMachine } from "../doctor/machine";
-import { type Answers, askAll, clusterOf } from "./answers";
+import { type Answers, askAll, configOf } from "./answers";
 import { stackName } from "./backend";
 import { excludeFromBuilds } from "./build-contexts";
-import { previewWarnings } from "./checks";
-import { OVERRIDE_FILE } from "./override";
+import { previewWarnings, requireValid } from "./checks";
+import type { Draft } from "./draft/draft";
+import { OVERRIDE_FILE } from "./draft/override";
+import { verify } from "./draft/verify";
 import { createProject, type Project, refuseExisting } from "./project";
 import { type Flags, Questions, requirePassed, say, warn } from "./questions";
 import { refusalsOf } from "./refusals";
 import { summary } from "./summary";
-import { secretNames } from "./variables";
 
 export const main = ({ stack }: Source, flags: Flags): Promise<void> => init({ ...flags, stack });
 
@@ -20,56 +22,79 @@ export async function init(flags: Flags): Promise<void> {
   if (flags.stack !== undefined) stackName(flags.stack);
   refuseExisting(flags.dir);
   requirePassed(await checkMachine());
+
   const questions = new Questions(flags);
   const answers = await askAll(questions);
-  const { draft } = answers.review;
+  const { draft } = answers;
+  await questions.retry(() => verify(draft));
+  await questions.check(() => requireValid(draft.with()));
+
   const project = projectOf(path.resolve(flags.dir), answers);
-  await questions.retry(() => createProject(project, () => excludeFromBuilds(project.dir, draft)));
-  previewWarnings(draft, answers.site.port).forEach(warn);
-  for (const reason of refusalsOf(draft.read(), answers.droplet)) warn(`\`pulumi up\` will refuse ${reason}`);
+  await questions.retry(() => createProject(project, () => editRepository(project.dir, draft)));
+
+  previewWarnings(draft, answers.site.open).forEach(warn);
+  for (const reason of refusalsOf(draft.view, answers.droplet)) warn(`\`pulumi up\` will refuse ${reason}`);
   say(summary(project, answers));
 }
 
+function editRepository(dir: string, draft: Draft): void {
+  const { newFile } = draft.application;
+  excludeFromBuilds(dir, draft);
+  if (newFile) writeFileSync(newFile.name, newFile.text, { flag: "wx" });
+}
+
 function projectOf(dir: string, answers: Answers): Project {
-  const { token, droplet, site, images, backups, alertUrl } = answers;
-  const [{ draft }, { stack }, { repository, logins }] = [answers.review, answers.backend, images];
-  const [{ name, profiles }, override] = [draft, draft.override.text];
-  const [compose, ...overrides] = draft.files.map(file => path.relative(dir, file));
-  if (override) overrides.push(OVERRIDE_FILE);
-  const secret = secretNames(draft, draft.read().compose);
-  const plain = [...draft.variables].filter(([key]) => !secret.includes(key));
+  const { draft, backend, backups } = answers;
+  const { name } = draft.application;
   const { secretAccessKey, password, ...bucket } = backups ?? {};
-  const own = {
-    compose,
-    overrides: overrides.length > 0 ? overrides : undefined,
-    profiles: profiles.length > 0 ? profiles : undefined,
-    envFiles: draft.envFiles?.map(file => path.relative(dir, file)),
-    variables: plain.length > 0 ? Object.fromEntries(plain) : undefined,
-    build: repository && { repository },
-    registries: logins.length > 0 ? logins.map(({ server, username }) => ({ server, username })) : undefined,
-  };
+  const secrets = [...stackSecrets(dir, answers)].map(
+    ([key, value]) => [`stacks["${name}"].${key}`, value] as const,
+  );
+
   return {
     dir,
     name,
-    stack,
+    stack: backend.stack,
+    backendUrl: backend.sharedUrl,
     config: {
-      ...clusterOf(droplet, site),
-      stacks: { [name]: own },
+      ...configOf(answers),
+      stacks: { [name]: stackConfig(dir, answers) },
       volumeBackups: backups && bucket,
       ...(answers.isProtected && { deletionProtection: true }),
     },
     secrets: {
-      "digitalocean:token": token,
-      ...Object.fromEntries(
-        logins.map((login, i) => [`stacks["${name}"].registries[${i}].password`, login.password]),
-      ),
-      ...Object.fromEntries(
-        secret.map(key => [`stacks["${name}"].variables.${key}`, draft.variables.get(key)]),
-      ),
+      "digitalocean:token": answers.token,
+      ...Object.fromEntries(secrets),
       "volumeBackups.secretAccessKey": secretAccessKey,
       "volumeBackups.password": password,
-      "alerts.url": alertUrl,
+      "alerts.url": answers.alertUrl,
     },
-    files: override ? { [OVERRIDE_FILE]: override } : {},
+    files: draft.override ? { [OVERRIDE_FILE]: draft.override } : {},
   };
+}
+
+function stackConfig(dir: string, { draft, images: { repository, logins } }: Answers): object {
+  const [compose, ...overrides] = draft.application.files.map(file => path.relative(dir, file));
+  if (draft.override) overrides.push(OVERRIDE_FILE);
+  const plain = [...draft.variables].flatMap(([name, { value, isSecret }]) =>
+    isSecret ? [] : [[name, value] as const],
+  );
+
+  return {
+    compose,
+    overrides: overrides.length > 0 ? overrides : undefined,
+    profiles: draft.profiles.length > 0 ? draft.profiles : undefined,
+    // Without this key, a release would read any `.env` that a colleague has.
+    envFiles: draft.envFiles.map(file => path.relative(dir, file)),
+    variables: plain.length > 0 ? Object.fromEntries(plain) : undefined,
+    build: repository && { repository },
+    registries: logins.length > 0 ? logins.map(({ server, username }) => ({ server, username })) : undefined,
+  };
+}
+
+function* stackSecrets(dir: string, { draft, images }: Answers): Generator<[path: string, value: string]> {
+  for (const [i, { password }] of images.logins.entries()) yield [`registries[${i}].password`, password];
+  for (const [name, { value, isSecret }] of draft.variables) if (isSecret) yield [`variables.${name}`, value];
+  for (const [file, text] of draft.storedFiles)
+    yield [`storedFiles[${JSON.stringify(path.relative(dir, file))}]`, text];
 }

@@ -1,14 +1,15 @@
 /** Reads the application's repository. A file that cannot be read counts as empty, because the compose parser reports it. */
-import { spawnSync } from "node:child_process";
+import { isUtf8 } from "node:buffer";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
+import { git, gitFiles } from "../../../components/common/git";
 import { ErrorCollector } from "../../../components/stack/compose/errors";
+import { MAX_FILE_BYTES } from "../../../components/stack/compose/limits";
 import { Disk } from "../../../components/stack/compose/load/disk";
 import { SAMPLE_NAME } from "../../../components/stack/compose/load/env-file";
-import type { LookUp } from "../../../components/stack/compose/load/variables";
-import { unlessUnreadable } from "../../../components/stack/compose/translate/folders";
-import { DEPENDENCY_FOLDER } from "./guesses";
+import { CODE_FILE, unlessUnreadable } from "../../../components/stack/compose/translate/folders";
+import { DEPENDENCY_FOLDER, DEVELOPMENT } from "./guesses";
 
 const disk = () => new Disk(new ErrorCollector(), false);
 const ignore = () => undefined;
@@ -20,8 +21,11 @@ export const textOf = (file: string): string => disk().text(file, ignore);
 
 export const codeOf = (file: string): string => textOf(file).replaceAll(/^[ \t]*#.*/gm, "");
 
-export const valuesIn = (file: string, lookUp: LookUp = ignore, format?: string): Map<string, string> =>
-  disk().envFiles([{ path: file, report: ignore, format }], lookUp);
+/** Returns a file with its byte order mark and its line endings, or `undefined` if it is not UTF-8. */
+export function exactTextOf(file: string): string | undefined {
+  const bytes = disk().read(file, ignore, { bytes: MAX_FILE_BYTES, advice: "" });
+  return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
+}
 
 /** Lists the files and folders down to `depth` levels. Hidden folders and dependencies are not entered. */
 export function pathsIn(folder: string, depth = 1): string[] {
@@ -40,8 +44,18 @@ export function pathsIn(folder: string, depth = 1): string[] {
 export const samplesIn = (folder: string): string[] =>
   pathsIn(folder).filter(file => /\benv(\b|_)/.test(path.basename(file)) && SAMPLE_NAME.test(file));
 
-export const isCommitted = (file: string): boolean =>
-  spawnSync("git", ["ls-files", "--error-unmatch", "--", path.basename(file)], {
-    cwd: path.dirname(file),
-    timeout: 10_000,
-  }).status === 0;
+const CONFIG_FILE = /\.(ya?ml|toml|properties|prisma|ini|conf|sh)$|(settings|config)[^/]*\.json$/;
+const NOT_DEPLOYED =
+  /compose|lock|(^|\/)(\.\w|(docs?|specs?|examples?|node_modules|vendor)\/)|\.(spec|min)\./;
+
+/** Returns the source and configuration files below a folder that match an extended regular expression, in any case. */
+export function codeWith(folder: string, pattern: string): string[] {
+  const scope =
+    git(folder, "rev-parse") === undefined ? ["--no-index", "--exclude-standard"] : ["--untracked"];
+  return (gitFiles(folder, "grep", ...scope, "-lIiE", "-e", pattern) ?? []).filter(file => {
+    const name = path.relative(folder, file);
+    return (
+      (CODE_FILE.test(name) || CONFIG_FILE.test(name)) && !NOT_DEPLOYED.test(name) && !DEVELOPMENT.test(name)
+    );
+  });
+}

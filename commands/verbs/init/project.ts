@@ -18,6 +18,7 @@ export interface Project {
   readonly dir: string;
   readonly name: string;
   readonly stack: string;
+  readonly backendUrl?: string;
   /** The plain configuration, by key without the project's name. */
   readonly config: object;
   /** The secret configuration, by path. */
@@ -47,7 +48,7 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       const { code, stderr } = await run(program, args, { cwd: dir, stdin, seconds: SECONDS });
       signal.throwIfAborted();
       if (code !== 0)
-        refuse(`\`${program} ${args[0]}\` has failed. Fix this, and run \`init\` again:\n${stderr.trim()}`);
+        refuse(`\`${program} ${args[0]}\` has failed. Fix this, and try again:\n${stderr.trim()}`);
     };
     const created = fs.mkdirSync(dir, { recursive: true }) ?? dir;
     let mayHaveStack = false;
@@ -56,9 +57,14 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       writeFiles(project);
       mayHaveStack = true;
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
+      // Pulumi removes one line ending from its input, which must not be the value's own.
       for (const [key, value] of Object.entries(project.secrets))
         if (value)
-          await step("pulumi", ["config", "set", "--stack", stack, "--secret", "--path", key], value);
+          await step(
+            "pulumi",
+            ["config", "set", "--stack", stack, "--secret", "--path", key],
+            `${value}\r\n`,
+          );
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.
@@ -94,7 +100,7 @@ async function install(dir: string, step: Step): Promise<void> {
   await npm("install", "--package-lock", "--no-audit", `./${TARBALL}`);
 }
 
-function writeFiles({ dir, name, stack, config, files }: Project): void {
+function writeFiles({ dir, name, stack, backendUrl, config, files }: Project): void {
   const keys = Object.entries(config).map(([key, value]) => [`${name}:${key}`, value as unknown] as const);
   const all = {
     ...files,
@@ -102,7 +108,7 @@ function writeFiles({ dir, name, stack, config, files }: Project): void {
     "index.js": template("index.js"),
     "Pulumi.yaml": template("Pulumi.yaml")
       .replace("${PROJECT}", JSON.stringify(name))
-      .replace(/^template:[^]*/m, ""),
+      .replace(/^template:[^]*/m, () => (backendUrl ? stringify({ backend: { url: backendUrl } }) : "")),
     // Pulumi reads YAML 1.1, in which `no` and `012` need quotes.
     [`Pulumi.${stack}.yaml`]: stringify({ config: Object.fromEntries(keys) }, { version: "1.1" }),
   };

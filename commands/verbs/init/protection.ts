@@ -10,7 +10,7 @@ import {
   readEndpoint,
 } from "../../../components/swarm/backup/endpoint";
 import { resolveVolumeBackups } from "../../../components/swarm/backup/volumes";
-import { type Question, type Questions, refuse, say, warn, yesOrNo } from "./questions";
+import { isNone, type Question, type Questions, refuse, say, warn } from "./questions";
 
 const SYSTEM_PATH = /^\/(dev|proc|sys|run|tmp|var\/(run|log))(\/|$)/;
 
@@ -26,7 +26,7 @@ export async function askBackups(questions: Questions, state: string): Promise<B
     secretAccessKey: "",
     password: "",
   };
-  const ask = (key: keyof Backups, question: Question) =>
+  const ask = (key: keyof Backups, question: Partial<Question<string>> & { text: string }) =>
     questions.ask({
       ...question,
       async parse(written) {
@@ -44,7 +44,7 @@ export async function askBackups(questions: Questions, state: string): Promise<B
     flag: "backupBucket",
     byDefault: isWanted ? undefined : "",
     parse(typed) {
-      if (!isWanted && /^(none|no|n|skip|-)$/i.test(typed)) return "";
+      if (!isWanted && isNone(typed)) return "";
       const { name, endpoint } = readBucket(typed);
       pasted = endpoint;
       if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
@@ -111,13 +111,11 @@ function likelyRegion(endpoint: string): string | undefined {
 /** Proposes `deletionProtection` for an application with data. Without a terminal, only the flag turns it on. */
 export async function askDeletionProtection(questions: Questions, compose: Compose): Promise<boolean> {
   if (!questions.isInteractive || !hasData(compose)) return questions.flags.deletionProtection ?? false;
-  const answer = await questions.ask({
-    text: "Protect the cluster and its data from `pulumi destroy`",
-    flag: "deletionProtection",
-    byDefault: "yes",
-    parse: yesOrNo,
-  });
-  return answer === "yes";
+  return questions.confirm(
+    "Protect the cluster and its data from `pulumi destroy`",
+    true,
+    "deletionProtection",
+  );
 }
 
 /** Returns whether a service or job can write to a named volume, or to a host path that is not the system's. */
@@ -137,7 +135,7 @@ export function askAlerts(questions: Questions): Promise<string> {
     isSecret: true,
     byDefault: "",
     parse(url) {
-      if (/^(none|no|n|skip|-)$/i.test(url)) return "";
+      if (isNone(url)) return "";
       validate("alerts.url", reader => resolveAlerts(reader, { url }));
       return url;
     },

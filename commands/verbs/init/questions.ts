@@ -1,10 +1,10 @@
 /** Gets each answer from its flag or environment variable, from the terminal, or from its default. */
 import type { Check } from "../../../components/account/checks";
-import { CommandFailed } from "../../common/process";
+import { CommandFailed, Interrupted } from "../../common/process";
 import { prompt } from "../../common/prompt";
 import { checksText } from "../doctor/check";
 
-/** The flags of `init`, which command.ts describes. */
+/** The flags of `init`, which usage/init.ts describes. */
 export interface Flags {
   readonly compose?: string | readonly string[];
   readonly profile?: readonly string[];
@@ -32,7 +32,7 @@ export interface Flags {
   readonly yes?: boolean;
 }
 
-export interface Question {
+export interface Question<T> {
   readonly text: string;
   readonly flag?: keyof Flags;
   /** The environment variable that has the answer. */
@@ -42,8 +42,8 @@ export interface Question {
   readonly isNew?: boolean;
   /** The answer to an empty line. Without one, the question must be answered. */
   readonly byDefault?: string;
-  /** Checks an answer that is not empty, and returns it in its normal form. @throws CommandFailed */
-  readonly parse?: (answer: string) => string | Promise<string>;
+  /** Checks an answer, and returns what it means. @throws CommandFailed */
+  readonly parse: (answer: string) => T | Promise<T>;
 }
 
 export const say = (line = ""): void => void process.stdout.write(`${line}\n`);
@@ -57,9 +57,22 @@ export function refuse(reason: string): never {
   throw new CommandFailed(reason);
 }
 
-export function yesOrNo(typed: string): "yes" | "no" {
-  if (/^(y|yes|true)$/i.test(typed)) return "yes";
-  return /^(n|no|false)$/i.test(typed) ? "no" : refuse("answer yes or no");
+export function isYes(typed: string): boolean {
+  if (/^(n|no|false)$/i.test(typed)) return false;
+  return /^(y|yes|true)$/i.test(typed) || refuse("answer yes or no");
+}
+
+export const isNone = (typed: string): boolean => /^(none|no|n|skip|-|)$/i.test(typed);
+
+const alternatives = (choices: readonly string[]): string =>
+  `${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}`;
+
+/** Accepts a choice, or its first letters. */
+function oneOf<Choice extends string>(choices: readonly Choice[], typed: string): Choice {
+  const start = typed.toLowerCase();
+  const [first, other] = choices.filter(choice => choice.startsWith(start));
+  const only = other ? choices.find(choice => choice === start) : first;
+  return only ?? refuse(`answer ${alternatives(choices)}`);
 }
 
 /** Prints the warnings among the checks. @throws CommandFailed if a check has failed. */
@@ -77,8 +90,13 @@ export class Questions {
     return process.stdin.isTTY && !this.flags.yes;
   }
 
+  /** Whether to ask about changes that have no flag. Those are not made without a terminal. */
+  public get mayChange(): boolean {
+    return this.isInteractive && this.flags.applyChanges !== false;
+  }
+
   /** Repeats a question until the typed answer is valid. @throws CommandFailed if another answer is missing or invalid. */
-  public async ask(question: Question): Promise<string> {
+  public async ask<T>(question: Question<T>): Promise<T> {
     const { text, flag, variable = "", byDefault } = question;
     const given = flag ? this.flags[flag]?.toString() : process.env[variable];
     if (given === undefined && this.isInteractive) return askUser(question);
@@ -88,10 +106,26 @@ export class Questions {
         `"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`,
       );
     const answer = await parsed(question, given ?? "");
-    if (typeof answer === "string") return answer;
+    if (!(answer instanceof CommandFailed)) return answer;
     if (!this.isInteractive) refuse(`${source}: ${answer.message}`);
     say(`${source}: ${answer.message}`);
     return askUser(question);
+  }
+
+  public confirm(text: string, byDefault: boolean, flag?: keyof Flags): Promise<boolean> {
+    return this.ask({ text, flag, byDefault: byDefault ? "yes" : "no", parse: isYes });
+  }
+
+  public choose<Choice extends string>(
+    text: string,
+    choices: readonly Choice[],
+    byDefault: Choice,
+  ): Promise<Choice> {
+    return this.ask({
+      text: `${text}: ${alternatives(choices)}`,
+      byDefault,
+      parse: typed => oneOf(choices, typed),
+    });
   }
 
   /**
@@ -104,15 +138,13 @@ export class Questions {
       try {
         return await step(isRepeated);
       } catch (error) {
-        if (!this.isInteractive || !(error instanceof CommandFailed) || error.message === "interrupted")
+        if (!this.isInteractive || !(error instanceof CommandFailed) || error instanceof Interrupted)
           throw error;
-        say(`  ${error.message.replace("run `init` again", "retry")}`);
+        say(`  ${error.message}`);
         const answer = await askUser({
           text: `Your answers are kept. Type ${skip ? "retry, skip (this check)" : "retry"} or quit`,
           byDefault: "retry",
-          parse: typed =>
-            choices.find(choice => choice.startsWith(typed.toLowerCase())) ??
-            refuse(`answer ${choices.join(" or ")}`),
+          parse: typed => oneOf(choices, typed),
         });
         if (answer === "quit") throw error;
         if (skip && answer === "skip") return skip();
@@ -125,21 +157,24 @@ export class Questions {
   }
 }
 
-async function askUser(question: Question): Promise<string> {
+async function askUser<T>(question: Question<T>): Promise<T> {
   const { text, byDefault, isSecret, isNew } = question;
   for (;;) {
     const typed = await prompt(`${text}${byDefault ? ` [${byDefault}]` : ""}: `, isSecret);
     const answer = await parsed(question, typed);
-    if (typeof answer !== "string") say(`  ${answer.message}`);
+    if (answer instanceof CommandFailed) say(`  ${answer.message}`);
     else if (isNew && (await prompt("Type it again: ", true)) !== typed) say("  the two do not match");
     else return answer;
   }
 }
 
-async function parsed({ byDefault, isNew, parse }: Question, typed: string): Promise<string | CommandFailed> {
+async function parsed<T>(
+  { byDefault, isNew, parse }: Question<T>,
+  typed: string,
+): Promise<T | CommandFailed> {
   try {
     const answer = (isNew ? typed : typed.trim()) || (byDefault ?? refuse("an answer is required"));
-    return answer && parse ? await parse(answer) : answer;
+    return await parse(answer);
   } catch (error) {
     if (error instanceof CommandFailed) return error;
     throw error;

@@ -1,7 +1,7 @@
 /** Predicts what the manager of a new swarm with one node refuses. The rules are in scripts/deploy/plan/conflicts.py. */
 import { bytes } from "../../../components/stack/compose/shapes";
 import type { Service } from "../../../components/stack/compose/table";
-import type { View } from "./draft";
+import type { View } from "./draft/view";
 import type { Droplet } from "./droplet";
 
 const BACKUP_LABEL = "digitalocean-swarm.backup";

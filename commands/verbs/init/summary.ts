@@ -1,52 +1,71 @@
 /** Describes the project that `init` has written. */
 import * as path from "node:path";
 
+import { isCommitted } from "../../../components/common/git";
 import { quote } from "../../../components/common/quote";
 import type { Answers } from "./answers";
+import type { Draft } from "./draft/draft";
+import { envFilesOf } from "./draft/env-files";
+import { titleOf } from "./draft/finding";
+import { OVERRIDE_FILE } from "./draft/override";
 import { shown } from "./local-files";
-import { OVERRIDE_FILE } from "./override";
 import type { Project } from "./project";
-import { deployedEnvFiles } from "./review/env-files";
-import { BALANCER_PRICE } from "./site";
+import { BALANCER_PRICE } from "./site/site";
 
 export function summary({ dir, name, stack }: Project, answers: Answers): string {
-  const { droplet, site, backups, alertUrl } = answers;
-  const [{ url, location, hasPassphrase }, { draft, open }] = [answers.backend, answers.review];
-  const envFiles = deployedEnvFiles(draft).map(shown).join(", ");
-  const values = [
-    draft.variables.size > 0 && "the stack's variables",
-    envFiles && `${envFiles}, read from this machine at each release`,
-  ].filter(Boolean);
+  const { draft, droplet, site, backups, alertUrl, backend, clusterName } = answers;
+  const { files, newFile } = draft.application;
   const folder = path.relative(".", dir);
   const hasBalancer = site.ingress?.loadBalancer;
-  const keep = [
-    open.length > 0 &&
-      `Development settings are left for you to change: see the warnings about ${[...new Set(open.flatMap(({ where }) => where.split(", ")))].join(", ")} above.\n`,
-    values.length + open.length > 0 &&
-      `To give production its own value, run \`pulumi config set --secret --path stacks.${name}.variables.NAME\`, with \`NAME: \${NAME}\` in the service's \`environment\`.\n`,
-    envFiles &&
-      "For CI, do that with all values of the env files that you do not commit: see docs/production.md.\n",
-    url.startsWith("file:") &&
-      "The state is lost with this machine. Pulumi Cloud or a bucket of its own is safer: see docs/production.md.\n",
-    hasPassphrase &&
-      "Back up the state and its passphrase: without them you cannot change or remove the cluster.\n",
-    backups && "Store the backups' password, bucket and prefix elsewhere: a restore needs them.\n",
-    answers.isProtected &&
-      "`pulumi destroy` fails until you remove `deletionProtection` and run `pulumi up`.\n",
-  ];
+  const ports = [...(site.ingress ? ["HTTP", "HTTPS"] : []), ...site.open];
+
   return `
-Wrote ${folder}/. Commit it: its secrets are encrypted.
+Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it: its secrets are encrypted.
 
   Cluster  one Debian 13 droplet, ${droplet.size} in ${droplet.region}${hasBalancer ? ", and a load balancer" : ""}
   Cost     $${droplet.monthlyPrice + (hasBalancer ? BALANCER_PRICE : 0)} a month, from \`pulumi up\` until \`pulumi destroy\`
-  Site     ${site.urls.join(", ") || "no port is open"}
+  Site     ${site.urls.join(", ") || "none"}
   Service  ${site.services.join(", ") || "none is public"}
-  Files    ${[...draft.files, ...(draft.override.text ? [path.join(folder, OVERRIDE_FILE)] : [])].join(", ")}
-  Values   ${values.join("; ") || "only those in the compose files"}
+  Open     ${ports.join(", ") || "no port"}
+  Files    ${[...files, ...(draft.override ? [path.join(folder, OVERRIDE_FILE)] : [])].join(", ")}
+  Values   ${valuesOf(draft).join("\n           ") || "only those in the compose files"}
   SSH      from ${droplet.sshFrom}
-  Backups  ${backups ? `daily, to ${backups.bucket} with the prefix ${name}/${stack}/swarm` : "none: your data is lost with the droplet"}
+  Backups  ${backups ? `daily, to ${backups.bucket} with the prefix ${name}/${stack}/${clusterName}` : "none: your data is lost with the droplet"}
   Alerts   ${alertUrl ? "to your ping URL" : "none: nobody is told of a failure"}
-  State    ${location}
+  State    ${backend.location}
 
-${keep.filter(Boolean).join("")}Next: cd ${/^[\w./-]+$/.test(folder) ? folder : quote(folder)} && pulumi up`;
+${[...reminders(answers)].join("\n")}
+Next: cd ${/^[\w./-]+$/.test(folder) ? folder : quote(folder)} && pulumi up`;
+}
+
+function valuesOf(draft: Draft): string[] {
+  const variables = (isSecret: boolean) =>
+    [...draft.variables].filter(([, variable]) => variable.isSecret === isSecret).map(([name]) => name);
+  const local = envFilesOf(draft).filter(file => !draft.isStored(file));
+  const kinds = {
+    encrypted: [...[...draft.storedFiles.keys()].map(file => `a copy of ${shown(file)}`), ...variables(true)],
+    "not encrypted": variables(false),
+    "from the repository": local.filter(isCommitted).map(shown),
+    "from this machine at each release": local.filter(file => !isCommitted(file)).map(shown),
+  };
+  return Object.entries(kinds).flatMap(([kind, names]) =>
+    names.length > 0 ? `${kind}: ${names.join(", ")}` : [],
+  );
+}
+
+function* reminders({ draft, open, droplet, backend, backups, isProtected }: Answers): Generator<string> {
+  if (open.length > 0)
+    yield `Left for you to check, as the warnings above describe:\n${open.map(finding => `  ${titleOf(finding)}\n`).join("")}`;
+  yield `\`init\` cannot tell whether the application creates its database's schema, has a default key or login in its code, or needs more than ${droplet.memory / 1024} GB. Check its own guide to production.`;
+
+  if (draft.storedFiles.size > 0)
+    yield "Production does not see later edits of the env files of which it has a copy.";
+  if (draft.storedFiles.size + draft.variables.size + open.length > 0)
+    yield 'To change a value in production, see "Values" in docs/production.md.';
+  if (backend.url.startsWith("file:"))
+    yield "The state is lost with this machine. Pulumi Cloud or a bucket of its own is safer: see docs/production.md.";
+  if (backend.hasPassphrase)
+    yield "Back up the state and its passphrase: without them you cannot change or remove the cluster.";
+  if (backups) yield "Store the backups' password, bucket and prefix elsewhere: a restore needs them.";
+  if (isProtected) yield "`pulumi destroy` fails until you remove `deletionProtection` and run `pulumi up`.";
 }

@@ -1,117 +1,170 @@
-/** Asks which paths below a removed source mount need a volume. */
+/** Asks which folders of a service's code need a volume, and which of its volumes only have the image's files. */
 import * as path from "node:path";
 
 import { isFile } from "../../../components/stack/compose/load/files";
-import { keyOf } from "../../../components/stack/compose/translate/folder-kinds";
-import { hasCode, isFolder, isInside } from "../../../components/stack/compose/translate/folders";
-import type { Draft, View } from "./draft";
-import { DATA_FOLDER, DATABASE_FILE, DEVELOPMENT } from "./guesses";
+import { isNamedLikeData, keyOf } from "../../../components/stack/compose/translate/folder-kinds";
+import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
+import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
+import type { Draft } from "./draft/draft";
+import { type Change, type Finding, namesOf } from "./draft/finding";
+import { apply } from "./draft/verify";
+import { DATA_FOLDER, DATABASE_FILE } from "./guesses";
 import { pathsIn, shown } from "./local-files";
-import { itemsOf, type Questions, refuse, say, warn } from "./questions";
-import { replaceMounts } from "./review/mounts";
+import { isNone, itemsOf, type Questions, refuse, say, warn } from "./questions";
+import {
+  type CodeFolder,
+  codeFolderOf,
+  dataFoldersIn,
+  hasShippedFiles,
+  inContainer,
+  trackedFilesIn,
+} from "./review/data";
+import { pathInImage } from "./review/mounts";
+import { announce } from "./review/review";
 
-/** A volume's path in one service. Services that had the same local folder share the volume. */
-interface Use {
-  readonly service: string;
-  readonly target: string;
-  readonly local: string;
-}
-
-export async function askVolumes(questions: Questions, draft: Draft): Promise<void> {
-  if (draft.unmounted.length === 0) {
+export async function askVolumes(questions: Questions, start: Draft): Promise<Draft> {
+  const isNew = start.application.newFile !== undefined;
+  const folders = isNew
+    ? start.view.services.flatMap(service => codeFolderOf(service) ?? [])
+    : unmounted(start);
+  const [first] = folders;
+  if (!first) {
     if (questions.flags.volumes)
       warn("--volumes is ignored, because no source mount is removed. Add volumes to the compose file");
-    return;
+    return start;
   }
-  const view = draft.read();
-  const targets = [...new Set(draft.unmounted.map(({ target }) => target))];
-  const usesOf = (typed: string) =>
-    /^(none|no|n)$/i.test(typed) ? [] : itemsOf(typed).flatMap(item => usesAt(item, draft));
-  const answer = await questions.ask({
-    text: `Which folders need a volume, such as ${targets[0]}/uploads`,
+
+  const draft = isNew ? start : await askRemaining(questions, folders, start);
+  const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
+  const proposed = folders.flatMap(code =>
+    dataFoldersIn(code)
+      .filter(
+        local => !hasShippedFiles(local) && !isCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
+      )
+      .map(local => `${isShared ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
+  );
+  const changed = await questions.ask({
+    text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,
     flag: "volumes",
-    byDefault: likelyData(view, draft).join(", ") || "none",
-    parse: typed => (usesOf(typed), typed),
+    byDefault: [...new Set(proposed)].join(", ") || "none",
+    parse(typed) {
+      const wanted = isNone(typed) ? [] : itemsOf(typed).flatMap(item => foldersAt(item, folders));
+      return wanted.map(data => volumeAt(data, draft)).reduce(apply, draft);
+    },
   });
-  const uses = usesOf(answer);
-  for (const service of view.services) {
-    const { volumes = [] } = service.declared;
-    const added = uses
-      .filter(use => use.service === service.name && !volumes.some(({ target }) => target === use.target))
-      .map(({ local, target }) => ({
-        type: "volume" as const,
-        source: volumeFor(local, view, draft),
-        target,
+  return announce(draft, changed);
+}
+
+/** Returns the folders of the source mounts that were removed. */
+function unmounted(draft: Draft): CodeFolder[] {
+  return draft.view.services.flatMap(service => {
+    const volumes = draft
+      .changes("remove-mount")
+      .filter(({ keys }) => keys.join() === service.keys.join())
+      .map(({ mount }) => mount);
+    const sources = sourceMountsOf({ ...service.declared, volumes }, service.build, draft.folder);
+    return [...sources].map(([{ target = "" }, folder]) => ({
+      service,
+      folder,
+      target: pathInImage(target, service, sources),
+    }));
+  });
+}
+
+/** In development, a volume often caches dependencies. Its name cannot tell that from data. */
+async function askRemaining(
+  questions: Questions,
+  folders: readonly CodeFolder[],
+  start: Draft,
+): Promise<Draft> {
+  const mounts = [...new Set(folders.map(({ service }) => service))]
+    .flatMap(service => (service.declared.volumes ?? []).map(mount => ({ service, mount })))
+    .filter(
+      ({ mount: { type, source, target = "" } }) =>
+        type === "volume" && source && !isNamedLikeData("", target),
+    );
+
+  let draft = start;
+  for (const volume of new Set(mounts.map(({ mount }) => mount.source))) {
+    const uses = mounts.filter(({ mount }) => mount.source === volume);
+    const where = namesOf(uses.map(({ service }) => service));
+    const what = `the volume ${volume} hides what later releases have at ${uses[0]?.mount.target}`;
+    const report = questions.mayChange ? say : warn;
+    report(`${where}: ${what}. Keep it for data. Remove it if it has dependencies that the image installs.`);
+    if (!questions.mayChange) continue;
+
+    if ((await questions.choose(`The volume ${volume}`, ["keep", "remove"], "keep")) === "remove") {
+      const changes = uses.map(({ service, mount }): Change => ({
+        kind: "remove-mount",
+        keys: service.keys,
+        mount,
       }));
-    if (added.length > 0) replaceMounts(service, [...volumes, ...added], draft);
-    for (const { source, target } of added) {
-      draft.override.set(["volumes", source], {}, "Keeps its files from one release to the next.");
-      say(
-        `${service.name} gets the volume ${draft.name}_${source} at ${target}. It starts with the image's files of that folder.`,
-      );
+      draft = apply(draft, { where, what, todo: "Remove it", changes });
     }
   }
+  return draft;
 }
 
-function volumeFor(local: string, { compose }: View, { folder }: Draft): string {
-  let key = keyOf(path.relative(folder, local));
-  while (key in compose.file.volumes) key += "-files";
-  return key;
+/** Services that had the same local folder share its volume. */
+function volumeAt({ service, folder, target }: CodeFolder, draft: Draft): Finding {
+  let source = keyOf(path.relative(draft.folder, folder));
+  while (source in draft.view.compose.file.volumes) source += "-files";
+
+  const todo = [`Mount the volume ${draft.application.name}_${source} at ${target}`];
+  const changes: Change[] = [
+    { kind: "add-mount", keys: service.keys, mount: { type: "volume", source, target } },
+    { kind: "set", keys: ["volumes", source], value: {} },
+  ];
+  if (hasShippedFiles(folder)) todo.push("It gets the repository's files only in the first release");
+
+  // Docker fills a new volume from the image.
+  const kept = trackedFilesIn(folder);
+  if (pathsIn(folder, 5).some(file => isFile(file) && !kept.includes(file))) {
+    changes.push({ kind: "exclude", file: folder, kept });
+    todo.push(
+      `Add this machine's files in ${shown(folder)} to .dockerignore, so that production does not start with them`,
+    );
+  }
+  return { where: service.name, what: `keeps its files in ${target}`, todo: todo.join(". "), changes };
 }
 
-/** @param typed - `[SERVICE:]PATH`, where the path is in the container, or relative to the removed mount. */
-function usesAt(typed: string, { unmounted }: Draft): Use[] {
+/** @param typed - `[SERVICE:]PATH`, where the path is in the container, or relative to the code's folder. */
+function foldersAt(typed: string, folders: readonly CodeFolder[]): CodeFolder[] {
   const [, name, written = ""] = /^(?:([\w.-]+):)?(.*)$/.exec(typed) ?? [];
   if (/^y(es)?$/i.test(typed)) refuse("name the folders, or answer none");
-  const uses = unmounted.flatMap(({ service, folder, target: mounted }) => {
+  const isOnly = new Set(folders.map(({ service }) => service)).size === 1;
+
+  const found = folders.flatMap(({ service, folder, target: root }) => {
     const isLocalPath = !path.isAbsolute(written) && isInside(path.resolve(written), folder);
-    const target = path.resolve(mounted, isLocalPath ? path.relative(folder, written) : written);
-    const isOnly = new Set(unmounted.map(other => other.service)).size === 1;
-    if (name ? name !== service : !isOnly && !isInside(target, mounted)) return [];
-    const local = path.join(folder, isInside(target, mounted) ? path.relative(mounted, target) : target);
+    const target = path.resolve(root, isLocalPath ? path.relative(folder, written) : written);
+    if (name ? name !== service.name : !isOnly && !isInside(target, root)) return [];
+
+    // A path outside the code has no local folder, but needs a name for its volume.
+    const local = path.join(
+      folder,
+      isInside(target, root) ? path.relative(root, target) : `.${target.slice(1)}`,
+    );
     if (isFile(local) || DATABASE_FILE.test(target))
       refuse(
         `${target} is a file. Have the application keep it in a folder of its own, and name that folder`,
       );
-    if (isInside(mounted, target) || isCode(local))
+    if (isInside(root, target) || isCode(local))
       refuse(
         `${target} has code, which a volume would freeze at the first release. Name a folder that has only data`,
       );
-    return { service, target, local };
+    return { service, folder: local, target };
   });
-  if (uses.length === 0)
+
+  if (found.length === 0)
     refuse(
-      `${typed} is not below a removed mount. Write SERVICE:PATH, such as ${unmounted[0]?.service}:/data`,
+      `${typed} is not below a removed mount. Write SERVICE:PATH, such as ${folders[0]?.service.name}:/data`,
     );
-  return [...new Map(uses.map(use => [use.service, use])).values()];
+  return [...new Map(found.map(data => [data.service, data])).values()].filter(
+    ({ service, target }) =>
+      !service.declared.volumes?.some(mount => mount.source && mount.target === target),
+  );
 }
 
 /** Frameworks cache generated code deeper in their data folders, so only the top level of those counts. */
 const isCode = (folder: string): boolean =>
   DATA_FOLDER.test(path.basename(folder)) ? pathsIn(folder).filter(isFile).some(hasCode) : hasCode(folder);
-
-/** Returns the container paths of the folders that look like data, and warns of a database that no volume can keep. */
-function likelyData({ services }: View, { unmounted }: Draft): string[] {
-  const [found, stranded] = [new Set<string>(), new Set<string>()];
-  for (const { service, folder, target } of unmounted) {
-    const mounts = services.find(({ name }) => name === service)?.declared.volumes ?? [];
-    for (const local of pathsIn(folder, 3)) {
-      const inner = path.relative(folder, local);
-      const isDatabase = DATABASE_FILE.test(local) && !DEVELOPMENT.test(path.dirname(inner));
-      if (!isDatabase && !(DATA_FOLDER.test(inner.replace(/^.*\/(?=uploads?$)/, "")) && isFolder(local)))
-        continue;
-      const data = isDatabase ? path.dirname(local) : local;
-      const inContainer = path.join(target, path.relative(folder, data));
-      if ([...found, ...mounts.map(mount => mount.target)].some(outer => isInside(inContainer, outer)))
-        continue;
-      const hasSchema = pathsIn(data).some(file => /\/migrat\w+$|\.prisma$/.test(file));
-      if (data !== folder && !isCode(data) && !hasSchema) found.add(inContainer);
-      else if (isDatabase) stranded.add(local);
-    }
-  }
-  for (const file of stranded)
-    warn(
-      `${shown(file)} lies among the code, so its data is lost at each release. Have the application keep it in a folder of its own, with a volume`,
-    );
-  return [...found];
-}

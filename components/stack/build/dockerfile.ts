@@ -20,6 +20,12 @@ export interface Copy {
   readonly to: string;
 }
 
+interface Run {
+  readonly words: readonly string[];
+  /** The local files that its stage has by then. */
+  readonly copies: readonly Copy[];
+}
+
 export interface Stage {
   name: string;
   /** The image from which this stage or its first ancestor starts. */
@@ -33,6 +39,12 @@ export interface Stage {
   environment: Record<string, string>;
   args: Record<string, string>;
   exposed: number[];
+  volumes: string[];
+  /** The `RUN` instructions of this stage, and of those from which it takes files. */
+  runs: Run[];
+  hasHealthCheck?: boolean;
+  /** Whether a later stage starts from this one, or takes files from it. */
+  isIntermediate?: boolean;
   command?: string;
   entrypoint?: string;
 }
@@ -47,14 +59,23 @@ const emptyStage = (base = "", platform = ""): Stage => ({
   environment: {},
   args: {},
   exposed: [],
+  volumes: [],
+  runs: [],
 });
 
 /** Returns the stages of a build's Dockerfile; none if it cannot be read. */
 export function stagesOf(build: Build): Stage[] {
   const stages: Stage[] = [];
   const preamble: Stage = { ...emptyStage(), args: platformArgs(build) };
-  const find = (name = "") =>
-    stages.find((stage, i) => [stage.name || undefined, String(i)].includes(name.toLowerCase()));
+  const used = new Set<Stage | undefined>();
+  const find = (name = "") => {
+    const found = stages.find((stage, i) =>
+      [stage.name || undefined, String(i)].includes(name.toLowerCase()),
+    );
+    used.add(found);
+    return found;
+  };
+
   for (const line of instructionsOf(build)) {
     const stage = stages.at(-1) ?? preamble;
     const [, keyword = "", flags = "", rest = ""] = /^(\w+)\s+((?:--\S+\s+)*)(.*)/.exec(line) ?? [];
@@ -88,6 +109,19 @@ export function stagesOf(build: Build): Stage[] {
       case "EXPOSE":
         stage.exposed.push(...words.filter(word => /^\d+(\/tcp)?$/.test(word)).map(word => parseInt(word)));
         break;
+      case "VOLUME":
+        stage.volumes.push(...words);
+        break;
+      case "RUN": {
+        const bound = /--mount=(?!\S*(type=(?!bind)|from=))/.test(flags)
+          ? [{ from: build.context, to: stage.workdir }]
+          : [];
+        stage.runs.push({ words, copies: [...stage.copies, ...bound] });
+        break;
+      }
+      case "HEALTHCHECK":
+        stage.hasHealthCheck = first.toUpperCase() !== "NONE";
+        break;
       case "CMD":
         stage.command = words.join(" ");
         break;
@@ -102,7 +136,7 @@ export function stagesOf(build: Build): Stage[] {
       }
     }
   }
-  return stages;
+  return stages.map(stage => ({ ...stage, isIntermediate: used.has(stage) }));
 }
 
 /** Returns the stage that becomes the image. */
@@ -118,6 +152,19 @@ export function destinationsOf(local: string, build: Build, copies: readonly Cop
     .filter(({ from }) => isInside(local, from))
     .map(({ from, to }) => path.join(to, path.relative(from, local)));
 }
+
+/** Returns whether `COPY` or `RUN` names a local file, so that the build fails without it. */
+export function buildNames(file: string, { copies, inputs, runs }: Stage): boolean {
+  const isNamed = (word: string) =>
+    word.split(/[\s=;&|<>()]/).some(part => path.basename(part) === path.basename(file));
+  return (
+    [...copies, ...inputs].some(({ from }) => from === file) || runs.some(({ words }) => words.some(isNamed))
+  );
+}
+
+/** Returns whether a build names a local file, or runs a command that could open it. */
+export const buildMayRead = (file: string, stage: Stage): boolean =>
+  buildNames(file, stage) || stage.runs.some(({ copies }) => copies.some(({ from }) => isInside(file, from)));
 
 /** https://docs.docker.com/reference/dockerfile/#automatic-platform-args-in-the-global-scope */
 function platformArgs({ platforms: [target = ""] }: Build): Record<string, string> {
@@ -171,6 +218,7 @@ function copyFromContext(stage: Stage, words: readonly string[], context: string
 
 function copyFromStage(stage: Stage, words: readonly string[], other: Stage): void {
   const destination = path.resolve(stage.workdir, words.at(-1) ?? "");
+  stage.runs = [...new Set([...stage.runs, ...other.runs])];
   stage.inputs = [...new Set([...stage.inputs, ...other.inputs, ...other.copies])];
   for (const source of words.slice(0, -1).map(word => path.resolve("/", word)))
     for (const { from, to } of [...other.copies])

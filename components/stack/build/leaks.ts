@@ -3,13 +3,15 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Fault } from "../../common/errors";
+import { isCommitted } from "../../common/git";
 import type { Compose } from "../compose/compose";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
 import { isOptional } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import { unlessUnreadable } from "../compose/translate/folders";
+import { listOf, treeOf } from "../compose/tree";
 import { type Entry, ignoreFileOf } from "./context";
-import { destinationsOf, imageOf } from "./dockerfile";
+import { buildMayRead, buildNames, destinationsOf, imageOf } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
@@ -63,30 +65,54 @@ export function privateFilesIn(
   entries: readonly Entry[],
   stack: Compose,
 ): string[] {
-  const inContext = (absolutePath: string) =>
-    path.relative(build.context, absolutePath).split(path.sep).join("/");
+  const inContext = (file: string) => path.relative(build.context, file).split(path.sep).join("/");
+  const local = (file: string) => path.join(build.context, file);
   const files = entries.filter(({ type }) => !type.isDirectory()).map(entry => entry.name);
-  const { copies, inputs } = imageOf(build);
-  const inImage = (name: string) => {
-    const file = path.join(build.context, name);
-    // An earlier stage may copy a file into its output.
-    return destinationsOf(file, build, hasPassword(file) ? [...copies, ...inputs] : copies)[0];
-  };
+  const stage = imageOf(build);
+  // An earlier stage may copy a file into its output.
+  const inImage = (file: string) =>
+    destinationsOf(local(file), build, [
+      ...stage.copies,
+      ...(hasPassword(local(file)) ? stage.inputs : []),
+    ])[0];
+
   const envFiles = files.filter(isEnvFile).filter(inImage);
-  const secrets = [...stack.secretFiles.map(inContext).filter(file => files.includes(file)), ...envFiles];
+  // An image that has the code reveals nothing more by having another file of the repository.
+  const uncommitted = [...new Set([...stack.secretFiles.map(inContext), ...envFiles])].filter(
+    file => files.includes(file) && !isCommitted(local(file)),
+  );
+  const stages = Object.values(stack.builds)
+    .filter(other => ignoreFileOf(other) === ignoreFileOf(build))
+    .map(imageOf);
+  const named = uncommitted.filter(file => stages.some(other => buildNames(local(file), other)));
+  const warnings = named
+    .filter(inImage)
+    .map(
+      file =>
+        `services.${name}.build: the build needs ${file}, which is not committed, and which anybody who pulls the image may read. Commit it if it has no secret. Otherwise pass it with \`build.secrets\``,
+    );
+
+  const secrets = uncommitted.filter(file => !named.includes(file));
   const data = Object.values(stack.folders)
     .filter(({ hasFiles }) => hasFiles)
     .map(({ absolutePath }) => inContext(absolutePath))
     .filter(folder => files.some(file => file.startsWith(`${folder}/`)));
-  const found = [...new Set([...secrets, ...data])];
-  if (found.length === 0) return [];
+  if (secrets.length + data.length === 0) return warnings;
+
   const kinds = [secrets.length > 0 && "secrets", data.length > 0 && "data"].filter(Boolean).join(" and ");
-  const [first] = envFiles;
-  const keep = first
-    ? ` If the application reads ${envFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` where it was, such as ${inImage(first)}. Values that the build needs belong in \`build.args\`.`
-    : "";
+  const mounted = listOf(stack.file.services[name]?.secrets).map(secret => treeOf(secret).target);
+  const opened = secrets.filter(file => envFiles.includes(file) && !mounted.includes(inImage(file)));
+  const advice = [
+    opened[0] &&
+      `If the application reads ${opened.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` where it was, such as ${inImage(opened[0])}.`,
+    secrets.some(file => isEnvFile(file) && buildMayRead(local(file), stage)) &&
+      "First move the values that the build needs to `build.args`.",
+    `Add these lines at the end of ${ignoreFileOf(build)}:`,
+  ];
+  const lines = [...new Set([...secrets, ...data])].map(file => `\n    ${lineFor(file)}`);
   return [
-    `services.${name}.build: the build context has files with ${kinds}, which \`COPY\` can put into the image.${keep} Add these lines at the end of ${ignoreFileOf(build)}:${found.map(file => `\n    ${lineFor(file)}`).join("")}`,
+    ...warnings,
+    `services.${name}.build: the build context has files with ${kinds}, which \`COPY\` can put into the image. ${advice.filter(Boolean).join(" ")}${lines.join("")}`,
   ];
 }
 

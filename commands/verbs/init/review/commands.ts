@@ -1,66 +1,15 @@
-/** Finds build stages, commands and code that start an application for development. */
+/** Finds commands that start an application for development. */
 import * as path from "node:path";
 
-import { imageOf, stagesOf } from "../../../../components/stack/build/dockerfile";
 import { isFile } from "../../../../components/stack/compose/load/files";
-import type { Build } from "../../../../components/stack/compose/translate/builds";
 import { isInside } from "../../../../components/stack/compose/translate/folders";
-import type { Draft, ServiceView, View } from "../draft";
-import { imagePorts } from "../fronts";
-import {
-  DELETES_DATA,
-  DEVELOPMENT,
-  DEVELOPMENT_SERVER,
-  FINAL_STAGE,
-  IN_SETTINGS,
-  PRODUCTION,
-  SETTINGS_FILE,
-} from "../guesses";
-import { codeOf, pathsIn, shown, textOf } from "../local-files";
-import type { Finding } from "./finding";
-
-export function* developmentBuilds({ services }: View, { override }: Draft): Generator<Finding> {
-  for (const { name: where, keys, build, stage, declared } of services) {
-    if (!build || !stage || !declared.build) continue;
-    const file = "path" in build.dockerfile ? build.dockerfile.path : "";
-    const [key, noun, current, better] = DEVELOPMENT.test(stage.name)
-      ? ["target", "stage", stage.name, productionStage(stage.name, build)]
-      : ["dockerfile", "file", file, productionFile(file, build)];
-    const what = `is built from the ${noun} ${current}`;
-    if (better)
-      yield {
-        where,
-        what,
-        todo: `Build it from ${better}`,
-        apply: comment => override.set([...keys, "build", key], better, comment),
-      };
-    else if (DEVELOPMENT.test(current))
-      yield { where, what, todo: `Set \`build.${key}\` to a ${noun} for production` };
-  }
-}
-
-/** `api-dev` only leads to a stage such as `api-prod`, because one Dockerfile may build several services. */
-function productionStage(current: string, build: Build): string | undefined {
-  const names = stagesOf(build).map(({ name }) => name);
-  const stem = (name: string, pattern: RegExp) =>
-    name.replace(pattern, "").replaceAll(/[-_]|stage|envs?/g, "");
-  const wanted = stem(current, DEVELOPMENT);
-  const found = [PRODUCTION, FINAL_STAGE].flatMap(pattern =>
-    names.filter(name => pattern.test(name) && stem(name, pattern) === wanted),
-  );
-  return found[0] ?? names.find(name => wanted && name === wanted);
-}
-
-function productionFile(current: string, build: Build): string | undefined {
-  const names = DEVELOPMENT.test(current)
-    ? [
-        current.replace(DEVELOPMENT, "prod"),
-        current.replace(DEVELOPMENT, "production"),
-        current.replace(DEVELOPMENT, "\0").replace(/[._-]\0|\0[./_-]?/, ""),
-      ]
-    : [`${current}.prod`, `${current}.production`];
-  return names.find(name => imageOf({ ...build, dockerfile: { path: name } }).base);
-}
+import type { Draft } from "../draft/draft";
+import type { Finding } from "../draft/finding";
+import type { ServiceView } from "../draft/view";
+import { DELETES_DATA, DEVELOPMENT_SERVER, IDLE_COMMAND } from "../guesses";
+import { codeOf, textOf } from "../local-files";
+import { imagePorts } from "../site/fronts";
+import { developmentBuildOf } from "./builds";
 
 const lineOf = (command?: string | readonly string[]): string => [command ?? []].flat().join(" ");
 
@@ -93,104 +42,108 @@ function withScripts(command: string, service: ServiceView, depth = 2): string {
 const serverIn = (command: string, service: ServiceView): string | undefined =>
   DEVELOPMENT_SERVER.exec(withScripts(command, service))?.[0];
 
-export function* developmentCommands({ services }: View, { override }: Draft): Generator<Finding> {
+function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView): string {
+  const start = [entrypoint ?? stage?.entrypoint, command ?? (entrypoint ? "" : stage?.command)];
+  return start.map(lineOf).join(" ").trim();
+}
+
+/** Returns the command with which a service starts, followed by the scripts that it runs. */
+export const startScriptOf = (service: ServiceView): string => withScripts(startLineOf(service), service);
+
+export function* developmentCommands({ view: { services } }: Draft): Generator<Finding> {
   for (const service of services) {
-    const { name, keys, declared, written, build, stage } = service;
-    const own = `${stage?.entrypoint ?? ""} ${stage?.command ?? ""}`.trim();
+    const { name, keys, declared, build, stage } = service;
+    const imageLine = `${stage?.entrypoint ?? ""} ${stage?.command ?? ""}`.trim();
     const hasServer = stage?.command
-      ? !/^(\/bin\/)?(ba)?sh$/.test(stage.command)
-      : stage && !own && imagePorts(service).includes(80);
+      ? !IDLE_COMMAND.test(stage.command)
+      : stage && !imageLine && imagePorts(service).includes(80);
+
     // A worker that shares the site's image must not become a second site.
     const sharing = services.filter(other => JSON.stringify(other.build) === JSON.stringify(build));
-    const isMain =
-      sharing.length === 1 ||
-      sharing.find(other => other.written.ports ?? other.written.expose ?? other.written["x-ports"])
-        ?.written === written;
+    const site = sharing.find(({ written }) => written.ports ?? written.expose ?? written["x-ports"]);
+    const isMain = sharing.length === 1 || site === service;
+
     const line = `${lineOf(declared.entrypoint)} ${lineOf(declared.command)}`.trim();
     const server = serverIn(line, service);
-    if (!server || !hasServer || !isMain || serverIn(own, service)) continue;
+    if (!server || !hasServer || !isMain || serverIn(imageLine, service)) continue;
+
     const hasSteps = /&&|;|\n/.test(line) || withScripts(line, service).includes("migrat");
     yield {
       where: name,
       what: `runs a development server (${server})`,
       todo: `Run the image's own command${hasSteps ? ". Other steps of the present command, such as a migration, then belong in `pre_start`" : ""}`,
-      apply(comment) {
-        for (const key of ["entrypoint", "command"])
-          if (key in declared) override.remove([...keys, key], comment);
-      },
+      changes: ["entrypoint", "command"]
+        .filter(key => key in declared)
+        .map(key => ({ kind: "remove", keys: [...keys, key] })),
     };
   }
 }
 
 /** Finds a port of a development server on which the production image does not listen. */
-export function* movedPorts({ services }: View, draft: Draft): Generator<Finding> {
-  const original = draft.unchanged().services;
+export function* movedPorts(draft: Draft): Generator<Finding> {
+  const original = draft.original().view.services;
   const startOf = (service?: ServiceView) =>
     JSON.stringify([service?.build, service?.declared.command, service?.declared.entrypoint]);
-  for (const service of services) {
-    const {
-      name,
-      keys,
-      declared: { ports = [], command },
-    } = service;
+
+  for (const service of draft.view.services) {
+    const { name, keys } = service;
+    const { ports = [], command } = service.declared;
     const listening = imagePorts(service);
-    const [[port], [target]] = [ports, listening];
+    const [port] = ports;
+    const [target] = listening;
     if (!port || !target || command || ports.some(other => listening.includes(other.target ?? 0))) continue;
+
     if (startOf(service) !== startOf(original.find(other => other.name === name)))
       yield {
         where: name,
         what: `port ${port.target} belongs to the development server`,
         todo: `Use the image's port ${target}`,
-        apply: comment => draft.override.replace([...keys, "ports"], [{ ...port, target }], comment),
+        changes: [
+          { kind: "remove-port", keys, port },
+          { kind: "add-port", keys, port: { ...port, target } },
+        ],
       };
   }
 }
 
-export const settingsFilesOf = ({ build }: ServiceView): string[] =>
-  build ? pathsIn(build.context, 3).filter(file => SETTINGS_FILE.test(file)) : [];
+/** Says why a service runs as in development, if it does. */
+export function whyDevelopment(service: ServiceView): string | undefined {
+  const line = startLineOf(service);
+  const server = serverIn(line, service);
+  if (server) return `it runs a development server (${server})`;
+  if (service.build && IDLE_COMMAND.test(line)) return "its command starts no application";
 
-/** Finds what only the user can change. */
-export function* developmentCode({ services }: View): Generator<Finding> {
-  for (const service of services) {
-    const {
-      name: where,
-      declared: { entrypoint, command, healthcheck },
-      stage,
-    } = service;
-    const line =
-      `${lineOf(entrypoint ?? stage?.entrypoint)} ${lineOf(command ?? (entrypoint ? "" : stage?.command))}`.trim();
-    const [server, deletion] = [serverIn(line, service), DELETES_DATA.exec(withScripts(line, service))?.[0]];
-    if (server)
+  const build = developmentBuildOf(service);
+  return build && `it is built from ${build}`;
+}
+
+export function* developmentMode({ view }: Draft): Generator<Finding> {
+  for (const service of view.services) {
+    const reason = whyDevelopment(service);
+    if (reason)
       yield {
-        where,
-        what: `runs a development server (${server})`,
-        todo: "Give it a `command` for production",
+        where: service.name,
+        what: `has NO PRODUCTION MODE in these files: ${reason}`,
+        todo: "Give it a Dockerfile and a `command` for production, as its framework's guide to deployment describes. If production does not need it, give it `profiles: [dev]`",
       };
+  }
+}
+
+export function* harmfulCommands({ view }: Draft): Generator<Finding> {
+  for (const service of view.services) {
+    const deletion = DELETES_DATA.exec(startScriptOf(service))?.[0];
     if (deletion)
       yield {
-        where,
+        where: service.name,
         what: `its start script can DELETE DATA at each release (${deletion})`,
         todo: "Remove that step, or set another `entrypoint`",
       };
-    if (/^(CMD\S* )?(\/bin\/)?true$/.test(lineOf(healthcheck?.test)))
+
+    if (/^(CMD\S* )?(\/bin\/)?true$/.test(lineOf(service.declared.healthcheck?.test)))
       yield {
-        where,
+        where: service.name,
         what: "its health check always passes",
         todo: "Set a real `healthcheck.test`, so that a broken release is rolled back",
-      };
-  }
-  for (const file of new Set(services.flatMap(settingsFilesOf))) {
-    const variables = services.flatMap(({ environment }) => Object.keys(environment));
-    const found = IN_SETTINGS.filter(([pattern, , variable]) => {
-      const line = pattern.exec(textOf(file))?.[0];
-      const isDefault = line !== undefined && /\(|: \w+ =/.test(line);
-      return line && !(isDefault && variables.some(name => variable.test(name)));
-    }).map(([, what]) => what);
-    if (found.length > 0)
-      yield {
-        where: shown(file),
-        what: `has ${found.join(", ")}`,
-        todo: "Read these settings from the environment, and set them for production",
       };
   }
 }

@@ -1,208 +1,175 @@
-/** Finds the env files of a developer's machine, and gives production its own copy of their values. */
+/** Gives production its own copy of each env file that the repository lacks. */
 import * as path from "node:path";
 
-import { destinationsOf } from "../../../../components/stack/build/dockerfile";
-import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
+import { isCommitted } from "../../../../components/common/git";
+import { buildMayRead } from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isEnvFile, SAMPLE_NAME } from "../../../../components/stack/compose/load/env-file";
 import { isFile } from "../../../../components/stack/compose/load/files";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
-import type { Draft, ServiceView, View } from "../draft";
-import { BUILD_VARIABLE, DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
-import { isCommitted, pathsIn, samplesIn, shown, valuesIn } from "../local-files";
-import { isInBuild, isPublic, passVariable } from "../variables";
-import type { Finding } from "./finding";
+import type { Draft } from "../draft/draft";
+import { envFilesOf, listedFilesOf, openedFilesOf } from "../draft/env-files";
+import { linesIn } from "../draft/env-lines";
+import { type Change, type Finding, namesOf } from "../draft/finding";
+import type { ServiceView } from "../draft/view";
+import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
+import { exactTextOf, samplesIn, shown, textOf } from "../local-files";
+import { isDataStore } from "../site/fronts";
 
-const EMPTY_FILE = "empty-env-file";
+/** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
+const MAX_STORED_KIB = 64;
 
-/** An env file that the application opens itself, at `target`. */
-interface OpenedFile {
-  readonly file: string;
-  readonly target: string;
-  readonly via: "image" | "build" | "source" | "mount";
-}
+const namesIn = (file: string): string[] => [...linesIn(textOf(file)).keys()];
 
-export const envFilesOf = ({ declared }: ServiceView): string[] =>
-  (declared.env_file ?? []).map(entry => path.resolve(entry.path ?? "")).filter(isFile);
-
-export function openedFilesOf(
-  { declared, build, stage, software }: ServiceView,
-  { folder }: Draft,
-): OpenedFile[] {
-  const inImage = (build ? pathsIn(build.context) : []).filter(isEnvFile).flatMap((file): OpenedFile[] => {
-    if (!build || !stage) return [];
-    const [target] = destinationsOf(file, build, stage.copies);
-    if (target) return [{ file, target, via: "image" }];
-    // A bundler such as that of Next.js copies the file from an earlier stage into its output.
-    const [input] = /^(node|bun)$/.test(software) ? destinationsOf(file, build, stage.inputs) : [];
-    return input ? [{ file, target: input, via: "build" }] : [];
-  });
-  const inSource = [...sourceMountsOf(declared, build, folder)]
-    .filter(([mount]) => isLocal(mount))
-    .map(([{ target = "" }, source]) => ({
-      file: path.join(source, ".env"),
-      target: path.join(target, ".env"),
-      via: "source" as const,
-    }));
-  const mounted = (declared.volumes ?? [])
-    .filter(isLocal)
-    .map(({ source = "", target = "" }) => ({ file: within(folder, source), target, via: "mount" as const }));
-  return [...mounted, ...inImage, ...inSource].filter(({ file }) => isEnvFile(file) && isFile(file));
-}
-
-/** Returns the env files that each release reads from this machine. */
-export function deployedEnvFiles(draft: Draft): string[] {
-  const { services } = draft.read();
-  const opened = services
-    .flatMap(service => openedFilesOf(service, draft))
-    .map(({ file }) => file)
-    .filter(file => !draft.excluded.has(file));
-  return [...new Set([...draft.variableFiles, ...services.flatMap(envFilesOf), ...opened])];
-}
-
-function isLocalOnly(file: string, { folder, flags }: Draft): boolean {
-  const name = path.relative(folder, file);
-  if (PRODUCTION.test(name) || flags.envFile?.some(given => path.resolve(given) === file)) return false;
-  return path.basename(name) === ".env" || DEVELOPMENT.test(name) || SAMPLE_NAME.test(name);
-}
-
-/** Returns whether a Dockerfile names the file, a bundler reads it, or it has the application's committed defaults. */
-const buildMayNeed = (file: string, { services }: View): boolean =>
-  services.some(
-    ({ stage }) => stage && [...stage.copies, ...stage.inputs].some(({ from }) => from === file),
-  ) ||
-  [...valuesIn(file).keys()].some(name => BUILD_VARIABLE.test(name)) ||
-  isCommitted(file);
-
-export function* localEnvFiles(view: View, draft: Draft): Generator<Finding> {
-  const uses = view.services.map(service => ({
-    service,
-    listed: envFilesOf(service).some(file => isLocalOnly(file, draft)) ? envFilesOf(service) : [],
-    opened: openedFilesOf(service, draft).find(({ file }) => path.basename(file) === ".env"),
-  }));
-  const interpolated = draft.variableFiles.filter(
-    file => isLocalOnly(file, draft) && [...valuesIn(file).keys()].some(name => view.used.has(name)),
-  );
-  const files = [
-    ...new Set([
-      ...interpolated,
-      ...uses.flatMap(({ listed, opened }) => [listed, opened?.file ?? []].flat()),
-    ]),
-  ];
-  yield* missingEnvFiles(view, draft);
-  // The changes would hide the errors of these files.
-  if (files.length === 0 || view.compose.faults.some(({ path: at }) => /\.env_file|: line \d+$/.test(at)))
-    return;
-  const baked = uses.filter(
-    ({ opened }) => (opened?.via === "image" || opened?.via === "build") && !buildMayNeed(opened.file, view),
-  );
-  const excluded = [...new Set(baked.flatMap(({ opened }) => opened?.file ?? []))];
-  const dependent = baked.filter(
-    ({ service, listed }) =>
-      listed.length === 0 && !openedFilesOf(service, draft).some(({ via }) => via === "source"),
-  );
-  yield {
-    where: files.map(shown).join(", "),
-    what: "production would get this machine's values at each release",
-    todo: [
-      "Copy them into the stack's `variables`, with secrets encrypted, and pass them in `environment`",
-      excluded.length > 0 && `Add ${excluded.map(shown).join(", ")} to .dockerignore`,
-      dependent.length > 0 &&
-        `For local runs, you then need an \`env_file\` in ${dependent.map(({ service }) => service.name).join(", ")}`,
-    ]
-      .filter(Boolean)
-      .join(". "),
-    apply() {
-      if (interpolated.length > 0) copyInterpolated(interpolated, view, draft);
-      for (const { service, listed, opened } of uses) {
-        if (listed.length > 0) copyListed(service, view, draft);
-        if (opened) copyOpened(opened, service, view, draft);
-        if (opened && (opened.via === "source" || excluded.includes(opened.file)))
-          mountEmptyFile(opened.target, service, draft);
-      }
-      for (const file of files) draft.copied.add(file);
-      for (const file of excluded) draft.excluded.add(file);
-      if (draft.variableFiles.some(file => files.includes(file)) && !needsDotEnv(view, draft))
-        draft.envFiles ??= [];
-    },
-  };
-}
-
-/** A secret variable is refused in a build argument, so such a value stays in its file. */
-function copyInterpolated(
-  files: readonly string[],
-  { used, lookUp, compose }: View,
-  { variables }: Draft,
-): void {
-  for (const name of files.flatMap(file => [...valuesIn(file).keys()]).filter(other => used.has(other))) {
-    const value = lookUp(name) ?? "";
-    if (!hasErrorMarker(value) && (!isInBuild(value, compose) || isPublic(name, value)))
-      variables.set(name, value);
+export function* missingEnvFiles(draft: Draft): Generator<Finding> {
+  for (const file of wantedFiles(draft).filter(wanted => !draft.has(wanted))) {
+    const sample = sampleFor(file, draft);
+    if (sample)
+      yield {
+        where: shown(file),
+        what: "does not exist",
+        todo: `Take production's values from ${shown(sample)}, and store them encrypted`,
+        isInput: true,
+        changes: [{ kind: "store-file", file, text: textOf(sample) }],
+      };
   }
 }
 
-const needsDotEnv = ({ used }: View, { variableFiles, variables }: Draft): boolean =>
-  variableFiles.some(file => [...valuesIn(file).keys()].some(name => used.has(name) && !variables.has(name)));
+function wantedFiles(draft: Draft): string[] {
+  const { services, compose } = draft.view;
+  const files = services.flatMap(service => {
+    const { declared, build } = service;
+    const listed = (declared.env_file ?? []).filter(({ required = true }) => required);
+    const mounted = (declared.volumes ?? [])
+      .filter(isLocal)
+      .map(({ source = "" }) => within(draft.folder, source));
+    const isSourceMounted =
+      build && [...sourceMountsOf(declared, build, draft.folder).values()].includes(build.context);
+    return [
+      ...listed.map(entry => path.resolve(entry.path ?? "")),
+      ...mounted.filter(isEnvFile),
+      ...(isSourceMounted && unreadFileOf(service, draft) ? [path.join(build.context, ".env")] : []),
+    ];
+  });
 
-function copyListed(service: ServiceView, view: View, draft: Draft): void {
-  const entries = Object.entries(service.environment).filter(
-    ([name]) => !Object.hasOwn(service.declared.environment ?? {}, name),
+  const lacksVariables = compose.faults.some(
+    ({ kind }) => kind === "unset-variable" || kind === "no-service",
   );
-  if (entries.some(([, value]) => hasErrorMarker(value))) return;
-  draft.override.remove(
-    [...service.keys, "env_file"],
-    `Production does not read ${envFilesOf(service).map(shown).join(", ")}. Add a new setting to \`environment\` here.`,
-  );
-  for (const [name, value] of entries) passVariable(service, name, value, view, draft);
+  if (lacksVariables && !draft.flags.envFile) files.push(path.join(draft.folder, ".env"));
+  return [...new Set(files)];
 }
 
-/** Libraries that load a `.env` leave the variables alone that are already set. */
-function copyOpened({ file }: OpenedFile, service: ServiceView, view: View, draft: Draft): void {
-  const set = { ...service.stage?.environment, ...service.environment };
-  const literal = valuesIn(file, undefined, "raw");
-  for (const [name, value] of valuesIn(file))
-    if (!Object.hasOwn(set, name))
-      // The application reads a "$" without a known variable as it is written.
-      passVariable(
-        service,
-        name,
-        hasErrorMarker(value) ? (literal.get(name) ?? "").replace(/^"(.*)"$/, "$1") : value,
-        view,
-        draft,
-      );
+/** Returns the sample of an env file, unless several fit equally well. */
+function sampleFor(file: string, draft: Draft): string | undefined {
+  const stemOf = (name: string) =>
+    path
+      .basename(name)
+      .split(/[._-]/)
+      .filter(part => part && !SAMPLE_NAME.test(part))
+      .sort()
+      .join();
+  const samples = samplesIn(path.dirname(file));
+  const isDotEnv = path.basename(file) === ".env";
+  const unset = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
+
+  const candidates = [
+    samples.filter(sample => isDotEnv && PRODUCTION.test(path.basename(sample))),
+    samples.filter(sample => stemOf(sample) === stemOf(file)),
+    samples.filter(sample => !DEVELOPMENT.test(path.basename(sample))),
+    samplesIn(".").filter(sample => isDotEnv && namesIn(sample).some(name => unset.includes(name))),
+  ];
+  return candidates.find(found => found.length === 1)?.[0];
 }
 
-function mountEmptyFile(target: string, { keys }: ServiceView, { override }: Draft): void {
-  const comment =
-    "An empty .env, so that the application neither misses the file nor falls back to a sample.";
-  override.set(["configs", EMPTY_FILE, "content"], "# The values are in the environment.", comment);
-  override.set([...keys, "configs"], [{ source: EMPTY_FILE, target }], comment);
-}
+export function* uncommittedEnvFiles(draft: Draft): Generator<Finding> {
+  let bytes = 0;
+  for (const file of envFilesOf(draft).filter(used => !isCommitted(used))) {
+    const title = {
+      where: shown(file),
+      what: "is not committed, so each release would take it from the machine that runs it",
+    };
+    const mounting = mountsOf(file, draft);
+    const isText = exactTextOf(file) !== undefined || (mounting.changes.length === 0 && textOf(file) !== "");
+    const text = draft.textOf(file) || "\n";
+    bytes += Buffer.byteLength(text);
 
-/** Finds a built service that lacks most settings of the env file beside its code. */
-function* missingEnvFiles({ services, used }: View, draft: Draft): Generator<Finding> {
-  for (const service of services) {
-    const { name, build, declared, stage, environment } = service;
-    if (
-      !build ||
-      declared.env_file ||
-      !(stage?.command ?? stage?.entrypoint ?? declared.command) ||
-      PROXY.test(service.software) ||
-      openedFilesOf(service, draft).length > 0
-    )
-      continue;
-    const [file] = [path.join(build.context, ".env"), ...samplesIn(build.context)].filter(isFile);
-    if (!file) continue;
-    const names = [...valuesIn(file).keys()];
-    if (
-      names.filter(key => key in environment || used.has(key)).length <= names.length / 2 &&
-      names.length > 0
-    )
+    if (draft.isStored(file)) {
+      if (mounting.changes.length > 0) yield { ...title, what: "is read by the application", ...mounting };
+    } else if (!isText || bytes > MAX_STORED_KIB * 1024)
       yield {
-        where: name,
+        ...title,
+        todo: `Give each machine the same file: \`init\` stores only UTF-8, and at most ${MAX_STORED_KIB} KiB`,
+      };
+    else
+      yield {
+        ...title,
+        todo: ["Store an encrypted copy for production", mounting.todo].filter(Boolean).join(". "),
+        changes: [{ kind: "store-file", file, text }, ...mounting.changes],
+      };
+  }
+}
+
+/** Mounts a stored file wherever a container had the local one. */
+function mountsOf(file: string, draft: Draft): { todo: string; changes: Change[] } {
+  const { services } = draft.view;
+  const uses = services
+    .flatMap(service => openedFilesOf(service, draft).map(opened => ({ service, ...opened })))
+    .filter(use => use.file === file && use.via !== "secret");
+  if (uses.length === 0) return { todo: "", changes: [] };
+
+  const changes = uses.flatMap(({ service: { keys }, mount, target }): Change[] => [
+    ...(mount ? [{ kind: "remove-mount" as const, keys, mount }] : []),
+    { kind: "mount-file", keys, file, target },
+  ]);
+  const targets = [...new Set(uses.map(({ target }) => target))].join(", ");
+  const todo = [
+    `Mount it read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, so an installer cannot write to it`,
+  ];
+
+  // Without the file in its image, `docker compose up` must still give the service these values.
+  const original = draft.original();
+  const isSupplied = ({ service }: { service: ServiceView }) => {
+    const { declared, build } = original.view.services.find(({ name }) => name === service.name) ?? service;
+    return (
+      listedFilesOf(service, draft).includes(file) || sourceMountsOf(declared, build, draft.folder).size > 0
+    );
+  };
+  const inImage = uses.filter(({ via }) => via === "image");
+  if (
+    inImage.length > 0 &&
+    inImage.every(isSupplied) &&
+    !services.some(({ stage }) => stage && buildMayRead(file, stage))
+  ) {
+    changes.push({ kind: "exclude", file });
+    todo.push("Add it to .dockerignore");
+  }
+  return { todo: todo.join(". "), changes };
+}
+
+/** Returns the env file or sample beside a built service's code, if the service lacks most of its settings. */
+function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
+  const { build, declared, stage, environment, software } = service;
+  const hasFile =
+    declared.env_file ?? openedFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
+  if (!build || hasFile || PROXY.test(software) || isDataStore(service)) return undefined;
+
+  const file = [path.join(build.context, ".env"), ...samplesIn(build.context)].find(isFile);
+  const names = file ? namesIn(file) : [];
+  const given = names.filter(
+    name => name in { ...stage?.environment, ...environment } || draft.view.used.has(name),
+  );
+  return names.length > 0 && given.length <= names.length / 2 ? file : undefined;
+}
+
+export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
+  for (const service of draft.view.services) {
+    const file = unreadFileOf(service, draft);
+    if (file)
+      yield {
+        where: service.name,
         what: `does not get the settings of ${shown(file)}`,
-        todo: "If it needs them, put production's values into a file, and name that in its `env_file`",
+        todo: "Give it production's values of those that it needs",
       };
   }
 }

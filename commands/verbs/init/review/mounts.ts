@@ -1,8 +1,9 @@
-/** Finds mounts of source code, and data without a volume. */
+/** Finds mounts of source code. */
 import * as path from "node:path";
 
 import { destinationsOf } from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
+import { isFile } from "../../../../components/stack/compose/load/files";
 import {
   isLocal,
   isNamedLikeData,
@@ -11,126 +12,134 @@ import {
 } from "../../../../components/stack/compose/translate/folder-kinds";
 import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
-import { listOf } from "../../../../components/stack/compose/tree";
-import type { Draft, ServiceView, View } from "../draft";
-import { ASSET_FOLDER, DATABASE, DEPENDENCY_FOLDER, PROXY, SQLITE } from "../guesses";
-import { codeOf } from "../local-files";
-import { settingsFilesOf } from "./commands";
-import { openedFilesOf } from "./env-files";
-import type { Finding } from "./finding";
+import type { Draft } from "../draft/draft";
+import { openedFilesOf } from "../draft/env-files";
+import { type Change, type Finding, mountText } from "../draft/finding";
+import type { ServiceView } from "../draft/view";
+import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
+import { pathsIn } from "../local-files";
+import { isDataStore } from "../site/fronts";
+import { startScriptOf } from "./commands";
 
-/** Compose cannot remove one mount, so the whole list is replaced. */
-export function replaceMounts(
-  { name, keys }: ServiceView,
-  mounts: readonly Mount[],
-  { override, unmounted }: Draft,
-): void {
-  const targets = unmounted.filter(({ service }) => service === name).map(({ target }) => target);
-  const comment = `The code at ${targets.join(", ")} comes from the image. Files written there are lost at each release, unless a volume has them.\nThis list replaces that of your compose files, so add later mounts here too.`;
-  const short = (mount: Mount) => {
-    const { type, source, target, read_only, ...options } = mount;
-    return type === "tmpfs" || Object.keys(options).length > 0
-      ? mount
-      : [source, target, read_only && "ro"].filter(Boolean).join(":");
-  };
-  override.replace([...keys, "volumes"], mounts.map(short), comment);
-}
+/** Maps a service's source mounts to their local folders. */
+type SourceMounts = ReadonlyMap<Mount, string>;
 
-export function* sourceMounts({ services, compose }: View, draft: Draft): Generator<Finding> {
+export function* sourceMounts(draft: Draft): Generator<Finding> {
+  const { services } = draft.view;
   const all = new Map(
     services.flatMap(({ declared, build }) => [...sourceMountsOf(declared, build, draft.folder)]),
   );
-  const kept = new Set(services.flatMap(({ declared }) => declared.volumes ?? []));
+  const others = services.flatMap(({ declared }) => declared.volumes ?? []).filter(mount => !all.has(mount));
   // A named volume may be the only way in which another service gets the files.
   const isShared = ({ type, source }: Mount) =>
-    type === "volume" && [...kept].some(other => other.source === source && !all.has(other));
+    type === "volume" && others.some(other => other.source === source);
+
   for (const service of services) {
-    const {
-      name,
-      declared: { volumes = [] },
-    } = service;
-    const mounts = volumes.filter(mount => all.has(mount) && !isShared(mount));
-    // A new list would hide the errors of the present one.
-    const isValid =
-      listOf(service.written.volumes).length === volumes.length &&
-      !JSON.stringify(service.written.volumes ?? []).includes("\\u0000");
-    if (mounts.length === 0 || !isValid) continue;
-    const moved = (mount: Mount) => ({
-      ...mount,
-      target: pathInImage(mount.target ?? "", service, mounts, all),
-    });
-    const removed = volumes.filter(mount => mounts.includes(mount) || repeatsImage(mount, service, draft));
-    const isRefused = (folder = "") =>
-      isInside(path.resolve(draft.flags.dir), folder) ||
-      Object.values(compose.folders).some(({ absolutePath }) => absolutePath === folder);
-    yield {
-      where: name,
-      what: `mounts ${mounts.map(shownPath).join(", ")} over the code in its image`,
-      todo: `Remove the mount at ${removed.map(({ target }) => target).join(", ")}. Files written there, such as SQLite or uploads, are then lost at each release`,
-      isRequired:
-        mounts.filter(isLocal).some(mount => isRefused(all.get(mount))) ||
-        compose.faults.some(({ path: at }) => at.includes(`.${name}.volumes[`)),
-      apply() {
-        for (const mount of mounts)
-          draft.unmounted.push({ service: name, folder: all.get(mount) ?? "", target: moved(mount).target });
-        replaceMounts(
-          service,
-          [...volumes.filter(mount => !removed.includes(mount)), ...envMountsOf(service, draft)].map(moved),
-          draft,
-        );
-        for (const mount of removed) kept.delete(mount);
-        for (const { type, source } of removed)
-          if (type === "volume" && source && ![...kept].some(other => other.source === source))
-            draft.override.remove(["volumes", source], "The image has these files.");
-      },
-    };
+    const sources = [...all].filter(
+      ([mount]) => service.declared.volumes?.includes(mount) && !isShared(mount),
+    );
+    if (sources.length > 0) yield unmount(service, new Map(sources), draft);
   }
+  yield* needlessProjectMounts(draft);
+}
+
+function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Finding {
+  const { name, keys } = service;
+  const { volumes = [] } = service.declared;
+  const { folders, faults } = draft.view.compose;
+  const move = (mount: Mount) => ({ ...mount, target: pathInImage(mount.target ?? "", service, sources) });
+
+  const removed = volumes.filter(
+    mount => sources.has(mount) || hasDependencies(mount, sources) || repeatsImage(mount, service, draft),
+  );
+  const moved = volumes.filter(
+    mount => !removed.includes(mount) && move(mount).target !== path.resolve("/", mount.target ?? ""),
+  );
+  const added = [...moved, ...envMountsOf(service, draft)].map(move);
+  const isRefused = (folder: string) =>
+    hasProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
+
+  const targets = [...removed, ...moved].map(({ target }) => target).join(", ");
+  const instead = added.length > 0 ? `, and mount ${added.map(mountText).join(", ")}` : "";
+  return {
+    where: name,
+    what: `mounts ${[...sources.keys()].map(shownPath).join(", ")} over the code in its image`,
+    todo: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
+    isRequired:
+      [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
+      faults.some(fault => fault.kind === "local-mount" && fault.service === name),
+    changes: [
+      ...[...removed, ...moved].map((mount): Change => ({ kind: "remove-mount", keys, mount })),
+      ...added.map((mount): Change => ({ kind: "add-mount", keys, mount })),
+    ],
+  };
+}
+
+/** A folder is too large to upload once it contains the project's node_modules. */
+export const hasProject = (folder: string, { flags }: Draft): boolean =>
+  isInside(path.resolve(flags.dir), folder);
+
+/** Developers mount the repository into a database's container to exchange dumps. */
+function* needlessProjectMounts(draft: Draft): Generator<Finding> {
+  for (const service of draft.view.services.filter(isDataStore))
+    for (const mount of (service.declared.volumes ?? []).filter(isLocal)) {
+      const { source = "", target = "" } = mount;
+      const isUsed =
+        /^\/(etc|docker-entrypoint)/.test(target) ||
+        isNamedLikeData("", target) ||
+        [startScriptOf(service), ...Object.values(service.environment)].some(text => text.includes(target));
+      if (hasProject(within(draft.folder, source), draft) && !isUsed)
+        yield {
+          where: service.name,
+          what: `mounts the repository at ${target}, which a swarm cannot do`,
+          todo: "Remove that mount",
+          changes: [{ kind: "remove-mount", keys: service.keys, mount }],
+        };
+    }
 }
 
 /** A production image may have the code at another path than the source mount. Paths below that mount move with it. */
-function pathInImage(
-  target: string,
-  { build, stage }: ServiceView,
-  mounts: readonly Mount[],
-  folders: ReadonlyMap<Mount, string>,
-): string {
-  const outer = mounts.find(mount => isInside(target, mount.target));
-  if (!outer || !build || !stage) return target;
+export function pathInImage(target: string, { build, stage }: ServiceView, sources: SourceMounts): string {
+  const [outer, folder = ""] = [...sources].find(([mount]) => isInside(target, mount.target)) ?? [];
+  if (!outer || !build || !stage) return path.resolve("/", target);
+
   const mounted = path.resolve("/", outer.target ?? "");
-  const places = destinationsOf(folders.get(outer) ?? "", build, stage.copies);
+  const places = destinationsOf(folder, build, stage.copies);
   return path.join(
     places.includes(mounted) ? mounted : (places.at(-1) ?? mounted),
     path.relative(mounted, target),
   );
 }
 
-/** Returns whether a mount only accompanies a source mount: a volume for dependencies, or a file such as package.json. */
-function repeatsImage(mount: Mount, { build, stage }: ServiceView, { folder }: Draft): boolean {
-  const { type, source = "", target = "" } = mount;
-  if (type === "volume") return DEPENDENCY_FOLDER.test(target);
-  const file = within(folder, source);
-  if (
-    !isLocal(mount) ||
-    !build ||
-    !stage ||
-    isFolder(file) ||
-    !/\.([cm]?[jt]s|py)$|\/(package|tsconfig)[^/]*\.json$|lock/.test(file)
-  )
-    return false;
-  return (
-    destinationsOf(file, build, [...stage.copies, ...stage.inputs]).includes(target) ||
-    /\/package(-lock)?\.json$/.test(file)
-  );
+/** Returns whether a volume only keeps a source mount from hiding the image's dependencies. */
+function hasDependencies({ type, source, target = "" }: Mount, sources: SourceMounts): boolean {
+  if (type !== "volume" || !DEPENDENCY_FOLDER.test(target)) return false;
+  if (!source) return true;
+
+  return [...sources].some(([outer, folder]) => {
+    const parent = path.relative(outer.target ?? "", path.dirname(target));
+    const isPackage = parent === "" || isFile(path.join(folder, parent, "package.json"));
+    return isInside(target, outer.target) && isPackage;
+  });
 }
 
-/** Returns a mount for the `.env` that the application would lose with its source mount. */
+/** Returns whether a mount is of a file that the image has too, such as package.json. */
+function repeatsImage(mount: Mount, { build, stage }: ServiceView, { folder }: Draft): boolean {
+  const { source = "", target = "" } = mount;
+  const file = within(folder, source);
+  const isCodeFile =
+    !isFolder(file) && /\.([cm]?[jt]s|py)$|\/(package|tsconfig)[^/]*\.json$|lock[^/]*$/.test(file);
+  if (!isLocal(mount) || !build || !stage || !isCodeFile) return false;
+
+  const destinations = destinationsOf(file, build, [...stage.copies, ...stage.inputs]);
+  return destinations.includes(target) || /\/package(-lock)?\.json$/.test(file);
+}
+
+/** Returns mounts for the env files that the application would lose with its source mount. */
 function envMountsOf(service: ServiceView, draft: Draft): Mount[] {
   const opened = openedFilesOf(service, draft);
   return opened
-    .filter(
-      ({ file, target }) =>
-        !draft.copied.has(file) && opened.every(other => other.target !== target || other.via === "source"),
-    )
+    .filter(({ file }) => opened.every(other => other.file !== file || other.via === "source"))
     .map(({ file, target }) => ({
       type: "bind",
       source: `./${path.relative(draft.folder, file)}`,
@@ -140,83 +149,52 @@ function envMountsOf(service: ServiceView, draft: Draft): Mount[] {
 }
 
 /** Returns the mounts of code that is not in the image, and that cannot be uploaded. */
-export function mountsWithoutImage(
-  { declared, build }: ServiceView,
-  { compose }: View,
-  draft: Draft,
-): Mount[] {
+export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] {
+  const { declared, build, stage } = service;
   const inImage = sourceMountsOf(declared, build, draft.folder);
+  // Code in a further folder of an image that has its own may be the service's output.
+  const hasOwnCode = stage?.copies.some(({ from }) => isFolder(from) && pathsIn(from).some(hasCode));
+
   return (declared.volumes ?? []).filter(mount => {
-    if (!isLocal(mount) || inImage.has(mount)) return false;
+    if (!isLocal(mount) || inImage.has(mount) || isDataStore(service)) return false;
     const folder = path.resolve(within(draft.folder, mount.source ?? ""));
-    const volume = Object.values(compose.folders).find(({ absolutePath }) => absolutePath === folder);
-    return (
-      isInside(path.resolve(draft.flags.dir), folder) ||
-      (volume?.hasFiles === true && !isNamedLikeData(folder, mount.target ?? "") && hasCode(folder))
+    if (hasProject(folder, draft)) return true;
+
+    const volume = Object.values(draft.view.compose.folders).find(
+      ({ absolutePath }) => absolutePath === folder,
     );
+    return volume?.hasFiles && !hasOwnCode && !isNamedLikeData(folder, mount.target ?? "") && hasCode(folder);
   });
 }
 
-export function* missingCode(view: View, draft: Draft): Generator<Finding> {
-  for (const service of view.services)
-    for (const mount of mountsWithoutImage(service, view, draft))
+/** The mount must stay in the compose file, so that the next run asks which of its folders need a volume. */
+export const copyIntoImage = ({ target }: Mount): string =>
+  `Give the service a \`build\` whose Dockerfile copies that folder to ${target}, and installs its dependencies. Keep the mount: \`init\` then removes it for production, and asks which folders need a volume`;
+
+export function* missingCode(draft: Draft): Generator<Finding> {
+  for (const service of draft.view.services)
+    for (const mount of mountsWithoutImage(service, draft))
       yield {
         where: service.name,
-        what: `gets its code only from the mount of ${shownPath(mount)}, which \`pulumi up\` refuses`,
-        todo: `Give it a \`build\` whose Dockerfile copies that folder to ${mount.target}, and remove the mount`,
+        what: `has NO PRODUCTION MODE in these files: only the mount of ${shownPath(mount)} gives it the files at ${mount.target}, and \`pulumi up\` refuses that`,
+        todo: copyIntoImage(mount),
       };
 }
 
-export function* missingVolumes({ services }: View, { unmounted }: Draft): Generator<Finding> {
-  const hasDatabase = services.some(({ software }) => DATABASE.test(software));
-  for (const service of services) {
-    const {
-      name: where,
-      declared: { volumes = [], command, entrypoint },
-      software,
-      environment,
-      keys,
-    } = service;
-    if (
-      keys[0] === "jobs" ||
-      volumes.some(
-        ({ source, target = "", read_only }) =>
-          source && !read_only && !/^\/(etc|docker-entrypoint)/.test(target),
-      )
-    )
-      continue;
-    const isServer =
-      DATABASE.test(software) &&
-      !entrypoint &&
-      /^(-|postgres|mysqld|mariadbd|mongod\b|$)/.test(String(command ?? ""));
-    const settings = settingsFilesOf(service)
-      .map(codeOf)
-      .filter(code => !hasDatabase || !/environ|getenv|env[.(]/.test(code));
-    if (isServer || [...Object.values(environment), ...settings].some(text => SQLITE.test(text)))
-      yield {
-        where,
-        what: `${isServer ? "is a database" : "seems to use SQLite"} without a volume, so its DATA IS LOST at each restart`,
-        todo: unmounted.some(other => other.service === where)
-          ? "Keep the database in a folder of its own, and give that folder a volume"
-          : "Mount a named volume at the database's folder",
-      };
-  }
-}
+export function* frozenAssets({ view }: Draft): Generator<Finding> {
+  const built = view.services.filter(({ build, software }) => build && !PROXY.test(software));
+  const refills = (service: ServiceView) =>
+    /\b(collectstatic|precompile|cp|rsync)\b/.test(startScriptOf(service));
+  const refilled = built.filter(refills).flatMap(({ declared }) => declared.volumes ?? []);
 
-export function* frozenAssets({ services }: View): Generator<Finding> {
-  for (const { name, declared, build, software } of services)
-    for (const { type, source, target = "", read_only } of declared.volumes ?? [])
-      if (
-        build &&
-        !PROXY.test(software) &&
-        type === "volume" &&
-        source &&
-        !read_only &&
-        ASSET_FOLDER.test(target)
-      )
+  for (const { name, declared } of built)
+    for (const { type, source, target = "", read_only } of declared.volumes ?? []) {
+      const hasAssets = type === "volume" && source && !read_only && ASSET_FOLDER.test(target);
+      if (hasAssets && !refilled.some(mount => mount.source === source))
         yield {
           where: name,
           what: `the volume ${source} gets the image's files of ${target} only in the first release`,
           todo: "Make sure that the service copies its assets there at each start",
         };
+    }
 }

@@ -1,16 +1,22 @@
 /** Lists the development settings of a stack, and applies the changes that the user accepts. */
-import type { Draft } from "../draft";
-import { OVERRIDE_FILE } from "../override";
-import { itemsOf, type Questions, refuse, say, warn, yesOrNo } from "../questions";
-import { developmentBuilds, developmentCode, developmentCommands, movedPorts } from "./commands";
-import { localEnvFiles } from "./env-files";
-import type { Finder, Finding } from "./finding";
-import { frozenAssets, missingCode, missingVolumes, sourceMounts } from "./mounts";
+import type { Draft } from "../draft/draft";
+import { type Finding, titleOf } from "../draft/finding";
+import { OVERRIDE_FILE } from "../draft/override";
+import { tryToApply } from "../draft/verify";
+import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
+import { developmentBuilds } from "./builds";
+import { codeSettings } from "./code";
+import { developmentCommands, developmentMode, harmfulCommands, movedPorts } from "./commands";
+import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
+import { frozenAssets, missingCode, sourceMounts } from "./mounts";
+import { sharedPasswords } from "./passwords";
+import { signingKeys } from "./secrets";
 import { localServerNames, privatePorts, profiles, tools, unsupportedKeys } from "./services";
-import { localValues, signingKeys, switches } from "./values";
+import { switches } from "./switches";
 
-/** Each finder sees the changes of those before it. */
-const FINDERS: readonly Finder[] = [
+/** A finder changes nothing. It gets the draft with the accepted findings of those before it. */
+const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
+  missingEnvFiles,
   profiles,
   tools,
   unsupportedKeys,
@@ -18,40 +24,41 @@ const FINDERS: readonly Finder[] = [
   developmentCommands,
   movedPorts,
   privatePorts,
-  localEnvFiles,
-  switches,
-  signingKeys,
   sourceMounts,
+  uncommittedEnvFiles,
+  switches,
+  sharedPasswords,
+  signingKeys,
+  // These only warn.
+  developmentMode,
+  harmfulCommands,
   missingCode,
-  missingVolumes,
   frozenAssets,
   localServerNames,
-  developmentCode,
-  localValues,
+  codeSettings,
 ];
 
 export interface Review {
   readonly draft: Draft;
-  readonly applied: readonly Finding[];
   /** The findings that are left to the user. */
   readonly open: readonly Finding[];
 }
 
-const titleOf = ({ where, what }: Finding): string => `${where}: ${what}`;
+export function review(start: Draft, accepts: (finding: Finding) => boolean): Review {
+  const open: Finding[] = [];
+  let draft = start;
 
-function review(draft: Draft, accepts: (finding: Finding) => boolean): Review {
-  const [applied, open]: [Finding[], Finding[]] = [[], []];
-  let view = draft.read();
-  for (const finder of FINDERS) {
-    const before = applied.length;
-    for (const finding of [...finder(view, draft)])
-      if (finding.apply && accepts(finding)) {
-        finding.apply(`${titleOf(finding)}.`);
-        applied.push(finding);
-      } else open.push(finding);
-    if (applied.length > before) view = draft.read();
-  }
-  return { draft, applied, open };
+  for (const finder of FINDERS)
+    for (const finding of finder(draft)) {
+      const outcome = finding.changes && accepts(finding) ? tryToApply(draft, finding) : undefined;
+      if (!outcome) open.push(finding);
+      else if ("draft" in outcome) draft = outcome.draft;
+      else {
+        const todo = `Change this in your own files, because \`init\` would also change ${outcome.unlisted.join(", ")}`;
+        open.push({ where: finding.where, what: finding.what, todo });
+      }
+    }
+  return { draft, open };
 }
 
 /**
@@ -60,65 +67,83 @@ function review(draft: Draft, accepts: (finding: Finding) => boolean): Review {
  */
 export async function askChanges(
   questions: Questions,
-  newDraft: () => Draft,
+  start: Draft,
   check: (draft: Draft) => void,
 ): Promise<Review> {
-  const { applyChanges, dir } = questions.flags;
+  const { applyChanges } = questions.flags;
   const asks = questions.isInteractive && applyChanges === undefined;
-  const declined = new Set<string>();
-  let result = review(newDraft(), ({ isRequired = false }) => applyChanges ?? (asks || isRequired));
-  print(result, dir);
-  if (!asks && applyChanges === undefined && result.open.some(({ apply }) => apply))
+  const result = review(start, ({ isRequired = false }) => applyChanges ?? (asks || isRequired));
+
+  print(result, start);
+  if (!asks && applyChanges === undefined && result.open.some(({ changes }) => changes))
     say("To have `init` make the changes that were not applied, add --apply-changes.");
   check(result.draft);
-  while (asks && result.applied.length > 0) {
-    const answer = await questions.ask({
-      text: "Apply these changes? Answer yes, no, or the numbers to leave out",
-      byDefault: "yes",
-      parse(typed) {
-        const isList = /^\d/.test(typed);
-        if (!isList && yesOrNo(typed) === "yes") return "yes";
-        const titles = (isList ? itemsOf(typed) : []).map(item =>
-          titleOf(result.applied[Number(item) - 1] ?? refuse(`${item} is not a number of the list`)),
-        );
-        const next = review(
-          newDraft(),
-          finding => isList && ![...declined, ...titles].includes(titleOf(finding)),
-        );
-        check(next.draft);
-        titles.forEach(title => declined.add(title));
-        result = next;
-        return "no";
-      },
-    });
-    if (answer === "yes") return result;
-    print(result, dir);
-  }
-  if (asks && result.open.length > 0) {
-    const answer = await questions.ask({
-      text: "Continue with these settings",
-      byDefault: "yes",
-      parse: yesOrNo,
-    });
-    if (answer === "no") refuse("nothing was written. Change these settings, and run `init` again");
-  }
-  return result;
+  return asks ? confirm(questions, start, result, check) : result;
 }
 
-function print({ applied, open }: Review, dir: string): void {
-  if (applied.length > 0)
+const proposalsOf = ({ draft }: Review, start: Draft): Finding[] => draft.applied.slice(start.applied.length);
+
+async function confirm(
+  questions: Questions,
+  start: Draft,
+  result: Review,
+  check: (draft: Draft) => void,
+): Promise<Review> {
+  const proposals = proposalsOf(result, start);
+  if (proposals.length === 0) {
+    if (result.open.length > 0 && !(await questions.confirm("Continue with these settings", true)))
+      refuse("nothing was written. Change these settings, and run `init` again");
+    return result;
+  }
+
+  const revised = await questions.ask({
+    text: "Apply these changes? Answer yes, no, or the numbers to leave out",
+    byDefault: "yes",
+    parse(typed) {
+      const isList = /^\d/.test(typed);
+      if (!isList && isYes(typed)) return undefined;
+
+      const chosen = (isList ? itemsOf(typed) : []).map(
+        item => proposals[Number(item) - 1] ?? refuse(`${item} is not a number of the list`),
+      );
+      const declined = [...result.open.filter(({ changes }) => changes), ...chosen].map(titleOf);
+      const next = review(start, finding => isList && !declined.includes(titleOf(finding)));
+      check(next.draft);
+      return next;
+    },
+  });
+  if (!revised) return result;
+
+  print(revised, start);
+  return confirm(questions, start, revised, check);
+}
+
+function print(result: Review, start: Draft): void {
+  const proposals = proposalsOf(result, start);
+  if (proposals.length > 0)
     say(
-      `\nDevelopment settings, and their changes in ${dir}/${OVERRIDE_FILE} and the stack's configuration:`,
+      `\nDevelopment settings, and their changes in ${start.flags.dir}/${OVERRIDE_FILE} and the stack's configuration:`,
     );
-  for (const [i, finding] of applied.entries())
+  for (const [i, finding] of proposals.entries())
     say(`${String(i + 1).padStart(3)}. ${titleOf(finding)}.\n     ${finding.todo}.`);
-  if (open.length > 0) say("\nDevelopment settings that are deployed unless you change them:");
+
+  if (result.open.length > 0) say("\nDevelopment settings that are deployed unless you change them:");
+  printWarnings(result.open);
+  if (proposals.length + result.open.length > 0) say();
+}
+
+export function printWarnings(findings: Iterable<Finding>): void {
   // Services often share an image or an env file.
   const places = new Map<string, string[]>();
-  for (const { where, what, todo, apply } of open) {
-    const text = `${what}.\n     ${apply ? "Not applied: " : ""}${todo}.`;
+  for (const { where, what, todo, changes } of findings) {
+    const text = `${what}.\n     ${changes ? "Not applied: " : ""}${todo}.`;
     places.set(text, [...(places.get(text) ?? []), where]);
   }
   for (const [text, where] of places) warn(`${where.join(", ")}: ${text}`);
-  if (applied.length + open.length > 0) say();
+}
+
+/** Prints what an answer has changed, and returns the changed draft. */
+export function announce(before: Draft, after: Draft): Draft {
+  for (const { where, todo } of after.applied.slice(before.applied.length)) say(`  ${where}: ${todo}.`);
+  return after;
 }

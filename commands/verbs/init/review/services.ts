@@ -4,8 +4,9 @@ import { within } from "../../../../components/stack/compose/load/disk";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { listOf, own, treeOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
-import type { Draft, ServiceView, View } from "../draft";
-import { isDataStore, isTool } from "../fronts";
+import type { Draft } from "../draft/draft";
+import type { Change, Finding } from "../draft/finding";
+import type { ServiceView, View } from "../draft/view";
 import {
   DEVELOPMENT,
   DEVELOPMENT_PROFILE,
@@ -15,10 +16,15 @@ import {
   PROXY,
 } from "../guesses";
 import { codeOf, pathsIn } from "../local-files";
-import type { Finding } from "./finding";
+import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 
-export function* profiles({ written, lookUp, services }: View, draft: Draft): Generator<Finding> {
+/** Without `profiles`, a stack follows this variable, which `.env` may set. */
+const NO_PROFILES: Change = { kind: "variable", name: "COMPOSE_PROFILES", value: "", isSecret: false };
+
+export function* profiles(draft: Draft): Generator<Finding> {
   if (draft.profiles.length > 0) return;
+
+  const { written, lookUp, services } = draft.view;
   const known = [
     ...new Set(Object.values(written).flatMap(service => listOf(treeOf(service).profiles).map(String))),
   ];
@@ -36,10 +42,8 @@ export function* profiles({ written, lookUp, services }: View, draft: Draft): Ge
     what: `active on this machine: ${active.join(", ") || "none"}`,
     todo: `Deploy ${wanted.join(", ") || "none of them"}`,
     isRequired: services.length === 0,
-    apply() {
-      draft.profiles = wanted;
-      draft.variables.set("COMPOSE_PROFILES", wanted.join());
-    },
+    isInput: true,
+    changes: [{ kind: "profiles", profiles: wanted }, ...(wanted.length > 0 ? [] : [NO_PROFILES])],
   };
 }
 
@@ -54,76 +58,78 @@ const isDockerProxy = ({ software, declared }: ServiceView): boolean =>
   (declared.volumes ?? []).some(({ source = "" }) => source.endsWith("docker.sock")) &&
   !/swarm/i.test(String(declared.command));
 
-export function* tools({ services }: View, draft: Draft): Generator<Finding> {
+export function removalOf({ name, keys }: ServiceView, { services }: View): Change[] {
+  const dependencies = services
+    .filter(other => own(other.declared.depends_on, name))
+    .map(other => [...other.keys, "depends_on", ...keys.slice(1)]);
+  return [keys, ...dependencies].map(removed => ({ kind: "remove", keys: removed }));
+}
+
+export function* tools(draft: Draft): Generator<Finding> {
+  const { services } = draft.view;
   if (services.every(service => isTool(service) || isDataStore(service))) return;
+
   for (const service of services.filter(other => !isChosen(other, draft))) {
-    const { name, keys } = service;
-    const remove = (comment: string) => {
-      draft.override.remove(keys, comment);
-      for (const other of services)
-        if (own(other.declared.depends_on, name))
-          draft.override.remove([...other.keys, "depends_on", ...keys.slice(1)], `${name} is not deployed.`);
-    };
-    if (isTool(service))
-      yield { where: name, what: "a development tool", todo: "Do not deploy it", apply: remove };
+    const removal = { where: service.name, changes: removalOf(service, draft.view) };
+    if (isTool(service)) yield { ...removal, what: "a development tool", todo: "Do not deploy it" };
     else if (isDockerProxy(service))
       yield {
-        where: name,
+        ...removal,
         what: "a proxy that finds containers through the Docker socket",
         todo: "Do not deploy it, or its routes and middlewares. The cluster's HTTPS proxy serves your domain, and further routes need `x-ports`",
-        apply: remove,
       };
   }
 }
 
-export function* privatePorts({ services, compose }: View, draft: Draft): Generator<Finding> {
-  for (const service of services.filter(other => isDataStore(other) && !isChosen(other, draft))) {
-    const ports = portsOf(compose.file.services[service.name] ?? {});
+export function* privatePorts(draft: Draft): Generator<Finding> {
+  for (const service of draft.view.services.filter(other => isDataStore(other) && !isChosen(other, draft))) {
+    const ports = publishedPortsOf(service, draft.view);
     if (ports.length > 0)
       yield {
         where: service.name,
         what: `publishes port ${ports.map(({ target }) => target).join(", ")}, which other services reach without that`,
-        todo: "Publish no port",
-        apply: comment => draft.override.remove([...service.keys, "ports"], comment),
+        todo: "Do not publish it",
+        changes: ports.map(port => ({ kind: "remove-port", keys: service.keys, port })),
       };
   }
 }
 
-export function* unsupportedKeys({ services, file }: View, { override }: Draft): Generator<Finding> {
+export function* unsupportedKeys({ view: { services, file } }: Draft): Generator<Finding> {
   for (const { name, keys, written } of services)
     for (const key of Object.keys(written).filter(other => DISPENSABLE_KEY.test(other)))
       yield {
         where: name,
         what: `has \`${key}\`, which Swarm does not support`,
         todo: "Leave it out",
-        apply: comment => override.remove([...keys, key], comment),
+        changes: [{ kind: "remove", keys: [...keys, key] }],
       };
+
   for (const [key, { external, name = key }] of Object.entries(file.networks ?? {}))
     if (external && ![INGRESS_NETWORK, "host", "bridge", "none"].includes(name))
       yield {
         where: `networks.${key}`,
         what: "is external, but a new swarm has no such network, so `pulumi up` refuses it",
         todo: "Create it with the stack",
-        apply: comment => override.remove(["networks", key, "external"], comment),
+        changes: [{ kind: "remove", keys: ["networks", key, "external"] }],
       };
 }
 
-export function* localServerNames({ services }: View, { folder }: Draft): Generator<Finding> {
-  for (const { name, declared, stage } of services.filter(({ software }) => PROXY.test(software))) {
-    const mounted = (declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(folder, source));
-    const files = [...mounted, ...(stage?.copies ?? []).map(({ from }) => from)].flatMap(file => [
-      file,
-      ...pathsIn(file),
-    ]);
-    const host = LOCAL_SERVER_NAME.exec(
-      files
-        .filter(file => file.includes("conf"))
-        .map(codeOf)
-        .join("\n"),
-    )?.[1];
+/** Returns the text of the configuration files that a proxy mounts, or has in its image. */
+export function proxyConfiguration({ declared, stage }: ServiceView, { folder }: Draft): string {
+  const mounted = (declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(folder, source));
+  return [...mounted, ...(stage?.copies ?? []).map(({ from }) => from)]
+    .flatMap(file => [file, ...pathsIn(file)])
+    .filter(file => file.includes("conf") || PROXY.test(file) || file.endsWith("Caddyfile"))
+    .map(codeOf)
+    .join("\n");
+}
+
+export function* localServerNames(draft: Draft): Generator<Finding> {
+  for (const service of draft.view.services.filter(({ software }) => PROXY.test(software))) {
+    const host = LOCAL_SERVER_NAME.exec(proxyConfiguration(service, draft))?.[1];
     if (host)
       yield {
-        where: name,
+        where: service.name,
         what: `serves local host names such as ${host}`,
         todo: "Put your domain into the site's `server_name`, and remove the servers that must not be public",
       };

@@ -1,182 +1,154 @@
-/** Finds debug switches, sample secrets and local addresses among the values that the services get. */
+/** Finds the values that only the user can choose. */
 import * as path from "node:path";
 
-import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
-import type { Draft, ServiceView, View } from "../draft";
+import { isCommitted } from "../../../../components/common/git";
+import { quote } from "../../../../components/common/quote";
+import type { Draft } from "../draft/draft";
+import { type Finding, namesOf } from "../draft/finding";
+import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import {
+  ADDRESS_VARIABLE,
   BUILD_VARIABLE,
   LOCAL_ADDRESS,
   NO_PASSWORD,
-  SAMPLE_SECRET,
+  ON,
+  OTHER_SWITCH,
+  PLACEHOLDER,
   SECRET,
   SETTINGS_VARIABLE,
-  SIGNING_KEY,
-  SWITCHES,
 } from "../guesses";
-import { isCommitted, samplesIn, shown, textOf, valuesIn } from "../local-files";
-import { isInBuild, ownVariable, randomKey } from "../variables";
-import { envFilesOf, openedFilesOf } from "./env-files";
-import type { Finding } from "./finding";
+import { shown, textOf } from "../local-files";
+import { isDataStore } from "../site/fronts";
+import { startScriptOf } from "./commands";
+import { passwordIn } from "./password-text";
+import { weakPasswords } from "./passwords";
+import { knownSecretTest, looksMadeUp } from "./secrets";
 
-/** A name and a value, with all services that have both. */
-interface Setting {
-  readonly name: string;
-  readonly value: string;
-  readonly services: ServiceView[];
+interface Rule {
+  readonly what: string;
+  readonly todo: string;
+  readonly test: (setting: Setting) => boolean;
 }
 
-function settingsOf(view: View, draft: Draft): Setting[] {
-  const settings = new Map<string, Setting>();
-  for (const service of view.services) {
-    const opened = openedFilesOf(service, draft)
-      .filter(({ file }) => file.endsWith(".env"))
-      .flatMap(({ file }) => [...valuesIn(file)]);
-    for (const [name, value] of Object.entries({
-      ...Object.fromEntries(opened),
-      ...service.stage?.environment,
-      ...service.environment,
-    })) {
-      const key = `${name}=${value}`;
-      if (!hasErrorMarker(value))
-        settings.set(key, { name, value, services: [...(settings.get(key)?.services ?? []), service] });
-    }
-  }
-  return [...settings.values()];
-}
+const RULES: readonly Rule[] = [
+  {
+    what: "no key",
+    todo: "Generate one with your framework",
+    test: ({ name, value }) => name === "APP_KEY" && !value,
+  },
+  {
+    what: "logins without a password",
+    todo: "Only the stack's services can connect. To require a password, set it for the database and its clients",
+    test: ({ name, value }) => NO_PASSWORD.test(`${name}=${value}`),
+  },
+  {
+    what: "settings for development",
+    todo: "Set those for production",
+    test: ({ name, value }) =>
+      /^development$/i.test(value) ||
+      (/ENV|MODE|STAGE|PROFILES/.test(name) && /^(dev|local)$/i.test(value)) ||
+      (SETTINGS_VARIABLE.test(name) && /dev|local/i.test(value)) ||
+      (OTHER_SWITCH.test(name) && ON.test(value)),
+  },
+  {
+    what: "a mail port that DigitalOcean blocks",
+    todo: "Use your mail provider's other port, usually 2525, or its API",
+    test: ({ name, value }) => /(mail|smtp).*port/i.test(name) && /^(25|465|587)$/.test(value),
+  },
+];
 
-const namesOf = (all: readonly { name: string }[]): string =>
-  [...new Set(all.map(({ name }) => name))].join(", ");
+/** Returns whether a value is an address at which visitors or other services would find nothing. */
+export const isLocalAddress = ({ name, value }: Setting): boolean =>
+  (ADDRESS_VARIABLE.test(name) || value.includes("://")) &&
+  (LOCAL_ADDRESS.test(value) || value.includes("://0.0.0.0"));
 
-/** Passes a new value through the variable of the same name, so that other uses of that variable follow. */
-function change(
-  { name, value, services }: Setting,
-  better: string,
-  comment: string,
-  view: View,
-  draft: Draft,
-): void {
-  const present = draft.variables.get(name) ?? view.lookUp(name) ?? value;
-  const variable = [value, better].includes(present) ? name : ownVariable(services[0]?.name ?? "", name);
-  draft.variables.set(variable, better);
-  for (const { keys } of services)
-    draft.override.set(
-      [...keys, "environment", name],
-      `\${${variable}}`,
-      `${comment} Production's value is in the stack's \`variables\`.`,
-    );
-}
+/** @param hosts - The site's host names. */
+function rulesFor(draft: Draft, hosts: readonly string[]): Rule[] {
+  const isKnown = knownSecretTest(draft);
+  const between = weakPasswords(draft).map(({ server }) => server.value);
+  const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
+  const removed = draft
+    .original()
+    .view.services.map(({ name }) => name)
+    .filter(name => !(name in draft.view.compose.file.services));
+  const namesSite = ({ value }: Setting) => hosts.some(host => value.includes(host));
 
-export function* switches(view: View, draft: Draft): Generator<Finding> {
-  for (const setting of settingsOf(view, draft).filter(({ name }) => /^\w+$/.test(name))) {
-    const { name, value, services } = setting;
-    const better = SWITCHES.find(([names, values]) => names.test(name) && values.test(value))?.[2];
-    if (better)
-      yield {
-        where: namesOf(services),
-        what: `${name} is ${value}`,
-        todo: `Set it to ${better}`,
-        apply: comment => change(setting, better, comment, view, draft),
-      };
-  }
-}
-
-/** Returns a test for secrets that look made up, or that a sample file of the repository has too. */
-function sampleTest({ services }: View, draft: Draft): (value: string) => boolean {
-  const files = [...draft.copied, ...services.flatMap(envFilesOf)];
-  const folders = new Set([draft.folder, ...files.map(file => path.dirname(file))]);
-  const published = [...folders].flatMap(samplesIn).flatMap(file => [...valuesIn(file).values()]);
-  const written = [
-    ...draft.files,
-    ...services.flatMap(service => openedFilesOf(service, draft).map(({ file }) => file)).filter(isCommitted),
-  ]
-    .map(textOf)
-    .join("\n");
-  return value =>
-    !/^(null|true|false|yes|no|\d?|\/.*)$/i.test(value) &&
-    (SAMPLE_SECRET.test(value) || published.includes(value) || written.includes(value));
-}
-
-export function* signingKeys(view: View, draft: Draft): Generator<Finding> {
-  const isSample = sampleTest(view, draft);
-  const settings = settingsOf(view, draft);
-  for (const setting of settings) {
-    const { name, value, services } = setting;
-    if (!SIGNING_KEY.test(name) || (value && !isSample(value)) || isInBuild(value, view.compose)) continue;
-    // Another service may check the key under another name.
-    const isShared = settings.some(
-      other =>
-        value &&
-        other.value === value &&
-        other.name !== name &&
-        /SECRET|KEY/.test(other.name) &&
-        other.services.some(service => !services.includes(service)),
-    );
-    if (!isShared)
-      yield {
-        where: namesOf(services),
-        what: `${name} is ${value ? "a sample secret" : "empty"}`,
-        todo: "Generate a random one",
-        apply: comment => change(setting, randomKey(), comment, view, draft),
-      };
-  }
-}
-
-/** Finds the values that only the user can choose. */
-export function* localValues(view: View, draft: Draft): Generator<Finding> {
-  const isSample = sampleTest(view, draft);
-  const absent = draft
-    .unchanged()
-    .services.map(({ name }) => name)
-    .filter(name => !(name in view.compose.file.services));
-  const kinds: [what: string, todo: string, test: (setting: Setting) => boolean][] = [
-    [
-      "sample or committed secrets",
-      "Replace them before the first `pulumi up`, because a database keeps its first password",
-      ({ name, value }) =>
-        !BUILD_VARIABLE.test(name) &&
-        isSample(SECRET.test(name) ? value : (/:\/\/[^/:]*:(.*)@/.exec(value)?.[1] ?? "")),
-    ],
-    ["no key", "Generate one with your framework", ({ name, value }) => name === "APP_KEY" && !value],
-    [
-      "logins without a password",
-      "Set a password instead",
-      ({ name, value }) => NO_PASSWORD.test(`${name}=${value}`),
-    ],
-    [
-      "settings for development",
-      "Name those for production",
-      ({ name, value }) => SETTINGS_VARIABLE.test(name) && /dev|local/i.test(value),
-    ],
-    [
-      "addresses of this machine or of a development tool",
-      "Set your domain, or the address of a real service",
-      ({ name, value }) =>
-        /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i.test(name) &&
-        (LOCAL_ADDRESS.test(value) || value.split(/[/:@]/).some(host => absent.includes(host))),
-    ],
+  return [
+    {
+      what: "sample or committed secrets",
+      todo: "Replace them before the first `pulumi up`. Where two services share one, give both the new value",
+      test: setting =>
+        !BUILD_VARIABLE.test(setting.name) &&
+        isKnown(secretOf(setting)) &&
+        !between.includes(secretOf(setting)),
+    },
+    ...RULES,
+    {
+      what: "addresses of this machine or of a development tool",
+      todo: "Unless the service listens there, set your domain, or the address of a real service",
+      test: setting =>
+        !namesSite(setting) &&
+        (isLocalAddress(setting) ||
+          (ADDRESS_VARIABLE.test(setting.name) &&
+            setting.value.split(/[/:@]/).some(host => removed.includes(host)))),
+    },
+    {
+      what: "placeholders",
+      todo: "Set the real values, if you use these features",
+      test: setting => PLACEHOLDER.test(setting.value) && !secretOf(setting) && !namesSite(setting),
+    },
   ];
-  const settings = settingsOf(view, draft);
-  for (const [what, todo, test] of kinds) {
-    const found = settings.filter(test);
-    if (found.length > 0)
+}
+
+export function* doubtfulValues(draft: Draft, hosts: readonly string[]): Generator<Finding> {
+  const rules = rulesFor(draft, hosts);
+  const settings = settingsOf(draft);
+  for (const rule of rules) {
+    const found = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
+    // A database ignores most lines of an env file that it shares.
+    const applications = servicesOf(found).filter(service => !isDataStore(service));
+    const where = namesOf(applications) || namesOf(servicesOf(found));
+    if (where) yield { where, what: `${rule.what} in ${namesOf(found)}`, todo: rule.todo };
+  }
+
+  yield* railsSettings(draft, settings);
+  yield* secretFiles(draft);
+}
+
+function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generator<Finding> {
+  for (const service of view.services) {
+    const has = (pattern: RegExp) =>
+      settings.some(
+        setting => setting.service === service && pattern.test(`${setting.name}=${setting.value}`),
+      );
+    const isProduction = has(/^RAILS_ENV=production$/);
+
+    if (isProduction && !has(/^(SECRET_KEY_BASE|RAILS_MASTER_KEY)=./))
       yield {
-        where: namesOf(found.flatMap(({ services }) => services)),
-        what: `${what} in ${namesOf(found)}`,
-        todo,
+        where: service.name,
+        what: "has no key for Rails",
+        todo: "Set RAILS_MASTER_KEY or SECRET_KEY_BASE",
+      };
+
+    if (!isProduction && service.build && /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service)))
+      yield {
+        where: service.name,
+        what: "has NO PRODUCTION MODE in these files: Rails starts in development mode",
+        todo: "Use a Dockerfile that precompiles the assets, sets RAILS_ENV=production, and starts with `db:prepare`",
       };
   }
-  const rails = settings.find(({ name, value }) => name === "RAILS_ENV" && value === "production");
-  if (rails && !settings.some(({ name }) => /^(SECRET_KEY_BASE|RAILS_MASTER_KEY)$/.test(name)))
-    yield {
-      where: namesOf(rails.services),
-      what: "has no key for Rails in its environment",
-      todo: "Set RAILS_MASTER_KEY or SECRET_KEY_BASE",
-    };
-  for (const [name, { file }] of Object.entries(view.file.secrets ?? {}))
-    if (file && (isSample(textOf(file).trim()) || isCommitted(file)))
+}
+
+function* secretFiles(draft: Draft): Generator<Finding> {
+  for (const [name, { file }] of Object.entries(draft.view.file.secrets ?? {})) {
+    if (!file || draft.isStored(path.resolve(file))) continue;
+    const key = `stacks.${draft.application.name}.storedFiles["${path.relative(draft.flags.dir, file)}"]`;
+
+    if (looksMadeUp(textOf(file).trim()) || isCommitted(file))
       yield {
         where: `secrets.${name}`,
         what: `${shown(file)} has a sample or committed secret`,
-        todo: "Replace its `file` with `environment: NAME`, and set that secret variable",
+        todo: `Before the first \`pulumi up\`, give production its own with \`pulumi config set --secret --path ${quote(key)}\``,
       };
+  }
 }

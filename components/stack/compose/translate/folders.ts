@@ -8,7 +8,7 @@ export const MAX_FILES = 200;
 export const MAX_FOLDER_BYTES = 5 * MIB;
 
 /** Matches placeholder files that keep a folder in Git, and files left by a file manager. They do not count as content. */
-const NO_CONTENT = /^(\.gitkeep|\.keep|\.gitignore|\.placeholder|\.empty|\.DS_Store|Thumbs\.db)$/;
+export const NO_CONTENT = /^(\.gitkeep|\.keep|\.gitignore|\.placeholder|\.empty|\.DS_Store|Thumbs\.db)$/;
 
 /**
  * Returns the stats of a path, following symlinks, or `undefined` if it does not exist. @throws On any other file system

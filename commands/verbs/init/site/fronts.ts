@@ -1,14 +1,23 @@
 /** Ranks the services and ports at which visitors may enter an application. */
-import { mayBeHttp } from "../../../components/network/ports";
-import { listOf } from "../../../components/stack/compose/tree";
-import { portsOf } from "../../../components/stack/ports";
-import type { ServiceView, View } from "./draft";
-import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "./guesses";
+import { mayBeHttp } from "../../../../components/network/ports";
+import { listOf } from "../../../../components/stack/compose/tree";
+import { portsOf } from "../../../../components/stack/ports";
+import { type Port, portText } from "../draft/finding";
+import type { ServiceView, View } from "../draft/view";
+import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";
 
 export interface Front {
-  readonly name: string;
+  readonly service: ServiceView;
   /** The port in the container. */
   readonly target: number;
+}
+
+export const frontText = ({ service, target }: Front): string => `${service.name}:${target}`;
+
+/** Returns the ports that the swarm publishes, which are not those on 127.0.0.1. */
+export function publishedPortsOf({ name, declared }: ServiceView, { compose }: View): Port[] {
+  const onSwarm = new Set(portsOf(compose.file.services[name] ?? {}).map(portText));
+  return (declared.ports ?? []).filter(port => onSwarm.delete(portText(port)));
 }
 
 export const isTool = ({ name, software, declared: { entrypoint = [], command } }: ServiceView): boolean =>
@@ -67,6 +76,19 @@ export function frontsOf({ services }: View): Front[] {
     .flatMap(service =>
       containerPorts(service)
         .filter((port, _, all) => isHttp(port, service) && (all.length === 1 || !DEBUG_PORTS.includes(port)))
-        .map(target => ({ name: service.name, target })),
+        .map(target => ({ service, target })),
     );
+}
+
+/** Returns the likeliest front, unless its service has several ports, and nothing shows on which it serves. */
+export function likelyFront(view: View): string | undefined {
+  const fronts = frontsOf(view).filter(({ service }, _, [first]) => service === first?.service);
+  const isConfirmed = ({ service, target }: Front) =>
+    imagePorts(service).includes(target) ||
+    target === 80 ||
+    service.environment.PORT === String(target) ||
+    String(service.declared.healthcheck?.test).includes(`:${target}`);
+
+  const [front, other] = fronts.length > 1 ? fronts.filter(isConfirmed) : fronts;
+  return front && !other ? frontText(front) : undefined;
 }

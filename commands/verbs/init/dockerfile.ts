@@ -1,0 +1,73 @@
+/** Offers a compose file for a Dockerfile that none builds. */
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+
+import { stringify } from "yaml";
+
+import { isFile } from "../../../components/stack/compose/load/files";
+import { keyOf } from "../../../components/stack/compose/translate/folder-kinds";
+import type { ComposeFiles } from "./draft/draft";
+import { literal } from "./draft/override";
+import { readView, type ServiceView } from "./draft/view";
+import { type Questions, refuse, say, warn } from "./questions";
+import { imagePorts, isDataStore, isTool } from "./site/fronts";
+
+const servicesIn = (files: readonly string[]): readonly ServiceView[] =>
+  files.length > 0
+    ? readView({ name: "app", files, variables: {}, profiles: ["*"], builds: true }).services
+    : [];
+
+/**
+ * Returns the files to deploy if the user accepts.
+ * @param found - All compose files of the repository.
+ * @param main - The files that would be deployed otherwise, if any has the usual name or one for production.
+ */
+export async function offerComposeFile(
+  questions: Questions,
+  found: readonly string[],
+  main: readonly string[],
+): Promise<ComposeFiles | undefined> {
+  const buildsHere = ({ build }: ServiceView) => build?.context === process.cwd();
+  if (!isFile("Dockerfile") || found.some(file => servicesIn([file]).some(buildsHere))) return undefined;
+
+  const existing = servicesIn(main);
+  const hasApplication = existing.some(service => !isDataStore(service) && !isTool(service));
+  const { isInteractive, flags } = questions;
+  if (!isInteractive && (found.length > 0 || !flags.applyChanges)) {
+    warn("no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write one");
+    return undefined;
+  }
+  const text = "No compose file builds this folder's Dockerfile. Write one";
+  if (!(await questions.confirm(text, !hasApplication))) return undefined;
+
+  // A file with only databases is what the application runs beside.
+  const isAdded = !hasApplication && main.every(file => path.dirname(file) === ".");
+  const name = main.length > 0 ? "compose.app.yaml" : "compose.yaml";
+  if (existsSync(name))
+    refuse(`${name} already exists. Add a service with \`build: .\` to it, and name it with --compose`);
+
+  const newFile = { name, text: await composeText(questions) };
+  say(`\n# ${name}\n${newFile.text}`);
+  return { files: [...(isAdded ? main : []), name], newFile };
+}
+
+async function composeText(questions: Questions): Promise<string> {
+  const [service] = servicesIn(["{ services: { web: { build: . } } }"]);
+  const [exposed, other] = service ? imagePorts(service) : [];
+  const port = await questions.ask({
+    text: "The port on which the application listens in its container",
+    byDefault:
+      questions.flags.service?.split(":")[1] ??
+      (other ? undefined : (exposed?.toString() ?? service?.stage?.environment.PORT)),
+    parse: typed =>
+      /^[1-9]\d*$/.test(typed) && Number(typed) <= 65_535 ? typed : refuse("write a port such as 8000"),
+  });
+
+  const folders = service?.stage?.volumes ?? [];
+  const web = { build: ".", ports: [`${port}:${port}`] };
+  const withVolumes = {
+    services: { web: { ...web, volumes: folders.map(folder => `${keyOf(folder)}:${literal(folder)}`) } },
+    volumes: Object.fromEntries(folders.map(folder => [keyOf(folder), {}])),
+  };
+  return stringify(folders.length > 0 ? withVolumes : { services: { web } }, { version: "1.1" });
+}

@@ -1,0 +1,72 @@
+/** Lists the env files that Compose reads for a service, and those that its application can open itself. */
+import * as path from "node:path";
+
+import { destinationsOf } from "../../../../components/stack/build/dockerfile";
+import { within } from "../../../../components/stack/compose/load/disk";
+import { isEnvFile } from "../../../../components/stack/compose/load/env-file";
+import { isLocal, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
+import { own } from "../../../../components/stack/compose/tree";
+import { LOADED_FILES } from "../guesses";
+import { pathsIn } from "../local-files";
+import type { Draft } from "./draft";
+import type { ServiceView } from "./view";
+
+/** An env file that a container has at `target`. */
+export interface OpenedFile {
+  readonly file: string;
+  readonly target: string;
+  readonly via: "secret" | "mount" | "image" | "source";
+  readonly mount?: Mount;
+}
+
+export const listedFilesOf = ({ declared }: ServiceView, draft: Draft): string[] =>
+  (declared.env_file ?? []).map(entry => path.resolve(entry.path ?? "")).filter(file => draft.has(file));
+
+export function openedFilesOf(service: ServiceView, draft: Draft): OpenedFile[] {
+  const all = [
+    ...mountedFiles(service, draft),
+    ...imageFiles(service, draft),
+    ...sourceFiles(service, draft),
+  ];
+  return all
+    .filter(({ file }) => isEnvFile(file) && draft.has(file))
+    .filter(({ target }, i, found) => found.findIndex(other => other.target === target) === i);
+}
+
+/** Returns all env files that the stack uses. */
+export function envFilesOf(draft: Draft): string[] {
+  const ofServices = draft.view.services.flatMap(service => [
+    ...listedFilesOf(service, draft),
+    ...openedFilesOf(service, draft).map(({ file }) => file),
+  ]);
+  return [...new Set([...draft.envFiles, ...ofServices])];
+}
+
+function* mountedFiles({ declared }: ServiceView, { view, folder }: Draft): Generator<OpenedFile> {
+  for (const { source = "", target = source } of declared.secrets ?? []) {
+    const file = own(view.file.secrets, source)?.file;
+    if (file) yield { file: path.resolve(file), target: path.resolve("/run/secrets", target), via: "secret" };
+  }
+
+  for (const mount of (declared.volumes ?? []).filter(isLocal))
+    yield { file: within(folder, mount.source ?? ""), target: mount.target ?? "", via: "mount", mount };
+}
+
+function* imageFiles({ build, stage, software }: ServiceView, draft: Draft): Generator<OpenedFile> {
+  if (!build || !stage) return;
+  const excluded = draft.changes("exclude").map(({ file }) => file);
+  // A bundler such as that of Next.js copies the file from an earlier stage into its output.
+  const copies = /^(node|bun)$/.test(software) ? [...stage.copies, ...stage.inputs] : stage.copies;
+
+  for (const file of pathsIn(build.context, 2).filter(isEnvFile)) {
+    const [target] = destinationsOf(file, build, copies);
+    if (target && !excluded.includes(file)) yield { file, target, via: "image" };
+  }
+}
+
+function* sourceFiles({ declared, build }: ServiceView, { folder }: Draft): Generator<OpenedFile> {
+  for (const [mount, source] of sourceMountsOf(declared, build, folder))
+    for (const name of isLocal(mount) ? LOADED_FILES : [])
+      yield { file: path.join(source, name), target: path.join(mount.target ?? "", name), via: "source" };
+}

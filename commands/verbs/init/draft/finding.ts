@@ -1,0 +1,67 @@
+/** What `init` finds and changes, as data. */
+import type { Service } from "../../../../components/stack/compose/table";
+import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+
+export type Port = NonNullable<Service["ports"]>[number];
+
+/** A key path in a compose file, such as `["services", "web"]`. */
+export type Keys = readonly string[];
+
+/** All paths of local files are absolute. */
+export type Change =
+  // In compose.swarm.yaml
+  | { readonly kind: "set"; readonly keys: Keys; readonly value: unknown }
+  | { readonly kind: "remove"; readonly keys: Keys }
+  | { readonly kind: "add-mount" | "remove-mount"; readonly keys: Keys; readonly mount: Mount }
+  | { readonly kind: "add-port" | "remove-port"; readonly keys: Keys; readonly port: Port }
+  | { readonly kind: "add-route"; readonly keys: Keys; readonly url: string; readonly target: number }
+  | { readonly kind: "mount-file"; readonly keys: Keys; readonly file: string; readonly target: string }
+  // In the stack's configuration
+  | { readonly kind: "profiles"; readonly profiles: readonly string[] }
+  | { readonly kind: "variable"; readonly name: string; readonly value: string; readonly isSecret: boolean }
+  | { readonly kind: "store-file"; readonly file: string; readonly text: string }
+  | { readonly kind: "edit-line"; readonly file: string; readonly name: string; readonly text: string }
+  // In .dockerignore. With `kept`, the path is a folder, of which only these files stay.
+  | { readonly kind: "exclude"; readonly file: string; readonly kept?: readonly string[] };
+
+/** A value that a service gets once a finding is applied. */
+export interface NewValue {
+  readonly service: string;
+  /** The name of an environment variable, or a label such as `the build argument NAME`. */
+  readonly label: string;
+  readonly value: string;
+}
+
+export interface Edit {
+  readonly changes: readonly Change[];
+  /** The only values that the changes may alter, besides those that refer to a changed variable. */
+  readonly values: readonly NewValue[];
+}
+
+/** A setting that does not suit production. Its texts never quote a value that may be secret. */
+export interface Finding extends Partial<Edit> {
+  /** The service or file that has the setting. */
+  readonly where: string;
+  readonly what: string;
+  /** What the changes do, or else what the user should do. */
+  readonly todo: string;
+  /** Whether `pulumi up` would refuse the stack without the changes. */
+  readonly isRequired?: boolean;
+  /** Whether the changes supply what Docker Compose would need too: a profile, a missing variable or a missing file. */
+  readonly isInput?: boolean;
+}
+
+export const titleOf = ({ where, what }: Finding): string => `${where}: ${what}`;
+
+export const combine = (edits: readonly Edit[]): Edit => ({
+  changes: edits.flatMap(({ changes }) => changes),
+  values: edits.flatMap(({ values }) => values),
+});
+
+export const namesOf = (all: readonly { name: string }[]): string =>
+  [...new Set(all.map(({ name }) => name))].join(", ");
+
+export const mountText = ({ source, target }: Mount): string => [source, target].filter(Boolean).join(":");
+
+export const portText = ({ published, target, protocol = "tcp" }: Port): string =>
+  `${published ? `${published}:` : ""}${target}${protocol === "tcp" ? "" : `/${protocol}`}`;

@@ -1,0 +1,107 @@
+/** Writes compose.swarm.yaml, in which each change has a comment. */
+import * as path from "node:path";
+
+import { stringify } from "yaml";
+
+import { keyOf, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+import { type Change, type Finding, type Keys, mountText, type Port, portText, titleOf } from "./finding";
+
+export const OVERRIDE_FILE = "compose.swarm.yaml";
+
+const HEADER =
+  "# Changes for production, merged over your compose files. Paths are relative to the first of those.";
+
+/** A key's value, or an item of its list. */
+interface Entry {
+  readonly keys: Keys;
+  readonly yaml: string;
+  readonly isItem?: boolean;
+  /** For the removal of a mount or port: the item to drop instead, if this file has added it. */
+  readonly cancels?: Entry;
+  readonly comment?: string;
+}
+
+/** YAML 1.1 also quotes words such as `no`. */
+const inline = (value: unknown): string =>
+  stringify(value, { collectionStyle: "flow", lineWidth: 0, version: "1.1", blockQuote: false }).trim();
+
+/** Keeps Compose from reading a "$" as the start of a variable. */
+export const literal = (text: string): string => text.split("$").join("$$");
+
+const item = (keys: Keys, value: unknown): Entry => ({ keys, yaml: literal(inline(value)), isItem: true });
+
+/** Returns the file's contents, or `undefined` if nothing is changed. @param folder - That of the first compose file. */
+export function overrideText(findings: readonly Finding[], folder: string): string | undefined {
+  const entries: Entry[] = [];
+  for (const finding of findings)
+    for (const entry of (finding.changes ?? []).flatMap(change => entriesOf(change, folder))) {
+      const { keys, yaml } = entry.cancels ?? {};
+      const added = entries.findIndex(other => other.yaml === yaml && other.keys.join() === keys?.join());
+      if (added >= 0) entries.splice(added, 1);
+      else entries.push({ ...entry, comment: `${titleOf(finding)}.` });
+    }
+
+  return entries.length > 0 ? [HEADER, ...linesOf(entries), ""].join("\n") : undefined;
+}
+
+function entriesOf(change: Change, folder: string): Entry[] {
+  switch (change.kind) {
+    case "set":
+      return [{ keys: change.keys, yaml: inline(change.value) }];
+    case "remove":
+      return [{ keys: change.keys, yaml: "!reset null" }];
+    case "add-mount":
+      return [item([...change.keys, "volumes"], shortMount(change.mount))];
+    case "add-port":
+      return [item([...change.keys, "ports"], shortPort(change.port))];
+    case "add-route":
+      return [item([...change.keys, "x-ports"], `${change.url}:${change.target}/https`)];
+    case "remove-mount": {
+      const [cancels] = entriesOf({ ...change, kind: "add-mount" }, folder);
+      return [{ ...item([...change.keys, "x-remove", "volumes"], mountText(change.mount)), cancels }];
+    }
+    case "remove-port": {
+      const [cancels] = entriesOf({ ...change, kind: "add-port" }, folder);
+      return [{ ...item([...change.keys, "x-remove", "ports"], portText(change.port)), cancels }];
+    }
+    case "mount-file": {
+      const file = path.relative(folder, change.file);
+      const source = `stored-${keyOf(file.replaceAll("../", "parent/"))}`;
+      return [
+        item([...change.keys, "secrets"], { source, target: change.target }),
+        { keys: ["secrets", source, "file"], yaml: literal(inline(file)) },
+      ];
+    }
+    default:
+      return [];
+  }
+}
+
+const shortPort = (port: Port): string | Port => ((port.host_ip ?? port.mode) ? port : portText(port));
+
+function shortMount(mount: Mount): string | Mount {
+  const { type, source, target, read_only, ...options } = mount;
+  if (type === "tmpfs" || Object.keys(options).length > 0) return mount;
+  return [source, target, read_only && "ro"].filter(Boolean).join(":");
+}
+
+function linesOf(entries: readonly Entry[]): string[] {
+  let previous: string | undefined;
+  const withComment = ({ comment = "" }: Entry, yaml: string) => {
+    const comments = comment === previous ? [] : comment.split(/[\r\n]/).map(line => `# ${line}`);
+    previous = comment;
+    return [...comments, ...yaml.split("\n")];
+  };
+
+  return [...new Set(entries.map(({ keys }) => keys[0]))].flatMap(key => {
+    const below = entries
+      .filter(({ keys }) => keys[0] === key)
+      .map(entry => ({ ...entry, keys: entry.keys.slice(1) }));
+    const value = below.findLast(({ keys, isItem }) => keys.length === 0 && !isItem);
+    if (value) return withComment(value, `${inline(key)}: ${value.yaml}`);
+
+    const isList = below.every(({ keys }) => keys.length === 0);
+    const lines = isList ? below.flatMap(entry => withComment(entry, `- ${entry.yaml}`)) : linesOf(below);
+    return [`${inline(key)}:`, ...lines.map(line => `  ${line}`)];
+  });
+}

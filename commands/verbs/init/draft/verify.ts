@@ -1,0 +1,168 @@
+/**
+ * Checks that `init` changes only what it shows: each service's values, mounts and ports must equal the original's,
+ * except for the listed changes. Both sides are read by the deployment's own parser.
+ */
+import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
+import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+import { own } from "../../../../components/stack/compose/tree";
+import { exactTextOf, shown, textOf } from "../local-files";
+import { refuse } from "../questions";
+import type { Draft } from "./draft";
+import { openedFilesOf } from "./env-files";
+import { linesIn, replaceLines } from "./env-lines";
+import { type Change, type Finding, mountText, type NewValue, type Port, portText } from "./finding";
+import { allSettingsOf, argumentLabel, labelOf } from "./settings";
+import { serviceName, type ServiceView } from "./view";
+
+/** What a service gets. */
+interface Effective {
+  /** Its values, mounts and ports, by a label that may be shown. */
+  readonly items: Map<string, string>;
+  /** The texts of the env files in its container, by local path. */
+  readonly files: Map<string, string>;
+  /** Whether it gets another image, which may contain other files. */
+  isRebuilt?: boolean;
+}
+
+export type Outcome = { readonly draft: Draft } | { readonly unlisted: readonly string[] };
+
+/** Applies a finding, unless that changes more than it lists. Values that refer to a changed variable are added to it. */
+export function tryToApply(draft: Draft, finding: Finding): Outcome {
+  const changed = draft.with(finding);
+  if (finding.isInput) return { draft: changed };
+
+  const followers = followersOf(finding, draft, changed);
+  const labels = [...new Set(followers.map(({ label }) => label))].join(", ");
+  const complete = {
+    ...finding,
+    todo: `${finding.todo}. This also changes ${labels}`,
+    values: [...followers, ...(finding.values ?? [])],
+  };
+
+  const unlisted = unlistedChanges(draft, changed, [complete]);
+  if (unlisted.length > 0) return { unlisted };
+  return { draft: followers.length > 0 ? draft.with(complete) : changed };
+}
+
+/** @throws CommandFailed if the finding changes more than it lists. */
+export function apply(draft: Draft, finding: Finding): Draft {
+  const outcome = tryToApply(draft, finding);
+  if ("draft" in outcome) return outcome.draft;
+  return refuse(
+    `this would also change ${outcome.unlisted.join(", ")}. Make the change in your own files instead`,
+  );
+}
+
+/** @throws CommandFailed if the draft differs from the user's files in a way that was not shown. */
+export function verify(draft: Draft): void {
+  const listed = draft.applied.filter(({ isInput }) => !isInput);
+  const unlisted = unlistedChanges(draft.original(), draft.with(), listed);
+  if (unlisted.length > 0)
+    refuse(
+      `nothing was written, because production would differ from your files in ${unlisted.join(", ")}. If you have edited them meanwhile, run \`init\` again. Otherwise leave out the changes to these services`,
+    );
+}
+
+function followersOf({ changes = [], values = [] }: Finding, before: Draft, after: Draft): NewValue[] {
+  const variables = changes.flatMap(change => ("name" in change ? change.name : []));
+  if (variables.length === 0) return [];
+  const actual = effectiveOf(after);
+
+  return allSettingsOf(before)
+    .filter(({ references }) => references.some(name => variables.includes(name)))
+    .flatMap(setting => {
+      const service = setting.service.name;
+      const label = labelOf(setting);
+      const value = actual.get(service)?.items.get(label) ?? setting.value;
+      const isListed = values.some(listed => listed.service === service && listed.label === label);
+      return isListed || value === setting.value ? [] : { service, label, value };
+    });
+}
+
+function unlistedChanges(before: Draft, after: Draft, findings: readonly Finding[]): string[] {
+  const expected = effectiveOf(before);
+  for (const { changes = [], values = [] } of findings) {
+    for (const change of changes) predict(change, expected);
+    for (const { service, label, value } of values) expected.get(service)?.items.set(label, value);
+  }
+
+  const actual = effectiveOf(after);
+  return keysOf(expected, actual).flatMap(service =>
+    differences(expected.get(service), actual.get(service)).map(label => `${label} of ${service}`),
+  );
+}
+
+const keysOf = (...maps: ReadonlyMap<string, unknown>[]): string[] => [
+  ...new Set(maps.flatMap(map => [...map.keys()])),
+];
+
+function differences(expected?: Effective, actual?: Effective): string[] {
+  if (!expected || !actual) return ["the presence"];
+
+  // A value with an unset variable is not known yet.
+  const items = keysOf(expected.items, actual.items)
+    .filter(label => expected.items.get(label) !== actual.items.get(label))
+    .filter(label => !hasErrorMarker(expected.items.get(label) ?? ""));
+  const files = keysOf(expected.files, actual.files)
+    .filter(file => expected.files.get(file) !== actual.files.get(file))
+    .filter(file => !expected.isRebuilt || (expected.files.has(file) && actual.files.has(file)));
+  return [...items, ...files.map(file => `the file ${shown(file)}`)];
+}
+
+const mountLabel = ({ target }: Mount): string => `the mount at ${target}`;
+const mountValue = (mount: Mount): string => `${mount.type} ${mountText(mount)} ${mount.read_only ?? false}`;
+const portLabel = (port: Port): string => `the port ${portText(port)}`;
+
+/** Applies a change to the model, independently of how compose.swarm.yaml expresses it. */
+function predict(change: Change, services: Map<string, Effective>): void {
+  if (change.kind === "edit-line")
+    for (const { files } of services.values()) {
+      const text = files.get(change.file);
+      const replace = (name: string) => (name === change.name ? change.text : undefined);
+      if (text) files.set(change.file, replaceLines(text, replace));
+    }
+
+  const [section = "", name, key, inner] = "keys" in change ? change.keys : [];
+  const service = ["services", "jobs"].includes(section) && services.get(serviceName(name));
+  if (!service) return;
+
+  if (change.kind === "remove" && !key) services.delete(serviceName(name));
+  if (key === "build" && inner !== "args") service.isRebuilt = true;
+  predictItems(change, service.items);
+}
+
+function predictItems(change: Change, items: Map<string, string>): void {
+  if (change.kind === "add-mount") items.set(mountLabel(change.mount), mountValue(change.mount));
+  if (change.kind === "remove-mount") items.delete(mountLabel(change.mount));
+  if (change.kind === "add-port") items.set(portLabel(change.port), "");
+  if (change.kind === "remove-port") items.delete(portLabel(change.port));
+}
+
+function effectiveOf(draft: Draft): Map<string, Effective> {
+  return new Map(
+    draft.view.services.map(service => [
+      service.name,
+      { items: new Map(itemsOf(service, draft)), files: new Map(filesOf(service, draft)) },
+    ]),
+  );
+}
+
+function* itemsOf(
+  { name, environment, declared }: ServiceView,
+  { view }: Draft,
+): Generator<[string, string]> {
+  yield ["the image", declared.image ?? ""];
+  yield* Object.entries(environment);
+  for (const [key, value] of Object.entries(own(view.compose.builds, name)?.args ?? {}))
+    yield [argumentLabel(key), value];
+  for (const mount of declared.volumes ?? []) yield [mountLabel(mount), mountValue(mount)];
+  for (const port of declared.ports ?? []) yield [portLabel(port), ""];
+}
+
+function* filesOf(service: ServiceView, draft: Draft): Generator<[string, string]> {
+  for (const { file, via } of openedFilesOf(service, draft)) {
+    // An image has the local file, even if the stack has its own copy.
+    const text = via === "image" ? (exactTextOf(file) ?? textOf(file)) : draft.textOf(file);
+    if (linesIn(text).size > 0) yield [file, text];
+  }
+}

@@ -1,0 +1,83 @@
+/** Reads a draft as a deployment would. */
+import * as path from "node:path";
+
+import { imageOf, type Stage } from "../../../../components/stack/build/dockerfile";
+import {
+  type Compose,
+  inspectCompose,
+  type Merged,
+  type Sources,
+} from "../../../../components/stack/compose/compose";
+import { uninterpolated } from "../../../../components/stack/compose/load/uninterpolated";
+import type { Service } from "../../../../components/stack/compose/table";
+import type { Build } from "../../../../components/stack/compose/translate/builds";
+import { buildFor } from "../../../../components/stack/compose/translate/source-mounts";
+import { type Tree, treeOf } from "../../../../components/stack/compose/tree";
+import { refuse } from "../questions";
+import type { Keys } from "./finding";
+
+export interface ServiceView {
+  readonly name: string;
+  readonly keys: Keys;
+  readonly declared: Service;
+  /** Also has the keys that a swarm ignores or refuses. */
+  readonly written: Tree;
+  /** Like `written`, but its values and commands still have their `${NAME}`. */
+  readonly templates: Tree;
+  /** The values from `environment` and `env_file`. */
+  readonly environment: Readonly<Record<string, string>>;
+  readonly build?: Build;
+  readonly stage?: Stage;
+  /** The last part of the name of its image or base image, such as `postgres`. */
+  readonly software: string;
+}
+
+export interface View extends Merged {
+  readonly compose: Compose;
+  readonly services: readonly ServiceView[];
+}
+
+/** Returns a service's name on the swarm, which allows no dots. */
+export const serviceName = (key = ""): string => key.replaceAll(".", "-");
+
+export function readView(sources: Sources): View {
+  const { compose, merged } = inspectCompose(sources);
+  if (!merged) return refuse(`${sources.files[0]}: ${compose.faults[0]?.reason}`);
+  const templates = uninterpolated(sources);
+
+  const services = Object.entries(merged.file.services ?? {}).map(([name, declared]): ServiceView => {
+    const key = Object.keys(merged.written).find(written => serviceName(written) === name) ?? name;
+    const section = merged.jobs.includes(key) ? "jobs" : "services";
+    const build = buildFor(name, merged.file, compose.builds);
+    const stage = build && imageOf(build);
+    const environment = Object.entries(treeOf(compose.file.services[name]?.environment));
+    return {
+      name,
+      keys: [section, key],
+      declared,
+      written: treeOf(merged.written[key]),
+      templates: treeOf(treeOf(templates[section])[key]),
+      environment: Object.fromEntries(
+        environment.filter((entry): entry is [string, string] => typeof entry[1] === "string"),
+      ),
+      build,
+      stage,
+      software: path.basename(stage?.base ?? declared.image ?? "").replace(/[:@].*/, ""),
+    };
+  });
+  return { ...merged, compose, services };
+}
+
+/** Returns the names by which other services reach a service. */
+export function hostNamesOf({ name, keys, declared }: ServiceView): string[] {
+  const aliases = Object.values(declared.networks ?? {}).flatMap(network => network.aliases ?? []);
+  return [name, keys[1], declared.container_name, declared.hostname, ...aliases].flatMap(host => host ?? []);
+}
+
+/** Returns the texts of the configs and secrets that a service gets, which include its uploaded files. */
+export function contentsOf({ name }: ServiceView, { compose }: View, kind: "configs" | "secrets"): string[] {
+  const mounts = (compose.file.services[name] as Service | undefined)?.[kind] ?? [];
+  return mounts.map(({ source = "" }) =>
+    Buffer.from(compose.contents[kind][source] ?? "", "base64").toString(),
+  );
+}

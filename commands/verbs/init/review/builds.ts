@@ -1,0 +1,122 @@
+/** Finds Dockerfiles and build stages for development, and their counterparts for production. */
+import { imageOf, stagesOf } from "../../../../components/stack/build/dockerfile";
+import type { Build } from "../../../../components/stack/compose/translate/builds";
+import type { Draft } from "../draft/draft";
+import type { Change, Finding } from "../draft/finding";
+import { literal } from "../draft/override";
+import { apply } from "../draft/verify";
+import type { ServiceView } from "../draft/view";
+import { DEVELOPMENT, FINAL_STAGE, PRODUCTION } from "../guesses";
+import type { Questions } from "../questions";
+
+/** A Dockerfile, and its stages that may be the one for production. */
+interface Counterpart {
+  readonly file: string;
+  readonly targets: readonly (string | undefined)[];
+}
+
+const fileOf = (build?: Build): string => (build && "path" in build.dockerfile ? build.dockerfile.path : "");
+
+/** Names a service's stage or Dockerfile, if that is for development. */
+export function developmentBuildOf({ build, stage }: ServiceView): string | undefined {
+  if (stage && DEVELOPMENT.test(stage.name)) return `the stage ${stage.name}`;
+  return DEVELOPMENT.test(fileOf(build)) ? `the file ${fileOf(build)}` : undefined;
+}
+
+export function* developmentBuilds({ view }: Draft): Generator<Finding> {
+  for (const service of view.services) {
+    const { file = "", targets = [] } = counterpartOf(service) ?? {};
+    if (targets.length === 1) yield rebuild(service, file, targets[0]);
+    if (targets.length > 1)
+      yield {
+        where: service.name,
+        what: `is not built from ${file}, which has several final stages`,
+        todo: `Set \`build.dockerfile\` to that file, and \`build.target\` to one of ${targets.join(", ")}`,
+      };
+  }
+}
+
+/** Asks for the stage of each service whose Dockerfile for production builds several images. */
+export async function askStages(questions: Questions, start: Draft): Promise<Draft> {
+  let draft = start;
+  for (const service of questions.mayChange ? start.view.services : []) {
+    const { file = "", targets = [] } = counterpartOf(service) ?? {};
+    if (targets.length < 2) continue;
+
+    const choices = [...targets.map(String), "none"];
+    const target = await questions.choose(`Which stage of ${file} builds ${service.name}`, choices, "none");
+    if (target !== "none") draft = apply(draft, rebuild(service, file, target));
+  }
+  return draft;
+}
+
+function rebuild(service: ServiceView, file: string, target?: string): Finding {
+  const { name, keys, build, stage, declared, written } = service;
+  const wanted = Object.entries({
+    ...(file !== fileOf(build) && { dockerfile: file }),
+    ...(target && target !== build?.target && { target }),
+  });
+  const changes = wanted.map(([key, value]): Change => ({
+    kind: "set",
+    keys: [...keys, "build", key],
+    value: literal(value),
+  }));
+
+  // A worker would be killed for failing the health check of the image's own command.
+  const gainsCheck =
+    build &&
+    !stage?.hasHealthCheck &&
+    imageOf({ ...build, dockerfile: { path: file }, target }).hasHealthCheck;
+  const isWorker = declared.command && !(written.ports ?? written.expose ?? written["x-ports"]);
+  const dropsCheck = gainsCheck && isWorker && !declared.healthcheck;
+  if (dropsCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
+
+  return {
+    where: name,
+    what: `is built from ${developmentBuildOf(service) ?? `the file ${fileOf(build)}`}`,
+    todo: `Build it from ${wanted.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}`,
+    changes,
+  };
+}
+
+function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
+  if (!build || !stage || !declared.build) return undefined;
+  const target = DEVELOPMENT.test(stage.name) && productionStage(stage.name, build);
+  if (target) return { file: fileOf(build), targets: [target] };
+
+  const file = productionFile(build);
+  if (!file) return undefined;
+  if (build.target) return { file, targets: [build.target] };
+
+  const stages = stagesOf({ ...build, dockerfile: { path: file } });
+  const final = stages.filter(
+    ({ name, isIntermediate }) => name && !isIntermediate && !DEVELOPMENT.test(name),
+  );
+  const isLast =
+    final.length === 0 || (final.length === 1 && final[0] === stages.at(-1)) || !stages.at(-1)?.name;
+  return { file, targets: isLast ? [undefined] : final.map(({ name }) => name) };
+}
+
+/** `api-dev` only leads to a stage such as `api-prod`, because one Dockerfile may build several services. */
+function productionStage(current: string, build: Build): string | undefined {
+  const names = stagesOf(build).map(({ name }) => name);
+  const stem = (name: string, pattern: RegExp) =>
+    name.replace(pattern, "").replaceAll(/[-_]|stage|envs?/g, "");
+  const wanted = stem(current, DEVELOPMENT);
+  const found = [PRODUCTION, FINAL_STAGE].flatMap(pattern =>
+    names.filter(name => pattern.test(name) && stem(name, pattern) === wanted),
+  );
+  return found[0] ?? names.find(name => wanted && name === wanted);
+}
+
+function productionFile(build: Build): string | undefined {
+  const current = fileOf(build);
+  const names = DEVELOPMENT.test(current)
+    ? [
+        current.replace(DEVELOPMENT, "prod"),
+        current.replace(DEVELOPMENT, "production"),
+        current.replace(DEVELOPMENT, "\0").replace(/[._-]\0|\0[./_-]?/, ""),
+      ]
+    : [`${current}.prod`, `${current}.production`];
+  return names.find(name => imageOf({ ...build, dockerfile: { path: name } }).base);
+}

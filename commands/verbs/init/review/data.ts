@@ -1,0 +1,153 @@
+/** Finds data that no volume keeps. After the first release, `status` checks the running containers too. */
+import * as path from "node:path";
+
+import { gitFiles } from "../../../../components/common/git";
+import { destinationsOf } from "../../../../components/stack/build/dockerfile";
+import { isFile } from "../../../../components/stack/compose/load/files";
+import {
+  hasCode,
+  isFolder,
+  isInside,
+  NO_CONTENT,
+} from "../../../../components/stack/compose/translate/folders";
+import type { Draft } from "../draft/draft";
+import type { Finding } from "../draft/finding";
+import { settingsOf } from "../draft/settings";
+import type { ServiceView } from "../draft/view";
+import { DATA_FOLDER, DATABASE, DATABASE_FILE, DEVELOPMENT, PROXY } from "../guesses";
+import { codeOf, codeWith, pathsIn, shown } from "../local-files";
+import { isDataStore } from "../site/fronts";
+import { settingsFilesOf } from "./code";
+
+/** A local folder with code, and its path in a service's container. */
+export interface CodeFolder {
+  readonly service: ServiceView;
+  readonly folder: string;
+  readonly target: string;
+}
+
+export const inContainer = (local: string, { folder, target }: CodeFolder): string =>
+  path.join(target, path.relative(folder, local));
+
+export function codeFolderOf(service: ServiceView): CodeFolder | undefined {
+  const { build, stage, software } = service;
+  if (!build || !stage || isDataStore(service) || PROXY.test(software)) return undefined;
+  const target = destinationsOf(build.context, build, stage.copies).at(-1) ?? stage.workdir;
+  return { service, folder: build.context, target };
+}
+
+const writableTargetsOf = ({ declared }: ServiceView): string[] =>
+  (declared.volumes ?? [])
+    .filter(
+      ({ source, target = "", read_only }) =>
+        source && !read_only && !/^\/(etc|docker-entrypoint)/.test(target),
+    )
+    .map(({ target = "" }) => target);
+
+export const isKept = (target: string, service: ServiceView): boolean =>
+  writableTargetsOf(service).some(outer => isInside(target, outer));
+
+/** Returns the files in a folder that belong to the application. Without Git, those are all but its databases. */
+export const trackedFilesIn = (folder: string): string[] =>
+  gitFiles(folder, "ls-files") ??
+  pathsIn(folder, 5).filter(file => isFile(file) && !DATABASE_FILE.test(file));
+
+/** Returns whether releases bring files for a folder, which a volume would freeze. */
+export const hasShippedFiles = (folder: string): boolean =>
+  trackedFilesIn(folder).some(file => !NO_CONTENT.test(path.basename(file)));
+
+const databasesIn = (folder: string): string[] =>
+  pathsIn(folder, 3).filter(
+    file => DATABASE_FILE.test(file) && !DEVELOPMENT.test(path.dirname(path.relative(folder, file))),
+  );
+
+/** Returns the local folders that look like data, and have no volume. A fresh clone has some only in .gitignore. */
+export function dataFoldersIn(code: CodeFolder): string[] {
+  const { folder, service } = code;
+  const ignored = codeOf(path.join(folder, ".gitignore"))
+    .split("\n")
+    .map(line => line.trim().replaceAll(/^\/|\/\**$/g, ""))
+    .filter(line => /^[\w/-]+$/.test(line) && line !== "instance")
+    .map(line => path.join(folder, line));
+  const named = [...pathsIn(folder, 3), ...ignored].filter(local => {
+    const name = path.relative(folder, local).replace(/^.*\/(?=uploads?$)/, "");
+    return (
+      DATA_FOLDER.test(name) &&
+      !isFile(local) &&
+      !pathsIn(local).some(file => !isFolder(file) && hasCode(file))
+    );
+  });
+
+  const found = [...new Set([...named, ...databasesIn(folder).map(file => path.dirname(file))])].filter(
+    local => local !== folder,
+  );
+  return found
+    .filter(
+      local => !found.some(outer => outer !== local && isInside(local, outer) && !hasShippedFiles(outer)),
+    )
+    .filter(local => !isKept(inContainer(local, code), service));
+}
+
+export function* unkeptData(draft: Draft): Generator<Finding> {
+  for (const service of draft.view.services.filter(({ keys }) => keys[0] !== "jobs")) {
+    const { command = [], entrypoint } = service.declared;
+    const isServer =
+      DATABASE.test(service.software) &&
+      !entrypoint &&
+      /^(-|postgres|mysqld|mariadbd|mongod\b|$)/.test(String(command));
+    if (isServer && writableTargetsOf(service).length === 0)
+      yield {
+        where: service.name,
+        what: "is a database without a volume, so its DATA IS LOST at each restart",
+        todo: "Mount a named volume at the database's folder",
+      };
+    if (!isDataStore(service) && !PROXY.test(service.software)) yield* unkeptSqlite(service, draft);
+
+    const code = codeFolderOf(service);
+    const folders = code ? dataFoldersIn(code).map(local => inContainer(local, code)) : [];
+    if (folders.length > 0)
+      yield {
+        where: service.name,
+        what: `has no volume at ${folders.join(", ")}`,
+        todo: "If it writes files there, each release loses them. Mount a named volume at a folder that has only such files",
+      };
+  }
+}
+
+function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
+  const { source, file } = sqliteOf(service, draft) ?? {};
+  if (!source || (file && isKept(file, service))) return;
+
+  const kept = writableTargetsOf(service);
+  const unless = !file && kept.length > 0 ? `, unless its file is in ${kept.join(" or ")}` : "";
+  yield {
+    where: service.name,
+    what: `seems to use SQLite (${source}), whose DATA IS LOST at each release${unless}`,
+    todo: "Have the application keep the database in a folder of its own, and mount a named volume there",
+  };
+}
+
+/** Returns what shows that a service uses SQLite, and the database's path in the container if that is known. */
+function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: string } | undefined {
+  const settings = settingsOf(draft).filter(setting => setting.service === service);
+  const withPath = settings.find(({ value }) => /\.(db|sqlite3?)($|[?;])/.test(value));
+  const setting = withPath ?? settings.find(({ value }) => /^sqlite/i.test(value));
+  // In `sqlite:///app.db`, some libraries read a relative path, and others an absolute one.
+  const file = /(?:^|=|:\/\/\/|:)(\/[^/][^?;]*)/.exec(withPath?.value ?? "")?.[1];
+  if (setting) return { source: setting.name, file };
+
+  const code = codeFolderOf(service);
+  if (!code) return undefined;
+  const hasServer = draft.view.services.some(({ software }) => DATABASE.test(software));
+  const databases = hasServer ? [] : databasesIn(code.folder);
+  const database = databases.find(local => !isKept(inContainer(local, code), service)) ?? databases[0];
+  if (database) return { source: shown(database), file: inContainer(database, code) };
+
+  const fixed = settingsFilesOf(service).filter(
+    local => !hasServer || !/environ|getenv|env[.(]/.test(codeOf(local)),
+  );
+  const source =
+    fixed.find(local => codeOf(local).includes("sqlite")) ??
+    (hasServer ? undefined : codeWith(code.folder, "sqlite")[0]);
+  return source ? { source: shown(source) } : undefined;
+}

@@ -1,0 +1,31 @@
+/** Finds a password in URLs, connection strings and commands. A user or a database with the same name stays. */
+import { anyOf } from "../guesses";
+
+/** Separates the words of a command that is written as a list. */
+export const WORD_BREAK = "\f";
+
+const BEFORE = anyOf(
+  /(password|passwd|pwd|pass|auth)["']?\s*[=:]\s*["']?/,
+  /(requirepass|masterauth|password|--pass|\s-[ap]|identified by)\s+["']?/,
+  /\s-p["']?/,
+);
+const AFTER = /$|[\s;&,"'})]/;
+
+const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+
+export function replacePassword(text: string, password: string, replacement: string): string {
+  const spellings = [password, encodeURIComponent(password)];
+  const found = `(?:${spellings.map(escaped).join("|")})`;
+  const inUrl = `(?<=:)${found}(?=@)`;
+  const pattern = password ? `${inUrl}|(?<=${BEFORE.source})${found}(?=${AFTER.source})` : inUrl;
+  return text.replaceAll(new RegExp(pattern, "gi"), match =>
+    spellings.includes(match) ? replacement : match,
+  );
+}
+
+export const hasPassword = (text: string, password: string): boolean =>
+  replacePassword(text, password, `${password}!`) !== text;
+
+/** Returns the password of a URL or a connection string. */
+export const passwordIn = (text: string): string | undefined =>
+  (/:\/\/[^/:]*:(.*)@/.exec(text) ?? /\b(?:password|pwd)=([^;&\s]+)/i.exec(text))?.[1];

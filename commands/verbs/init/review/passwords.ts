@@ -1,0 +1,214 @@
+/** Replaces a data store's sample password, on its side and on that of its clients. */
+import { isLocal, shownPath } from "../../../../components/stack/compose/translate/folder-kinds";
+import { treeOf } from "../../../../components/stack/compose/tree";
+import {
+  assign,
+  editOpenedCopy,
+  isInOpenedCopy,
+  newSetting,
+  newValue,
+  openedCopies,
+  overriding,
+  reference,
+  variableFor,
+} from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { type Change, combine, type Edit, type Finding, namesOf } from "../draft/finding";
+import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { contentsOf, hostNamesOf, type ServiceView } from "../draft/view";
+import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, SERVER_PASSWORD } from "../guesses";
+import { codeWith } from "../local-files";
+import { isDataStore } from "../site/fronts";
+import { hasPassword, replacePassword, WORD_BREAK } from "./password-text";
+import { knownSecretTest, randomSecret } from "./secrets";
+
+/** MySQL's replication allows no more than 32 characters. */
+const PASSWORD_BYTES = 16;
+const COMMAND_KEYS = [["command"], ["entrypoint"], ["healthcheck", "test"]];
+
+export interface Password {
+  /** The setting from which the data store takes it. */
+  readonly server: Setting;
+  /** All settings that have it as a password. */
+  readonly uses: readonly Setting[];
+  /** Whether its clients are seen to get it, and so do not rely on a default of their own. */
+  readonly isVisible: boolean;
+}
+
+export function* sharedPasswords(draft: Draft): Generator<Finding> {
+  for (const password of weakPasswords(draft)) if (password.isVisible) yield replacementOf(password, draft);
+}
+
+export function weakPasswords(draft: Draft): Password[] {
+  const settings = settingsOf(draft);
+  const isKnown = knownSecretTest(draft);
+  const servers = draft.view.services.filter(isDataStore).flatMap(service => loginsOf(service, settings));
+  const all = servers.map(server => {
+    const uses = settings.filter(setting => isUse(setting, server, draft));
+    return { server, uses, isVisible: reachesClients(server, uses, settings) };
+  });
+
+  // If the clients have one login of a server, they do not need its other one, such as root's.
+  const isReached = ({ service }: Setting) =>
+    all.some(other => other.server.service === service && other.isVisible);
+  const sameAs = ({ value, name }: Setting) =>
+    servers.filter(other => other.value === value && (value || other.name === name));
+  return all
+    .filter(({ server }) => (server.value === "" || isKnown(server.value)) && sameAs(server)[0] === server)
+    .map(password => ({ ...password, isVisible: sameAs(password.server).every(isReached) }));
+}
+
+function loginsOf(service: ServiceView, all: readonly Setting[]): Setting[] {
+  const settings = all.filter(setting => setting.service === service && setting.place === "environment");
+  const family = service.software
+    .replace("mariadb", "mariadb mysql")
+    .replace(/pg|timescale|postgis/, "postgres");
+  const needsPassword =
+    DATABASE.test(service.software) &&
+    !settings.some(({ name, value }) => NO_PASSWORD.test(`${name}=${value}`));
+
+  // A shared env file also gives a server the passwords of the others.
+  const logins = settings.filter(({ name, value }) => {
+    const prefix = SERVER_PASSWORD.exec(name)?.[1]?.toLowerCase();
+    return prefix && family.includes(prefix) && (value || needsPassword);
+  });
+
+  const value = /--requirepass ["']?([^\s"'$]+)/.exec([service.declared.command].flat().join(" "))?.[1];
+  if (!value || logins.length > 0) return logins;
+  const variable = /--requirepass\W+\$\{?(\w+)/.exec(String(service.templates.command))?.[1];
+  return [{ ...newSetting(service, variable ?? "REDIS_PASSWORD"), value, variable }];
+}
+
+const namesHost = (value: string, service: ServiceView): boolean =>
+  value
+    .replace(/^[\w+:]+:\/\//, "")
+    .split(/[^\w.-]/)
+    .some(word => hostNamesOf(service).includes(word));
+
+function isUse({ name, value, variable }: Setting, server: Setting, { view }: Draft): boolean {
+  if (value === server.value)
+    return (
+      name === server.name ||
+      (variable !== undefined && variable === server.variable) ||
+      (value !== "" && /pass|pwd?$/i.test(name))
+    );
+
+  // The same password may also be that of a server elsewhere.
+  const host = /@([^/]*)[^@]*$/.exec(value)?.[1] ?? value;
+  const candidates = server.value ? view.services : [server.service];
+  return (
+    hasPassword(value, server.value) &&
+    (LOCAL_ADDRESS.test(host) || candidates.some(service => namesHost(host, service)))
+  );
+}
+
+function reachesClients(server: Setting, uses: readonly Setting[], settings: readonly Setting[]): boolean {
+  const isLogin = ({ service, name, value, template }: Setting) => {
+    if (value !== server.value) return true;
+    // An application may ignore a line of an env file that it shares with the database.
+    if (name === server.name && !template && service.build)
+      return codeWith(service.build.context, name).length > 0;
+    return /db|data|sql|pg/i.test(name) || DATA_STORE.test(name);
+  };
+  const clientsIn = (found: readonly Setting[]) => servicesOf(found).filter(service => !isDataStore(service));
+
+  const informed = clientsIn(uses.filter(isLogin));
+  const connecting = clientsIn(settings.filter(({ value }) => namesHost(value, server.service)));
+  return informed.length > 0 && connecting.every(service => servicesOf(uses).includes(service));
+}
+
+/** Generates a password, and passes it to all its uses from one variable. */
+export function replacementOf({ server, uses }: Password, draft: Draft): Finding {
+  const variable = variableFor(server, draft);
+  const value = randomSecret(PASSWORD_BYTES);
+  const commands = draft.view.services.flatMap(service => inCommands(service, server.value, variable));
+  const edit = combine([
+    { changes: [{ kind: "variable", name: variable, value, isSecret: true }, ...commands], values: [] },
+    ...uses.map(use => inSetting(use, server.value, { variable, value }, draft)),
+  ]);
+
+  const title = {
+    where: namesOf(servicesOf([server, ...uses])),
+    what: `${server.name} is ${server.value ? "a sample or committed password" : "empty"}`,
+  };
+  const places = `${namesOf(uses)}${commands.length > 0 ? ", and in the commands that have it" : ""}`;
+  const finding = { ...title, todo: `Generate the variable ${variable}, and use it in ${places}`, ...edit };
+
+  const obstacle = obstacleTo(server, uses, draft.with(finding));
+  if (!obstacle) return finding;
+  return {
+    ...title,
+    todo: `It stays, because ${obstacle} has it too. To replace it, change it there and in ${places}`,
+  };
+}
+
+/** Names a place that has the password, and in which `init` cannot replace it. */
+function obstacleTo(server: Setting, uses: readonly Setting[], { view }: Draft): string | undefined {
+  if (uses.some(({ place }) => place === "argument")) return "a build argument";
+
+  const mounted = (server.service.declared.volumes ?? []).filter(isLocal).map(shownPath);
+  const data = Object.values(view.compose.folders).find(
+    ({ path, hasFiles }) => hasFiles && mounted.includes(path),
+  );
+  if (data) return `the database in ${data.path}`;
+
+  const holder = view.services.find(service => {
+    const { command, entrypoint, healthcheck, pre_start = [] } = service.declared;
+    const steps = pre_start.flatMap(step => [step.command, JSON.stringify(step.environment)]);
+    const commands = [command, entrypoint, healthcheck?.test, ...steps].flat().join(" ");
+    return [commands, ...contentsOf(service, view, "configs")].some(text => hasPassword(text, server.value));
+  });
+  return holder && `a command or a mounted file of ${holder.name}`;
+}
+
+function inSetting(
+  use: Setting,
+  old: string,
+  password: { variable: string; value: string },
+  draft: Draft,
+): Edit {
+  const { template, line, references, place } = use;
+  const isWhole = use.value === old || use.value === "";
+  const replace = (text: string, replacement: string) =>
+    isWhole ? replacement : replacePassword(text, old, replacement);
+  const has = (text = "") => isWhole || hasPassword(text, old);
+
+  const value = replace(use.value, password.value);
+  const fromVariable = reference(password.variable);
+  const inCopy = has(line?.written) ? editOpenedCopy(use, value, draft) : [];
+  const edit = (...changes: Change[]) => ({
+    changes: [...inCopy, ...changes],
+    values: [newValue(use, value)],
+  });
+
+  if (isInOpenedCopy(use, draft)) return { changes: inCopy, values: [] };
+  if (use.variable === password.variable || references.includes(password.variable)) return edit();
+
+  if (line && draft.isStored(line.file) && has(line.written) && !line.written.startsWith("'")) {
+    if (openedCopies(draft).includes(line.file)) return edit();
+    return edit({
+      kind: "edit-line",
+      file: line.file,
+      name: line.name,
+      text: replace(line.written, fromVariable),
+    });
+  }
+  if (isWhole || (place === "environment" && !line && has(template)))
+    return edit(overriding(use, replace(template ?? "", fromVariable)));
+  return assign([use], { value, isSecret: true }, draft);
+}
+
+function inCommands({ keys, templates }: ServiceView, old: string, variable: string): Change[] {
+  return COMMAND_KEYS.flatMap(commandKeys => {
+    const written = commandKeys.reduce<unknown>((tree, key) => treeOf(tree)[key], templates);
+    const text = [written].flat().join(WORD_BREAK);
+    if (!hasPassword(text, old)) return [];
+
+    const replaced = replacePassword(text, old, reference(variable));
+    return {
+      kind: "set",
+      keys: [...keys, ...commandKeys],
+      value: Array.isArray(written) ? replaced.split(WORD_BREAK) : replaced,
+    };
+  });
+}

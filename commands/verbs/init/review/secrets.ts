@@ -1,0 +1,60 @@
+/** Recognizes secrets that others know, and replaces the keys that only the application checks. */
+import { randomBytes } from "node:crypto";
+import * as path from "node:path";
+
+import { isCommitted } from "../../../../components/common/git";
+import { assign } from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { envFilesOf } from "../draft/env-files";
+import { type Finding, namesOf } from "../draft/finding";
+import { grouped, servicesOf, settingsOf } from "../draft/settings";
+import { PLACEHOLDER, SAMPLE_SECRET, SIGNING_KEY } from "../guesses";
+import { samplesIn, textOf } from "../local-files";
+
+export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
+
+const GENERATED = /^[\da-f]{32,}$/;
+/** Matches switches, paths and references, which variables with a secret's name may also have. */
+const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
+
+export const looksMadeUp = (value: string): boolean =>
+  !NO_SECRET.test(value) && !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
+
+/** Returns a test for values that look made up, or that one of the files has. */
+function occursIn(files: readonly string[]): (value: string) => boolean {
+  const text = files.map(textOf).join("\n");
+  return value => looksMadeUp(value) || (!NO_SECRET.test(value) && text.includes(value));
+}
+
+function sampleFilesOf(draft: Draft): string[] {
+  const folders = new Set([draft.folder, ...envFilesOf(draft).map(file => path.dirname(file))]);
+  return [...folders].flatMap(samplesIn);
+}
+
+/** Returns a test for secrets that look made up, or that the repository contains. */
+export const knownSecretTest = (draft: Draft): ((value: string) => boolean) =>
+  occursIn([...sampleFilesOf(draft), ...draft.application.files, ...envFilesOf(draft).filter(isCommitted)]);
+
+export function* signingKeys(draft: Draft): Generator<Finding> {
+  const isSample = occursIn(sampleFilesOf(draft));
+  const settings = settingsOf(draft);
+
+  for (const group of grouped(settings)) {
+    const [{ name, value }] = group;
+    const services = servicesOf(group);
+    if (!SIGNING_KEY.test(name) || (value && !isSample(value))) continue;
+
+    // Another service may check the key under another name, and a build argument cannot be secret.
+    const isShared = settings.some(
+      other =>
+        value && other.value === value && (other.place === "argument" || !services.includes(other.service)),
+    );
+    if (!isShared && group.every(({ place }) => place !== "argument"))
+      yield {
+        where: namesOf(services),
+        what: `${name} is ${value ? "a sample secret" : "empty"}`,
+        todo: "Generate a random one",
+        ...assign(group, { value: randomSecret(), isSecret: true }, draft),
+      };
+  }
+}

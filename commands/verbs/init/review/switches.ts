@@ -1,0 +1,52 @@
+/** Turns off the debug switches and development modes whose meaning is known. */
+import { assign } from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { type Finding, namesOf } from "../draft/finding";
+import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { DEBUG_SWITCHES, MODES, ON, UNPARSED_DEBUG } from "../guesses";
+import { shown, textOf } from "../local-files";
+import { settingsFilesOf } from "./code";
+import { whyDevelopment } from "./commands";
+
+/** A switch keeps its spelling, because an application may accept no other. */
+const OFF: Readonly<Record<string, string>> = { 1: "0", True: "False", TRUE: "FALSE", yes: "no", on: "off" };
+
+export function* switches(draft: Draft): Generator<Finding> {
+  for (const group of grouped(settingsOf(draft).filter(({ place }) => place !== "argument"))) {
+    const [{ name, value }] = group;
+    const file = readsAsText(group);
+    const better = file ? "" : productionValue(group);
+    if (better === undefined) continue;
+
+    yield {
+      where: namesOf(servicesOf(group)),
+      what: `${name} is ${value}`,
+      todo: file
+        ? `Make it empty, because ${shown(file)} takes any other value as true`
+        : `Set it to ${better}`,
+      ...assign(group, { value: better, isSecret: false }, draft),
+    };
+  }
+}
+
+/** Returns the settings file that does not parse a debug switch. */
+function readsAsText(group: readonly [Setting, ...Setting[]]): string | undefined {
+  const [{ name, value }] = group;
+  if (!name.includes("DEBUG") || !/^\w{1,5}$/.test(value)) return undefined;
+  return servicesOf(group)
+    .flatMap(settingsFilesOf)
+    .find(file => UNPARSED_DEBUG.exec(textOf(file))?.[1] === name);
+}
+
+function productionValue(group: readonly [Setting, ...Setting[]]): string | undefined {
+  const [{ name, value }] = group;
+  const fixed = DEBUG_SWITCHES.get(name);
+  if (fixed && /^false$/i.test(value)) return fixed;
+  if (DEBUG_SWITCHES.has(name) && ON.test(value)) return fixed ?? OFF[value] ?? "false";
+
+  const mode = MODES.find(([names, values]) => names.test(name) && values.test(value))?.[2];
+  // A development server, or an image that was built for development, may not start in another mode.
+  return mode && !group.some(({ service, place }) => place === "image" || whyDevelopment(service))
+    ? mode
+    : undefined;
+}

@@ -1,0 +1,147 @@
+/** Offers the site's domain for the values in which an application expects its own address. */
+import { assign } from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { type Finding, namesOf } from "../draft/finding";
+import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { apply, tryToApply } from "../draft/verify";
+import { ADDRESS_VARIABLE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
+import { codeWith, shown } from "../local-files";
+import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
+import { announce } from "../review/review";
+import { settingsNamed } from "../values";
+import { frontsOf, isDataStore } from "./fronts";
+import { hostOf, type Route } from "./routes";
+
+const ORIGIN = /\b(http|ws)s?:\/\/([\w.-]+)(?::(\d+))?(?![\w.:@-])/g;
+
+type Group = readonly [Setting, ...Setting[]];
+
+interface Candidate {
+  readonly group: Group;
+  /** The part of the value that is replaced. The rest may be secret. */
+  readonly from: string;
+  readonly to: string;
+  /** Whether it is the address at which a developer's browser has reached a routed service. */
+  readonly isCertain: boolean;
+}
+
+/** @param routes - The first is the site's main one. */
+export async function askAddresses(
+  questions: Questions,
+  routes: readonly Route[],
+  start: Draft,
+): Promise<Draft> {
+  const [main] = routes;
+  if (!main || !questions.mayChange) return start;
+  const host = hostOf(main.url);
+
+  const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
+  const candidates = grouped(settings)
+    .flatMap(group => candidateOf(group, routes, start) ?? [])
+    .filter(candidate => "draft" in tryToApply(start, findingOf(candidate, start)));
+  const knowsDomain =
+    "x-ports" in main.service.declared || settings.some(({ value }) => value.includes(host));
+  if (candidates.length === 0 && knowsDomain) return start;
+
+  say(
+    `Many applications need their own address, for links, logins and webhooks.${candidates.length > 0 ? " These values may be it:" : ""}`,
+  );
+  for (const [i, { group, from, to }] of candidates.entries())
+    say(
+      `${String(i + 1).padStart(3)}. ${namesOf(servicesOf(group))}: ${group[0].name}, from ${from} to ${to}`,
+    );
+
+  const choose = (draft: Draft, item: string): Draft => {
+    const listed = candidates[Number(item) - 1] ?? candidates.find(({ group }) => group[0].name === item);
+    if (listed) return replace(listed, draft);
+    if (/^\d/.test(item)) refuse(`${item} is not a number of the list`);
+    const group = settingsNamed(item, draft);
+    return apply(
+      draft,
+      findingOf({ group, from: group[0].value, to: addressFor(group[0], host), isCertain: true }, draft),
+    );
+  };
+  const changed = await questions.ask({
+    text: `Which variables get the site's address? Answer ${candidates.length > 0 ? "numbers, " : ""}names from the application's manual, or none`,
+    byDefault: candidates.flatMap(({ isCertain }, i) => (isCertain ? i + 1 : [])).join(", ") || "none",
+    parse: typed => (isNone(typed) ? start : itemsOf(typed).reduce(choose, start)),
+  });
+  return announce(start, changed);
+}
+
+/** A value may have followed an earlier one already. */
+function replace(candidate: Candidate, draft: Draft): Draft {
+  const [{ name, value }] = candidate.group;
+  const [group] = grouped(
+    settingsOf(draft).filter(setting => setting.name === name && setting.value === value),
+  );
+  return group ? apply(draft, findingOf({ ...candidate, group }, draft)) : draft;
+}
+
+const addressFor = ({ name, value }: Setting, host: string): string =>
+  /UR[LI]|ORIGIN/i.test(name) && !/^localhost|\./.test(value) ? `https://${host}` : host;
+
+function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Candidate | undefined {
+  const [{ name, value }] = group;
+  const hosts = routes.map(({ url }) => hostOf(url));
+  const [main = ""] = hosts;
+  if (SECRET.test(name) || hosts.some(host => value.includes(host))) return undefined;
+
+  for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
+    const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
+    const to = `${scheme}s://${hostOf(route?.url ?? main)}`;
+    // An application may also listen at an IP address, or call itself there.
+    const isForBrowser = !/^[\d.]+$|docker/.test(host) || group[0].place === "argument";
+    if (LOCAL_ADDRESS.test(host)) return { group, from, to, isCertain: route !== undefined && isForBrowser };
+    if (host === "0.0.0.0" || PLACEHOLDER.test(host)) return { group, from, to, isCertain: false };
+  }
+
+  const [from] = /^\.?[\w.<>-]+(:\d+)?(?=$|[, ])/.exec(value) ?? [];
+  if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || PLACEHOLDER.test(from)))
+    return undefined;
+  // A list of allowed hosts keeps the local ones, which a health check needs.
+  const separator = /[, ]/.exec(value)?.[0];
+  const address = addressFor(group[0], main);
+  return { group, from, to: separator ? `${address}${separator}${from}` : address, isCertain: false };
+}
+
+/** Returns the ports at which a developer's machine reaches a routed service. */
+function portsOf({ service, target }: Route, draft: Draft): (number | undefined)[] {
+  const removed = draft.changes("remove-port").filter(({ keys }) => keys.join() === service.keys.join());
+  const ports = [...(service.declared.ports ?? []), ...removed.map(({ port }) => port)];
+  const published = ports.filter(port => port.target === target).map(port => port.published);
+  return published.length > 0 ? published : [target];
+}
+
+function findingOf({ group, from, to }: Candidate, draft: Draft): Finding {
+  const [{ name, value: old }] = group;
+  const value = old.replace(from, () => to);
+  const all = settingsOf(draft).filter(setting => setting.name === name && setting.value === old);
+  const isPublic =
+    value.length <= to.length + "/api/v1/".length || group.some(({ place }) => place === "argument");
+  return {
+    where: namesOf(servicesOf(group)),
+    what: `${name} is the application's own address`,
+    todo: `Use ${to} in ${name}`,
+    ...assign(all.length > 0 ? all : group, { value, isSecret: !isPublic }, draft),
+  };
+}
+
+/** Finds code that calls another service at its port on a developer's machine. */
+export function* addressesInCode(draft: Draft): Generator<Finding> {
+  const { view } = draft.original();
+  const called = [...new Set(frontsOf(view).map(({ service }) => service))];
+
+  for (const { name, build } of draft.view.services)
+    for (const other of called.filter(service => service.build?.context !== build?.context)) {
+      const ports = (other.declared.ports ?? []).flatMap(({ published }) => published ?? []).slice(0, 10);
+      const pattern = `://(localhost|127\\.0\\.0\\.1):(${ports.join("|")})([^0-9]|$)`;
+      const files = build && ports.length > 0 ? codeWith(build.context, pattern) : [];
+      if (files.length > 0)
+        yield {
+          where: name,
+          what: `${files.slice(0, 3).map(shown).join(", ")} has the local address of ${other.name}`,
+          todo: `Unless a setting replaces it, write the public address of ${other.name} there, and give that service a route in \`x-ports\``,
+        };
+    }
+}

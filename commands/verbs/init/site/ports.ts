@@ -1,0 +1,170 @@
+/** Asks what becomes of the published ports. */
+import type { Draft } from "../draft/draft";
+import { type Change, type Finding, type Port, portText } from "../draft/finding";
+import { apply } from "../draft/verify";
+import type { ServiceView, View } from "../draft/view";
+import { type Questions, refuse, say } from "../questions";
+import { announce } from "../review/review";
+import { frontsOf, publishedPortsOf } from "./fronts";
+import { type Route, routeFinding, routeUrl } from "./routes";
+
+/** The ports of the cluster's HTTPS proxy, if there is no load balancer. */
+const PROXY_PORTS = [80, 443];
+/** A service with more ports than this has a range, which gets one question. */
+const MAX_QUESTIONS = 5;
+
+export interface ServicePort {
+  readonly service: ServiceView;
+  readonly port: Port;
+}
+
+/** The ways into the application that are decided so far. */
+export interface Entrances {
+  readonly draft: Draft;
+  /** The routes that `init` adds. */
+  readonly routes: readonly Route[];
+  /** The ports to open in the firewall, such as `2222/tcp`. */
+  readonly open: readonly string[];
+}
+
+export interface Ingress {
+  readonly host: string;
+  readonly hasBalancer: boolean;
+}
+
+const isTcp = ({ protocol = "tcp" }: Port): boolean => protocol === "tcp";
+
+export const firewallRule = ({ published, protocol = "tcp" }: Port): string => `${published}/${protocol}`;
+
+export const isProxyPort = (port: Port): boolean => isTcp(port) && PROXY_PORTS.includes(port.published ?? 0);
+
+/** Asks for the port of a site without a domain. It may not be published yet. */
+export async function askMainPort(questions: Questions, view: View): Promise<ServicePort | undefined> {
+  const { isInteractive, flags } = questions;
+  const published = view.services
+    .flatMap(service => publishedPortsOf(service, view).map(port => ({ service, port })))
+    .filter(({ port }) => port.published && isTcp(port));
+
+  // The front may publish its port only on 127.0.0.1, or not at all.
+  const fronts = frontsOf(view).flatMap(({ service, target }, i): ServicePort[] => {
+    const found = published.find(other => other.service === service && other.port.target === target);
+    if (found) return [found];
+    const local = service.declared.ports?.find(port => port.target === target)?.published ?? target;
+    const isFree = !published.some(({ port }) => port.published === local);
+    return i === 0 && isFree && (isInteractive || flags.port)
+      ? [{ service, port: { published: local, target } }]
+      : [];
+  });
+
+  const all = [...new Set([...fronts, ...published])];
+  if (all.length === 0 && flags.port === undefined) {
+    say("No service publishes a port for a site.");
+    return undefined;
+  }
+
+  const labels = all.slice(0, 10).map(({ service, port }) => `${port.published} (${service.name})`);
+  const choices = [...labels, "or none"].join(", ");
+  return questions.ask({
+    text: `Which port should be open to everyone: ${choices}`,
+    flag: "port",
+    // No port is opened that the user has not seen.
+    byDefault: isInteractive ? String(fronts[0]?.port.published ?? "none") : undefined,
+    parse(typed) {
+      const number = typed.toLowerCase().replace(/\/tcp$/, "");
+      const chosen = all.find(({ port }) => String(port.published) === number);
+      if (!chosen && number !== "none")
+        refuse(`no service publishes "${typed}" in its \`ports\`. Choose from ${choices}`);
+      return chosen;
+    },
+  });
+}
+
+export function closing({ name, keys }: ServiceView, ports: readonly Port[]): Finding {
+  return {
+    where: name,
+    what: "publishes a port that production does not need",
+    todo: `Do not publish ${rangeText(ports)}`,
+    changes: ports.map((port): Change => ({ kind: "remove-port", keys, port })),
+  };
+}
+
+const rangeText = (ports: readonly Port[]): string =>
+  ports.length > MAX_QUESTIONS
+    ? `${portText(ports[0] ?? {})} and ${ports.length - 1} more`
+    : ports.map(portText).join(", ");
+
+/** Asks whether to route, open or close each port that is still published. Without a terminal, none is opened. */
+export async function askFurtherPorts(
+  questions: Questions,
+  start: Entrances,
+  ingress?: Ingress,
+): Promise<Entrances> {
+  let entrances = start;
+  for (const service of start.draft.view.services) {
+    const ports = publishedPortsOf(service, start.draft.view).filter(
+      port => !start.open.includes(firewallRule(port)),
+    );
+    if (ports.length === 0) continue;
+
+    const isBlocking = ingress?.hasBalancer === false && ports.some(isProxyPort);
+    if (questions.mayChange || (questions.isInteractive && isBlocking))
+      for (const group of ports.length > MAX_QUESTIONS ? [ports] : ports.map(port => [port]))
+        entrances = await askAbout(questions, { service, ports: group }, entrances, ingress);
+    else if (start.routes.some(route => route.service.name === service.name)) {
+      const { draft } = entrances;
+      entrances = { ...entrances, draft: announce(draft, apply(draft, closing(service, ports))) };
+    } else if (isBlocking) refuseProxyPort(service, ports, start);
+  }
+  return entrances;
+}
+
+function refuseProxyPort({ name }: ServiceView, ports: readonly Port[], { routes }: Entrances): never {
+  const { published, target } = ports.find(isProxyPort) ?? {};
+  const advice =
+    routes.length > 0
+      ? `If ${name} is the front of your application, use --service ${name}:${target}. Otherwise remove`
+      : "Remove";
+  return refuse(
+    `services.${name} publishes port ${published}, which the HTTPS proxy needs. ${advice} that port, or publish another one`,
+  );
+}
+
+async function askAbout(
+  questions: Questions,
+  { service, ports }: { service: ServiceView; ports: readonly Port[] },
+  entrances: Entrances,
+  ingress?: Ingress,
+): Promise<Entrances> {
+  const { draft, routes, open } = entrances;
+  const mayRoute = ingress && ports.length === 1 && ports.every(isTcp);
+  const mayOpen = ports.every(
+    port => port.published && !(ingress?.hasBalancer === false && isProxyPort(port)),
+  );
+  const uses = [
+    mayRoute && "route it over HTTPS if browsers call it",
+    mayOpen && "open it to everyone as it is",
+  ];
+  say(`${service.name} also publishes ${rangeText(ports)}. Other services reach it without that.`);
+  if (uses.some(Boolean)) say(`You can ${uses.filter(Boolean).join(", or ")}.`);
+
+  const choices = [...(mayRoute ? ["route"] : []), ...(mayOpen ? ["open"] : []), "close"];
+  const answer =
+    choices.length > 1 &&
+    (await questions.choose(`Port ${rangeText(ports)} of ${service.name}`, choices, "close"));
+  if (answer === "open") return { ...entrances, open: [...open, ...ports.map(firewallRule)] };
+  if (answer !== "route" || !ingress)
+    return { ...entrances, draft: announce(draft, apply(draft, closing(service, ports))) };
+
+  return questions.ask({
+    text: `Its address: a host name, or a path such as ${ingress.host}/api`,
+    byDefault: `${service.name.replaceAll("_", "-")}.${ingress.host}`,
+    parse(typed) {
+      const url = routeUrl(typed.startsWith("/") ? ingress.host + typed : typed);
+      const route = { url, service, target: ports[0]?.target ?? 0 };
+      const routed = apply(draft, routeFinding(route, draft.view));
+      const [error] = routed.view.compose.faults;
+      if (error && draft.view.compose.faults.length === 0) refuse(`${url}: ${error.reason}`);
+      return { draft: routed, routes: [...routes, route], open };
+    },
+  });
+}

@@ -1,0 +1,102 @@
+/** Asks which service is behind a domain, and adds its route. */
+import { domainToASCII } from "node:url";
+
+import { isHostName } from "../../../../components/network/ingress";
+import { mayBeHttp } from "../../../../components/network/ports";
+import { type Change, type Finding, namesOf, portText } from "../draft/finding";
+import type { View } from "../draft/view";
+import { type Questions, refuse, say, warn } from "../questions";
+import {
+  containerPorts,
+  type Front,
+  frontsOf,
+  frontText,
+  imagePorts,
+  isTool,
+  likelyFront,
+  publishedPortsOf,
+} from "./fronts";
+
+/** A route that the compose file lacks. */
+export interface Route extends Front {
+  /** A host name, which may be followed by a path. */
+  readonly url: string;
+}
+
+export const hostOf = (url: string): string => url.replace(/\/.*/, "");
+
+export function hostName(typed: string): string {
+  const written = typed.trim().replaceAll(/^https?:\/\/|\.?\/?$/gi, "");
+  const host = /[/?#\\]/.test(written) ? "" : domainToASCII(written);
+  return isHostName(host) && !/\.\d+$/.test(host)
+    ? host
+    : refuse(`"${typed}" is not a host name such as shop.example.com`);
+}
+
+export function routeUrl(typed: string): string {
+  const written = typed.replaceAll(/^https?:\/\/|\/$/gi, "");
+  return hostName(hostOf(written)) + written.slice(hostOf(written).length);
+}
+
+export function routeFinding({ url, service, target }: Route, view: View): Finding {
+  const { name, keys, declared } = service;
+  const ports = publishedPortsOf(service, view).filter(
+    port => port.target === target && port.protocol !== "udp",
+  );
+  const labels = Object.keys(declared.labels ?? {}).filter(
+    label => /^traefik\.(docker\.|http\.(routers|services)\.)/.test(label) && !label.endsWith(".middlewares"),
+  );
+  const replaced = [
+    ...ports.map(port => `the port ${portText(port)}`),
+    ...(labels.length > 0 ? ["its Traefik routers"] : []),
+  ];
+
+  return {
+    where: name,
+    what: "visitors reach it through the HTTPS proxy",
+    todo: `Route ${url} to its port ${target}${replaced.length > 0 ? `, in place of ${replaced.join(" and ")}` : ""}`,
+    changes: [
+      { kind: "add-route", keys, url, target },
+      ...ports.map((port): Change => ({ kind: "remove-port", keys, port })),
+      ...labels.map((label): Change => ({ kind: "remove", keys: [...keys, "labels", label] })),
+    ],
+  };
+}
+
+export function askFront(questions: Questions, view: View): Promise<Front> {
+  const fronts = frontsOf(view).map(frontText);
+  const published = view.services.flatMap(service =>
+    publishedPortsOf(service, view)
+      .filter(({ target = 0, protocol = "tcp" }) => protocol === "tcp" && mayBeHttp(target))
+      .map(({ target = 0 }) => frontText({ service, target })),
+  );
+  // Without a terminal, a service is chosen only if it has no alternative.
+  const [first, other] =
+    [fronts.filter(front => published.includes(front)), fronts, published].find(all => all.length > 0) ?? [];
+  const only = other ? undefined : first;
+
+  if (fronts.length > 1) say(`These may serve the site: ${fronts.join(", ")}.`);
+  return questions.ask({
+    text: "The service and container port behind it, as SERVICE:PORT",
+    flag: "service",
+    byDefault: questions.isInteractive ? likelyFront(view) : only,
+    parse: typed => readFront(typed, view),
+  });
+}
+
+function readFront(typed: string, view: View): Front {
+  const [, written = "", digits] = /^([^:\s]+)(?:[:\s]+([1-9]\d*))?$/.exec(typed) ?? [];
+  const service = view.services.find(({ name, keys }) => [name, keys[1]].includes(written));
+  const port = Number(digits ?? frontsOf(view).find(front => front.service === service)?.target);
+  if (!service || !(port <= 65_535))
+    refuse(
+      `write a service and its port, such as ${(service ?? view.services[0])?.name}:8000. The services are ${namesOf(view.services)}`,
+    );
+  if (isTool(service)) warn(`${service.name} is a development tool, and everyone will be able to use it`);
+
+  const target = service.declared.ports?.find(({ published }) => published === port)?.target;
+  if (!target || [...containerPorts(service), ...imagePorts(service)].includes(port))
+    return { service, target: port };
+  say(`${port} is the published port of ${service.name}, so its container port ${target} is used.`);
+  return { service, target };
+}

@@ -1,0 +1,208 @@
+/** Asks how visitors reach the application: by its host names through the ingress, or at ports of the droplet. */
+import { Dns, type SwarmIngressArgs } from "../../../../components/ingress/args";
+import { urlAt } from "../../../../components/network/ports";
+import type { Compose } from "../../../../components/stack/compose/compose";
+import type { Api } from "../../../common/api";
+import type { Draft } from "../draft/draft";
+import { apply } from "../draft/verify";
+import type { ServiceView, View } from "../draft/view";
+import { type Flags, isNone, type Questions, refuse, say } from "../questions";
+import { announce } from "../review/review";
+import { askAddresses } from "./addresses";
+import { frontText, publishedPortsOf } from "./fronts";
+import { askFurtherPorts, askMainPort, firewallRule } from "./ports";
+import { askFront, hostName, hostOf, type Route, routeFinding } from "./routes";
+import { askTlsProxy, dropping, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
+
+/** In US dollars a month. The API has no prices of load balancers. */
+export const BALANCER_PRICE = 12;
+
+export interface Site {
+  readonly draft: Draft;
+  readonly urls: readonly string[];
+  readonly hosts: readonly string[];
+  readonly ingress?: Omit<SwarmIngressArgs, "cluster">;
+  /** The ports to open in the firewall, such as `80/tcp`. */
+  readonly open: readonly string[];
+  /** The services that visitors reach. */
+  readonly services: readonly string[];
+}
+
+type GetApi = (isRepeated: boolean) => Promise<Api>;
+
+const isIn = (host: string, zone: string): boolean => `.${host}`.endsWith(`.${zone}`);
+const isWildcard = (host: string): boolean => host.startsWith("*");
+
+/** Refuses flags that contradict the compose file or each other. */
+export function checkSiteFlags({ domain, service, port }: Flags, compose: Compose): void {
+  const written = Object.keys(compose.urls);
+  if (
+    written.length > 0 &&
+    (service ?? (domain && !written.some(url => isIn(hostOf(url), hostName(domain)))))
+  )
+    refuse(
+      `the compose file already routes ${written.join(", ")}. Edit its \`x-ports\`, and leave out --domain and --service`,
+    );
+  if (port !== undefined && (domain ?? written[0]))
+    refuse("--port is for a site without a domain: leave it out");
+}
+
+export async function askSite(questions: Questions, api: GetApi, start: Draft): Promise<Site> {
+  const written = writtenRoutes(start.view);
+  if (written.length > 0) return throughIngress(questions, api, start, { written, added: [] });
+
+  const url = await askDomain(questions);
+  if (!url) return atPort(questions, start);
+
+  const proxy = questions.mayChange ? tlsProxyOf(start.view) : undefined;
+  const answer = proxy && (await askTlsProxy(questions, proxy, start.view));
+  if (proxy && answer === "keep") return throughOwnProxy(questions, proxy, url, start);
+  const draft =
+    proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
+
+  const route = { url, ...(await askFront(questions, draft.view)) };
+  const routed = announce(draft, apply(draft, routeFinding(route, draft.view)));
+  warnOfPlainHttp(route, draft.view);
+  return throughIngress(questions, api, routed, { written, added: [route] });
+}
+
+function writtenRoutes({ services, compose }: View): Route[] {
+  return services.flatMap(service =>
+    Object.keys(compose.urls)
+      .filter(url => compose.urls[url] === service.name)
+      .map((url, i) => ({
+        url,
+        service,
+        target: parseInt(service.declared["x-ports"]?.[i]?.split(":")[1] ?? ""),
+      })),
+  );
+}
+
+async function askDomain(questions: Questions): Promise<string | undefined> {
+  const { domain, port, service, loadBalancer } = questions.flags;
+  if (port !== undefined && !domain) return undefined;
+
+  return questions.ask({
+    text: "Domain for HTTPS, such as shop.example.com (Enter for none)",
+    flag: "domain",
+    byDefault: questions.isInteractive && (service ?? loadBalancer) ? undefined : "",
+    parse: typed => (isNone(typed) ? undefined : hostName(typed)),
+  });
+}
+
+async function atPort(questions: Questions, start: Draft): Promise<Site> {
+  if (questions.flags.service ?? questions.flags.loadBalancer)
+    refuse("--service and --load-balancer need a domain: add --domain");
+  const main = await askMainPort(questions, start.view);
+  if (!main) return { draft: start, urls: [], hosts: [], open: [], services: [] };
+
+  const { service, port } = main;
+  const { published = 0, target = 0 } = port;
+  const reachable = publishedPortsOf(service, start.view).includes(port)
+    ? start
+    : apply(start, {
+        where: service.name,
+        what: "visitors reach the site at this port",
+        todo: "Publish it",
+        changes: [{ kind: "add-port", keys: service.keys, port }],
+      });
+
+  const { draft, open } = await askFurtherPorts(questions, {
+    draft: reachable,
+    routes: [],
+    open: [firewallRule(port)],
+  });
+  return {
+    draft,
+    open,
+    urls: [urlAt("IP", published)],
+    hosts: [],
+    services: [frontText({ service, target })],
+  };
+}
+
+async function throughOwnProxy(
+  questions: Questions,
+  proxy: ServiceView,
+  host: string,
+  start: Draft,
+): Promise<Site> {
+  const ports = publishedPortsOf(proxy, start.view).filter(
+    ({ published }) => published === 80 || published === 443,
+  );
+  const entrances = await askFurtherPorts(questions, {
+    draft: start,
+    routes: [],
+    open: ports.map(firewallRule),
+  });
+  const draft = await askAddresses(questions, [{ url: host, service: proxy, target: 443 }], entrances.draft);
+
+  warnOfKeptProxy(proxy.name, host, draft);
+  return { draft, open: entrances.open, urls: [`https://${host}`], hosts: [host], services: [proxy.name] };
+}
+
+async function throughIngress(
+  questions: Questions,
+  api: GetApi,
+  start: Draft,
+  { written, added }: Record<"written" | "added", readonly Route[]>,
+): Promise<Site> {
+  const host = hostOf([...written, ...added][0]?.url ?? "").replace("*.", "");
+  const hasBalancer = await askBalancer(questions, written);
+  const entrances = await askFurtherPorts(
+    questions,
+    { draft: start, routes: added, open: [] },
+    { host, hasBalancer },
+  );
+
+  const routes = [...written, ...entrances.routes];
+  const hosts = [...new Set(routes.map(({ url }) => hostOf(url)))];
+  const ingress = await questions.retry(async isRepeated =>
+    ingressOf(await api(isRepeated), hosts, hasBalancer),
+  );
+  const draft = await askAddresses(
+    questions,
+    routes.filter(({ url }) => !isWildcard(url)),
+    entrances.draft,
+  );
+  return {
+    draft,
+    urls: routes.map(({ url }) => `https://${url}`),
+    hosts,
+    ingress,
+    open: entrances.open,
+    services: [...new Set(routes.map(frontText))],
+  };
+}
+
+/** One droplet gains little from a load balancer, so only a wildcard leads to the question. */
+async function askBalancer(questions: Questions, written: readonly Route[]): Promise<boolean> {
+  if (!written.some(({ url }) => isWildcard(url))) return questions.flags.loadBalancer ?? false;
+
+  const reason = "a wildcard in `x-ports` needs a load balancer";
+  const text = `Add a load balancer for $${BALANCER_PRICE} a month, which the wildcard in \`x-ports\` needs`;
+  return (await questions.confirm(text, true, "loadBalancer")) || refuse(reason);
+}
+
+async function ingressOf(
+  api: Api,
+  hosts: readonly string[],
+  loadBalancer: boolean,
+): Promise<Site["ingress"]> {
+  const zones = await api.list<{ name: string }>("domains", "domains");
+  const foreign = hosts.filter(host => !zones.some(({ name }) => isIn(host, name)));
+  // Each host is a domain of its own, so that the other records of its zone are left alone.
+  const names = {
+    domains: [...new Set(hosts.map(host => host.replace("*.", "")))],
+    records: hosts.some(isWildcard) ? ["@", "*"] : ["@"],
+  };
+  if (foreign.length === 0) return { ...names, loadBalancer };
+
+  const elsewhere = `${foreign.join(", ")} is not in DigitalOcean's DNS`;
+  if (loadBalancer)
+    refuse(
+      `${elsewhere}, which a wildcard or a load balancer needs for its certificate. Add the domain there: see docs/https.md`,
+    );
+  say(`${elsewhere}. \`pulumi up\` will print the records for you to create.`);
+  return { ...names, dns: Dns.Elsewhere, loadBalancer };
+}

@@ -1,0 +1,62 @@
+/** Asks what becomes of a proxy with which the application serves HTTPS itself. */
+import type { Draft } from "../draft/draft";
+import type { Finding } from "../draft/finding";
+import type { ServiceView, View } from "../draft/view";
+import { PROXY } from "../guesses";
+import { type Questions, say, warn } from "../questions";
+import { proxyConfiguration, removalOf } from "../review/services";
+import { publishedPortsOf } from "./fronts";
+import type { Route } from "./routes";
+
+const httpsPortOf = (service: ServiceView, view: View) =>
+  publishedPortsOf(service, view).find(({ target, published }) => target === 443 || published === 443);
+
+export const tlsProxyOf = (view: View): ServiceView | undefined =>
+  view.services.find(
+    service => PROXY.test(`${service.name} ${service.software}`) && httpsPortOf(service, view),
+  );
+
+export function askTlsProxy(
+  questions: Questions,
+  proxy: ServiceView,
+  view: View,
+): Promise<"keep" | "drop" | "http"> {
+  const { loadBalancer, service } = questions.flags;
+  const mayKeep = httpsPortOf(proxy, view)?.published === 443 && !loadBalancer && !service;
+
+  say(`${proxy.name} serves HTTPS itself, which the cluster's proxy can do for you.`);
+  if (mayKeep) say("  keep: open its ports as they are. Certificates and DNS records are then up to you.");
+  say("  drop: do not deploy it. Choose this if it only passes requests on, and serves no files.");
+  say("  http: put it behind the cluster's proxy. You must then change its configuration.");
+  const text = `The proxy ${proxy.name}`;
+  return mayKeep
+    ? questions.choose(text, ["keep", "drop", "http"], "keep")
+    : questions.choose(text, ["drop", "http"], "http");
+}
+
+export function dropping(proxy: ServiceView, view: View): Finding {
+  return {
+    where: proxy.name,
+    what: "the cluster's proxy serves HTTPS instead",
+    todo: "Do not deploy it. Its routes to further services need `x-ports`",
+    changes: removalOf(proxy, view),
+  };
+}
+
+export function warnOfKeptProxy(name: string, host: string, draft: Draft): void {
+  const proxy = draft.view.services.find(service => service.name === name);
+  const texts = proxy
+    ? [proxyConfiguration(proxy, draft), JSON.stringify([proxy.environment, proxy.declared])]
+    : [];
+  const naming = texts.some(text => text.includes(host)) ? "" : ", which its configuration does not name yet";
+  warn(
+    `${name} needs its own certificate for ${host}${naming}. Point that name at the address that \`pulumi up\` prints, and again after each replacement of the droplet`,
+  );
+}
+
+export function warnOfPlainHttp({ service, url, target }: Route, view: View): void {
+  if (httpsPortOf(service, view))
+    warn(
+      `${service.name} serves HTTPS itself, but now gets plain HTTP from the cluster's proxy. Make it serve ${url} on port ${target}, without a certificate or a redirect to HTTPS. It must pass on the X-Forwarded-Proto that it gets: see "Your own proxy" in docs/production.md`,
+    );
+}

@@ -1,0 +1,31 @@
+/** Asks Git about local files. Git is optional, so each answer may be unknown. */
+import { spawnSync } from "node:child_process";
+import * as path from "node:path";
+
+const TIMEOUT_MS = 10_000;
+const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
+
+/** Returns Git's output, or `undefined` if the command fails, as it does without Git or outside a repository. */
+export function git(folder: string, ...args: string[]): string | undefined {
+  const { status, stdout } = spawnSync("git", ["--no-optional-locks", "--literal-pathspecs", ...args], {
+    cwd: folder,
+    encoding: "utf8",
+    timeout: TIMEOUT_MS,
+    maxBuffer: MAX_OUTPUT_BYTES,
+  });
+  return status === 0 ? stdout : undefined;
+}
+
+/** Runs a Git command that lists files below a folder, and returns their absolute paths. */
+export function gitFiles(folder: string, command: string, ...args: string[]): string[] | undefined {
+  const names = git(folder, command, "-z", ...args)?.split("\0");
+  return names?.filter(Boolean).map(name => path.resolve(folder, name));
+}
+
+/** Returns whether the last commit has a file with its present contents. */
+export function isCommitted(file: string): boolean {
+  const folder = path.dirname(file);
+  const name = path.basename(file);
+  const isTracked = git(folder, "ls-files", "--error-unmatch", "--", name) !== undefined;
+  return isTracked && git(folder, "status", "--porcelain", "--", name) === "";
+}
