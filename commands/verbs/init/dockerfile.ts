@@ -6,9 +6,11 @@ import { stringify } from "yaml";
 
 import { isFile } from "../../../components/stack/compose/load/files";
 import { keyOf } from "../../../components/stack/compose/translate/folder-kinds";
+import { hasCode } from "../../../components/stack/compose/translate/folders";
 import type { ComposeFiles } from "./draft/draft";
 import { literal } from "./draft/override";
 import { readView, type ServiceView } from "./draft/view";
+import { pathsIn } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
 import { imagePorts, isDataStore, isTool } from "./site/fronts";
 
@@ -16,6 +18,25 @@ const servicesIn = (files: readonly string[]): readonly ServiceView[] =>
   files.length > 0
     ? readView({ name: "app", files, variables: {}, profiles: ["*"], builds: true }).services
     : [];
+
+type Build = string | { context: string; dockerfile: string };
+
+const serviceOf = (build: Build): ServiceView | undefined =>
+  servicesIn([JSON.stringify({ services: { web: { build } } })])[0];
+
+/** @param looksBelow - Whether the only Dockerfile in a subfolder counts too. */
+function findBuild(looksBelow: boolean): Build | undefined {
+  if (isFile("Dockerfile")) return ".";
+  const [dockerfile, other] = pathsIn(".", 2).filter(file => path.basename(file) === "Dockerfile");
+  if (!looksBelow || !dockerfile || other) return undefined;
+
+  // Its context is the folder that has the files which it copies.
+  const beside = path.dirname(dockerfile);
+  const { copies = [], inputs = [] } = serviceOf(beside)?.stage ?? {};
+  const isComplete =
+    hasCode(beside) && [...copies, ...inputs].every(({ from }) => from.includes("*") || existsSync(from));
+  return isComplete ? beside : { context: ".", dockerfile };
+}
 
 /**
  * Returns the files to deploy if the user accepts.
@@ -28,7 +49,8 @@ export async function offerComposeFile(
   main: readonly string[],
 ): Promise<ComposeFiles | undefined> {
   const buildsHere = ({ build }: ServiceView) => build?.context === process.cwd();
-  if (!isFile("Dockerfile") || found.some(file => servicesIn([file]).some(buildsHere))) return undefined;
+  const build = findBuild(found.length === 0);
+  if (!build || found.some(file => servicesIn([file]).some(buildsHere))) return undefined;
 
   const existing = servicesIn(main);
   const hasApplication = existing.some(service => !isDataStore(service) && !isTool(service));
@@ -46,13 +68,13 @@ export async function offerComposeFile(
   if (existsSync(name))
     refuse(`${name} already exists. Add a service with \`build: .\` to it, and name it with --compose`);
 
-  const newFile = { name, text: await composeText(questions) };
+  const newFile = { name, text: await composeText(questions, build) };
   say(`\n# ${name}\n${newFile.text}`);
   return { files: [...(isAdded ? main : []), name], newFile };
 }
 
-async function composeText(questions: Questions): Promise<string> {
-  const [service] = servicesIn(["{ services: { web: { build: . } } }"]);
+async function composeText(questions: Questions, build: Build): Promise<string> {
+  const service = serviceOf(build);
   const [exposed, other] = service ? imagePorts(service) : [];
   const port = await questions.ask({
     text: "The port on which the application listens in its container",
@@ -64,7 +86,7 @@ async function composeText(questions: Questions): Promise<string> {
   });
 
   const folders = service?.stage?.volumes ?? [];
-  const web = { build: ".", ports: [`${port}:${port}`] };
+  const web = { build, ports: [`${port}:${port}`] };
   const withVolumes = {
     services: { web: { ...web, volumes: folders.map(folder => `${keyOf(folder)}:${literal(folder)}`) } },
     volumes: Object.fromEntries(folders.map(folder => [keyOf(folder), {}])),

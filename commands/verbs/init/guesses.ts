@@ -30,7 +30,7 @@ export const DASHBOARD = word(
   "flower|grafana|prometheus|jaeger(tracing)?|zipkin|kibana|minio|portainer|dozzle|swagger|docs|admin|kafka-ui",
 );
 export const DATA_STORE = word(
-  "postgres(ql)?|postgis|pgvector?|timescaledb|mysql|mariadb|mssql|mongo(db)?|redis\\w*|valkey|memcached|rabbitmq|nats|kafka|zookeeper|(elastic|open|meili)search",
+  "postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|mssql|mongo(db)?|redis\\w*|valkey|memcached|rabbitmq|nats|kafka|zookeeper|(elastic|open|meili)search",
 );
 export const DATABASE = /^(postgres|postgis|pgvector|mysql|mariadb|mongo)$/;
 export const PROXY = word("nginx|caddy|traefik|haproxy|httpd|envoy|proxy|gateway");

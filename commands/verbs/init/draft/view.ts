@@ -62,10 +62,17 @@ export function readView(sources: Sources): View {
       ),
       build,
       stage,
-      software: path.basename(stage?.base ?? declared.image ?? "").replace(/[:@].*/, ""),
+      software: softwareOf(declared, stage),
     };
   });
   return { ...merged, compose, services };
+}
+
+function softwareOf({ image = "", volumes = [] }: Service, stage?: Stage): string {
+  // Many images are derived from PostgreSQL's.
+  if (volumes.some(({ target = "", read_only }) => target.startsWith("/var/lib/postgresql") && !read_only))
+    return "postgres";
+  return path.basename(stage?.base ?? image).replace(/[:@].*/, "");
 }
 
 /** Returns the names by which other services reach a service. */

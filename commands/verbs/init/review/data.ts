@@ -19,6 +19,8 @@ import { codeOf, codeWith, pathsIn, shown } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { settingsFilesOf } from "./code";
 
+const LOADS_SQLITE = "(import|require|adapter|provider|open).{0,40}sqlite|usesqlite";
+
 /** A local folder with code, and its path in a service's container. */
 export interface CodeFolder {
   readonly service: ServiceView;
@@ -103,8 +105,7 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
       };
     if (!isDataStore(service) && !PROXY.test(service.software)) yield* unkeptSqlite(service, draft);
 
-    const code = codeFolderOf(service);
-    const folders = code ? dataFoldersIn(code).map(local => inContainer(local, code)) : [];
+    const folders = unkeptFolders(service);
     if (folders.length > 0)
       yield {
         where: service.name,
@@ -114,16 +115,25 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
   }
 }
 
+function unkeptFolders(service: ServiceView): string[] {
+  const code = codeFolderOf(service);
+  // Only an image with the repository's layout has these folders.
+  if (!code || !service.stage?.copies.some(({ from }) => from === code.folder)) return [];
+  return dataFoldersIn(code)
+    .filter(local => DATA_FOLDER.test(path.basename(local)))
+    .map(local => inContainer(local, code));
+}
+
 function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
   const { source, file } = sqliteOf(service, draft) ?? {};
   if (!source || (file && isKept(file, service))) return;
 
-  const kept = writableTargetsOf(service);
+  const kept = writableTargetsOf(service).filter(target => !path.extname(target));
   const unless = !file && kept.length > 0 ? `, unless its file is in ${kept.join(" or ")}` : "";
   yield {
     where: service.name,
     what: `seems to use SQLite (${source}), whose DATA IS LOST at each release${unless}`,
-    todo: "Have the application keep the database in a folder of its own, and mount a named volume there",
+    todo: `${unless ? "If it is elsewhere, have" : "Have"} the application keep the database in a folder of its own, and mount a named volume there`,
   };
 }
 
@@ -148,6 +158,6 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   );
   const source =
     fixed.find(local => codeOf(local).includes("sqlite")) ??
-    (hasServer ? undefined : codeWith(code.folder, "sqlite")[0]);
+    (hasServer ? undefined : codeWith(code.folder, LOADS_SQLITE)[0]);
   return source ? { source: shown(source) } : undefined;
 }

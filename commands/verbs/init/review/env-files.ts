@@ -124,7 +124,7 @@ function mountsOf(file: string, draft: Draft): { todo: string; changes: Change[]
   ]);
   const targets = [...new Set(uses.map(({ target }) => target))].join(", ");
   const todo = [
-    `Mount it read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, so an installer cannot write to it`,
+    `Mount it read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, which then cannot save settings in it`,
   ];
 
   // Without the file in its image, `docker compose up` must still give the service these values.

@@ -17,7 +17,7 @@ import { openedFilesOf } from "../draft/env-files";
 import { type Change, type Finding, mountText } from "../draft/finding";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
-import { pathsIn } from "../local-files";
+import { pathsIn, shown } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 
@@ -174,11 +174,34 @@ export const copyIntoImage = ({ target }: Mount): string =>
 export function* missingCode(draft: Draft): Generator<Finding> {
   for (const service of draft.view.services)
     for (const mount of mountsWithoutImage(service, draft))
-      yield {
-        where: service.name,
-        what: `has NO PRODUCTION MODE in these files: only the mount of ${shownPath(mount)} gives it the files at ${mount.target}, and \`pulumi up\` refuses that`,
-        todo: copyIntoImage(mount),
-      };
+      if (hasProject(within(draft.folder, mount.source ?? ""), draft))
+        yield {
+          where: service.name,
+          what: `has NO PRODUCTION MODE in these files: it gets its code only from the mount of ${shownPath(mount)}`,
+          todo: "It needs an image that contains the code",
+        };
+      else
+        yield {
+          where: service.name,
+          what: `mounts ${shownPath(mount)}, whose files cannot be uploaded, so \`pulumi up\` refuses it`,
+          todo: `If it only writes to ${mount.target}, mount a named volume there, also in the service that reads or serves those files. If it needs this machine's files: ${copyIntoImage(mount)}`,
+        };
+}
+
+/** Finds a mounted folder that has a file's sample, but not the file. */
+export function* unusedSamples({ view, folder }: Draft): Generator<Finding> {
+  for (const { name, declared } of view.services) {
+    const mounted = (declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(folder, source));
+    for (const sample of mounted.filter(local => !isInside(folder, local)).flatMap(local => pathsIn(local))) {
+      const file = sample.slice(0, -path.extname(sample).length);
+      if (/\.(example|sample)$/.test(sample) && !isFile(file))
+        yield {
+          where: name,
+          what: `gets ${shown(sample)}, but no ${path.basename(file)}`,
+          todo: `If it needs that file, copy the sample to ${shown(file)}`,
+        };
+    }
+  }
 }
 
 export function* frozenAssets({ view }: Draft): Generator<Finding> {

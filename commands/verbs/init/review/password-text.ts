@@ -17,7 +17,9 @@ export function replacePassword(text: string, password: string, replacement: str
   const spellings = [password, encodeURIComponent(password)];
   const found = `(?:${spellings.map(escaped).join("|")})`;
   const inUrl = `(?<=:)${found}(?=@)`;
-  const pattern = password ? `${inUrl}|(?<=${BEFORE.source})${found}(?=${AFTER.source})` : inUrl;
+  const pattern = password
+    ? `${inUrl}|(?<=${BEFORE.source})${found}(?=${AFTER.source})`
+    : String.raw`(?<=://[\w.-]+:)(?=@)`;
   return text.replaceAll(new RegExp(pattern, "gi"), match =>
     spellings.includes(match) ? replacement : match,
   );

@@ -65,6 +65,7 @@ function loginsOf(service: ServiceView, all: readonly Setting[]): Setting[] {
     .replace(/pg|timescale|postgis/, "postgres");
   const needsPassword =
     DATABASE.test(service.software) &&
+    service.software !== "mongo" &&
     !settings.some(({ name, value }) => NO_PASSWORD.test(`${name}=${value}`));
 
   // A shared env file also gives a server the passwords of the others.

@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
+import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
@@ -45,8 +46,7 @@ const RULES: readonly Rule[] = [
     what: "settings for development",
     todo: "Set those for production",
     test: ({ name, value }) =>
-      /^development$/i.test(value) ||
-      (/ENV|MODE|STAGE|PROFILES/.test(name) && /^(dev|local)$/i.test(value)) ||
+      (/ENV|MODE|STAGE|PROFILES/i.test(name) && /^(dev|development|local)$/i.test(value)) ||
       (SETTINGS_VARIABLE.test(name) && /dev|local/i.test(value)) ||
       (OTHER_SWITCH.test(name) && ON.test(value)),
   },
@@ -91,6 +91,19 @@ function rulesFor(draft: Draft, hosts: readonly string[]): Rule[] {
         (isLocalAddress(setting) ||
           (ADDRESS_VARIABLE.test(setting.name) &&
             setting.value.split(/[/:@]/).some(host => removed.includes(host)))),
+    },
+    {
+      what: "empty values",
+      todo: "Fill in those that the application needs",
+      test: ({ name, value, template, line }) => {
+        const isFromSample = line !== undefined && !isFile(line.file);
+        return (
+          value === "" &&
+          (isFromSample
+            ? template !== undefined || SECRET.test(name)
+            : template === "" && name.endsWith("PASSWORD"))
+        );
+      },
     },
     {
       what: "placeholders",

@@ -36,9 +36,12 @@ export async function askAddresses(
   const host = hostOf(main.url);
 
   const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
-  const candidates = grouped(settings)
-    .flatMap(group => candidateOf(group, routes, start) ?? [])
-    .filter(candidate => "draft" in tryToApply(start, findingOf(candidate, start)));
+  const all = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
+  const isDerived = ({ group: [{ name, references }] }: Candidate) =>
+    all.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
+  const candidates = all.filter(
+    candidate => !isDerived(candidate) && "draft" in tryToApply(start, findingOf(candidate, start)),
+  );
   const knowsDomain =
     "x-ports" in main.service.declared || settings.some(({ value }) => value.includes(host));
   if (candidates.length === 0 && knowsDomain) return start;
@@ -85,7 +88,8 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
   const [{ name, value }] = group;
   const hosts = routes.map(({ url }) => hostOf(url));
   const [main = ""] = hosts;
-  if (SECRET.test(name) || hosts.some(host => value.includes(host))) return undefined;
+  if (SECRET.test(name) || /mail|smtp/i.test(name) || hosts.some(host => value.includes(host)))
+    return undefined;
 
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
     const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
