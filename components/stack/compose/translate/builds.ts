@@ -66,29 +66,31 @@ export function buildsOf(
     if (isRemote(context)) complain(`${at}.context`, "is a remote URL; clone it, and use the local folder");
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
     for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, complain);
-    const secrets = (build.secrets ?? []).map(({ source = "", target: id = source }, i) => {
-      const {
-        file: secretFile,
-        environment: variable = "",
-        content = lookUp(variable),
-      } = own(file.secrets, source) ?? {};
-      if (!/^[\w.-]+$/.test(id) || (secretFile ?? content) === undefined)
-        complain(
-          `${at}.secrets[${i}]`,
-          "needs a secret at the top level of the file, with a `file` or a variable that has a value",
-          variable && content === undefined ? { kind: "unset-variable", variable } : {},
-        );
-      reportMarkers(content ?? "", `${at}.secrets[${i}]`, complain);
-      if (secretFile && disk.stored.has(secretFile)) {
-        const copy = disk.readSecret(
-          secretFile,
-          reason => complain(`${at}.secrets[${i}]`, reason),
-          TOO_LARGE.secrets,
-        );
-        return [id, { value: copy?.toString() ?? "" }] as const;
-      }
-      return [id, secretFile ? { file: path.resolve(secretFile) } : { value: content ?? "" }] as const;
-    });
+    const secrets = (build.secrets ?? []).map(
+      ({ source = "", target: id = source }, i): readonly [string, Build["secrets"][string]] => {
+        const {
+          file: secretFile,
+          environment: variable = "",
+          content = lookUp(variable),
+        } = own(file.secrets, source) ?? {};
+        if (!/^[\w.-]+$/.test(id) || (secretFile ?? content) === undefined)
+          complain(
+            `${at}.secrets[${i}]`,
+            "needs a secret at the top level of the file, with a `file` or a variable that has a value",
+            variable && content === undefined ? { kind: "unset-variable", variable } : {},
+          );
+        reportMarkers(content ?? "", `${at}.secrets[${i}]`, complain);
+        if (secretFile && disk.stored.has(secretFile)) {
+          const copy = disk.readSecret(
+            secretFile,
+            reason => complain(`${at}.secrets[${i}]`, reason),
+            TOO_LARGE.secrets,
+          );
+          return [id, { value: copy?.toString() ?? "" }];
+        }
+        return [id, secretFile ? { file: path.resolve(secretFile) } : { value: content ?? "" }];
+      },
+    );
     const flags = {
       "cache-from": build.cache_from,
       "cache-to": build.cache_to,

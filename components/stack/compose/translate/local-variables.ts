@@ -2,8 +2,8 @@
 import * as path from "node:path";
 
 import { imageOf } from "../../build/dockerfile";
-import { Disk, within } from "../load/disk";
 import { ErrorCollector } from "../errors";
+import { Disk, within } from "../load/disk";
 import { lenientEntries } from "../load/env-file";
 import { isFile } from "../load/files";
 import type { ComposeFile } from "../table";
