@@ -68,6 +68,12 @@ describe("x-remove", () => {
 });
 
 describe("a replaced list", () => {
+  test("of ports may lose its only port to the route of another build stage", () => {
+    const override = 'ports: !reset null, x-ports: ["a.example.com:80"], build: { target: prod }';
+    expect(merged("ports: [5173]", override).warnings).toEqual([]);
+    expect(merged("ports: [5173, 22]", override).warnings).toEqual([expect.stringContaining('"22"')]);
+  });
+
   test.each([
     ["volumes", '"./uploads:/app/uploads"'],
     ["volumes", '"files:/files"'],

@@ -6,7 +6,7 @@ import type { ErrorCollector } from "../errors";
 import { within } from "../load/disk";
 import { type Discarded, identityOf, type Removals } from "../load/removals";
 import { type ComposeFile, type Service, SERVICE_KEYS } from "../table";
-import { type Complain, own, type Tree } from "../tree";
+import { type Complain, own, type Tree, treeOf } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
 import { DATABASE_FILE, isLocal, type Mount, shownPath } from "./folder-kinds";
@@ -125,15 +125,23 @@ function comesFromImage(local: string, target: string, build: Build | undefined,
   return destinationsOf(local, build, [...copies, ...inputs]).includes(target);
 }
 
+function runsAnotherStage({ build, discarded }: DeployedService): boolean {
+  const earlier = discarded.find(({ key }) => key === "ports")?.earlier;
+  return build !== undefined && build.target !== treeOf(earlier?.build).target;
+}
+
 function lostPorts(service: DeployedService, project: string): Port[] {
   const { ports = [] } = service.declared;
   const discarded = SERVICE_KEYS.ports(itemsOf(service, "ports"), "", ignore) ?? [];
   const added = difference("ports", ports, discarded, project);
   const routed = routedPorts(service.declared);
+  // Another build stage may listen on another port. Its route then takes the place of the service's only port.
+  const isRerouted = discarded.length === 1 && routed.length > 0 && runsAnotherStage(service);
 
   return difference("ports", discarded, ports, project).filter(port => {
     const { host_ip = "", published, target, protocol = "tcp" } = port;
-    if (!target || LOOPBACK.test(host_ip) || (protocol === "tcp" && routed.includes(target))) return false;
+    if (!target || LOOPBACK.test(host_ip) || (protocol === "tcp" && (isRerouted || routed.includes(target))))
+      return false;
 
     const isRemapped = added
       .filter(other => (other.protocol ?? "tcp") === protocol)
