@@ -57,13 +57,13 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       writeFiles(project);
       mayHaveStack = true;
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
-      // Pulumi removes one line ending from its input, which must not be the value's own.
+      // Pulumi removes one newline from its input, which must not be the value's own.
       for (const [key, value] of Object.entries(project.secrets))
         if (value)
           await step(
             "pulumi",
             ["config", "set", "--stack", stack, "--secret", "--path", key],
-            `${value}\r\n`,
+            `${value}\n`,
           );
       finish();
     } catch (error) {
